@@ -27,9 +27,11 @@ struct Benchmark: Sendable {
 
     static let all = [
         Benchmark(.journal), Benchmark(.ledger),
-        Benchmark(name: "campaign", usage: "campaign [NODES PODS]") { try await benchmarkCampaign(arguments: $0) },
+        Benchmark(name: "campaign", usage: "campaign [NODES PODS]") {
+            try await benchmarkNodeReplacement(arguments: $0)
+        },
         Benchmark(name: "campaign-length", usage: "campaign-length [SNAPSHOT --out N|N% [--seeds N]]") {
-            try await benchmarkCampaignLength(arguments: $0)
+            try await benchmarkRunDuration(arguments: $0)
         },
         Benchmark(name: "long-run", usage: "long-run [NODES PODS OUT]") { try await benchmarkLongRun(arguments: $0) },
         Benchmark(name: "planning", usage: "planning [SNAPSHOT [--out N,…]]") { try benchmarkPlanning(arguments: $0) },

@@ -39,7 +39,7 @@ struct BenchmarkMeasurement {
         )
     }
 
-    func beside(_ other: BenchmarkMeasurement) -> BenchmarkMeasurement {
+    func withBaseline(_ other: BenchmarkMeasurement) -> BenchmarkMeasurement {
         var figure = self
         figure.beside = Baseline(name: other.name, cpuSeconds: other.cpuSeconds, wallSeconds: other.wallSeconds)
         return figure

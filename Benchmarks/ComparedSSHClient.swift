@@ -14,7 +14,7 @@ struct ComparedSSHClient: Sendable {
     /// Sends `$FILE` to `$TARGET` with the host's name behind it, or as the client names it; nil where it sends none.
     var pushing: String?
     /// So cheap that it stands beside ours at every number of targets.
-    var isFloor = false
+    var isBaseline = false
 
     static let options =
         #"-F none -p "$PORT" -i "$KEY" -o IdentitiesOnly=yes -o BatchMode=yes -o UserKnownHostsFile="$KNOWN" "#
@@ -23,7 +23,7 @@ struct ComparedSSHClient: Sendable {
     /// The compiled bare client; nil where it cannot be had.
     static func floor(_ path: String?) -> ComparedSSHClient {
         guard let path else {
-            return ComparedSSHClient(name: "bare C on libssh2", program: "cc with libssh2", line: "", isFloor: true)
+            return ComparedSSHClient(name: "bare C on libssh2", program: "cc with libssh2", line: "", isBaseline: true)
         }
         let call = #"'\#(path)' "$HOSTS" "$PORT" "$LOGIN" "$KEY" "$PARALLEL""#
         return ComparedSSHClient(
@@ -31,7 +31,7 @@ struct ComparedSSHClient: Sendable {
             program: path,
             line: call + #" 1 "$COMMAND""#,
             reusing: call + #" "$COUNT" "$COMMAND""#,
-            isFloor: true
+            isBaseline: true
         )
     }
 

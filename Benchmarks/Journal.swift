@@ -35,7 +35,7 @@ extension BenchmarkSection {
             }
         }
         guard rollout.conclusion == .finished else { throw CocoaError(.fileReadCorruptFile) }
-        return [bare, append.beside(bare), replay]
+        return [bare, append.withBaseline(bare), replay]
     }
 }
 

@@ -12,10 +12,10 @@ func benchmarkLongRun(arguments: [String]) async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let server = FakeAPIServer(cluster: try practiceCluster(nodes: nodes, pods: pods, in: folder))
+    let server = FakeAPIServer(cluster: try makeFakeCluster(nodes: nodes, pods: pods, in: folder))
     print("long-run: \(nodes) nodes with \(pods) pods, \(out) out at once, 5 budgets spent for 60 of each 90 s")
     let machines = try await SSHBenchmarkServer.start()
-    await server.takeMachinesForThisOne()
+    await server.useLocalMachineIDs()
     try await withThrowingTaskGroup(of: Void.self) { group in
         defer { group.cancelAll() }
         group.addTask { try await server.run() }
@@ -37,7 +37,7 @@ func benchmarkLongRun(arguments: [String]) async throws {
         var run = try SpawnedProgram(["run", plan, "--state-dir", folder.appending(path: "state").path] + options, log)
         var watch = LongRunSampler(process: run.process)
         while !run.hasEnded() {
-            watch.look(at: await server.cordonedNodes())
+            watch.sample(at: await server.cordonedNodes())
             try await ContinuousClock().sleep(for: .seconds(1))
         }
         print(watch.summary(of: nodes))
@@ -67,7 +67,7 @@ private struct LongRunSampler {
 
     init(process: Int32) { self.process = process }
 
-    mutating func look(at cordoned: Set<String>) {
+    mutating func sample(at cordoned: Set<String>) {
         done.formUnion(out.subtracting(cordoned))
         out = cordoned
         if done.isEmpty, out.isEmpty { return }
@@ -145,7 +145,7 @@ private func spendBudgets(on server: FakeAPIServer) async throws {
 
 extension FakeAPIServer {
     /// All nodes are reached on this machine, which a run compares with what the cluster says of them.
-    fileprivate func takeMachinesForThisOne() {
+    fileprivate func useLocalMachineIDs() {
         func line(_ file: String) -> FakeAPIJSONValue {
             .string((try? String(contentsOfFile: file, encoding: .utf8))?.trimmingCharacters(in: .newlines) ?? "")
         }

@@ -10,20 +10,20 @@ struct NameOrderDrainBaseline {
     private(set) var rounds = 0
     private(set) var evictions = 0
     /// Nodes that still held pods when nothing moved any more.
-    private(set) var leftBehind = 0
+    private(set) var undrainedNodes = 0
     var everPending: Int { waited.count }
 
     private let cluster: Cluster
     private var free: [Resources]
     private var isCordoned: [Bool]
-    private var standing: [[Int]]
+    private var podsOnNode: [[Int]]
     private var pending: [Int] = []
     private var waited: Set<Int> = []
     /// By pod: the number of its budget, or -1.
     private var budget: [Int]
     private var allowed: [Int] = []
     /// By anti-affinity group and domain: its pods.
-    private var crowd: [AntiAffinityDomain: Int] = [:]
+    private var antiAffinityCounts: [AntiAffinityDomain: Int] = [:]
     private var group: [Int]
     private var topology: [String] = []
     /// Where the scheduler goes on looking.
@@ -38,7 +38,7 @@ struct NameOrderDrainBaseline {
         self.cluster = cluster
         free = cluster.nodes.map(\.allocatable)
         isCordoned = cluster.nodes.map { !$0.ready || $0.unschedulable }
-        standing = Array(repeating: [], count: cluster.nodes.count)
+        podsOnNode = Array(repeating: [], count: cluster.nodes.count)
         budget = Array(repeating: -1, count: cluster.pods.count)
         group = budget
         let numbers = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
@@ -71,18 +71,18 @@ struct NameOrderDrainBaseline {
     }
 
     private mutating func put(_ pod: Int, on node: Int) {
-        standing[node].append(pod)
+        podsOnNode[node].append(pod)
         free[node] -= cluster.pods[pod].requests
-        if let seat = seat(of: pod, on: node) { crowd[seat, default: 0] += 1 }
+        if let seat = antiAffinityDomain(of: pod, on: node) { antiAffinityCounts[seat, default: 0] += 1 }
     }
 
     private mutating func take(_ pod: Int, from node: Int) {
-        standing[node].removeAll { $0 == pod }
+        podsOnNode[node].removeAll { $0 == pod }
         free[node] += cluster.pods[pod].requests
-        if let seat = seat(of: pod, on: node) { crowd[seat, default: 0] -= 1 }
+        if let seat = antiAffinityDomain(of: pod, on: node) { antiAffinityCounts[seat, default: 0] -= 1 }
     }
 
-    private func seat(of pod: Int, on node: Int) -> AntiAffinityDomain? {
+    private func antiAffinityDomain(of pod: Int, on node: Int) -> AntiAffinityDomain? {
         guard group[pod] >= 0, let domain = cluster.nodes[node].labels[topology[group[pod]]] else { return nil }
         return AntiAffinityDomain(group: group[pod], domain: domain)
     }
@@ -104,12 +104,12 @@ struct NameOrderDrainBaseline {
             let moved = evictOnce(from: batch)
             if placed + moved == 0 { break }
         } while batch.contains { !movable(on: $0).isEmpty }
-        leftBehind += batch.count { !movable(on: $0).isEmpty }
+        undrainedNodes += batch.count { !movable(on: $0).isEmpty }
         for (node, wasCordoned) in zip(batch, before) { isCordoned[node] = wasCordoned }
     }
 
     private func movable(on node: Int) -> [Int] {
-        standing[node].filter { index in
+        podsOnNode[node].filter { index in
             let pod = cluster.pods[index]
             return !pod.isDaemon && !pod.isMirror && !pod.terminating
         }
@@ -172,7 +172,7 @@ struct NameOrderDrainBaseline {
     private func fits(_ index: Int, on node: Int) -> Bool {
         let (pod, place) = (cluster.pods[index], cluster.nodes[node])
         if isCordoned[node] || !free[node].covers(pod.requests) { return false }
-        if let seat = seat(of: index, on: node), crowd[seat, default: 0] > 0 { return false }
+        if let seat = antiAffinityDomain(of: index, on: node), antiAffinityCounts[seat, default: 0] > 0 { return false }
         if pod.nodeSelector.contains(where: { place.labels[$0.key] != $0.value }) { return false }
         if !pod.nodeAffinity.isEmpty, !pod.nodeAffinity.contains(where: { $0.matches(place) }) { return false }
         return place.taints.allSatisfy { taint in

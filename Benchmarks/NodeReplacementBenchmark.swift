@@ -7,13 +7,13 @@ import SystemPackage
 /// The program itself on a big practice cluster: plans to replace a node, and carries that out.
 ///
 /// `campaign [NODES PODS]`; by default 5,000 nodes with 150,000 pods.
-func benchmarkCampaign(arguments: [String]) async throws {
+func benchmarkNodeReplacement(arguments: [String]) async throws {
     let numbers = arguments.compactMap { Int($0) }
     let (nodes, pods) = numbers.count == 2 ? (numbers[0], numbers[1]) : (5_000, 150_000)
     let folder = FileManager.default.temporaryDirectory.appending(path: "benchmark-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let server = FakeAPIServer(cluster: try practiceCluster(nodes: nodes, pods: pods, in: folder))
+    let server = FakeAPIServer(cluster: try makeFakeCluster(nodes: nodes, pods: pods, in: folder))
     print("campaign: a node's replacement in a practice cluster of \(nodes) nodes and \(pods) pods, over HTTP")
     try await withThrowingTaskGroup(of: Void.self) { group in
         defer { group.cancelAll() }
@@ -35,7 +35,7 @@ func benchmarkCampaign(arguments: [String]) async throws {
 }
 
 /// One whose workloads have settled.
-func practiceCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubernetes {
+func makeFakeCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubernetes {
     let file = folder.appending(path: "snapshot.json")
     var maker = SnapshotGenerator(nodes: nodes, pods: pods)
     try maker.write(to: file)
@@ -44,7 +44,7 @@ func practiceCluster(nodes: Int, pods: Int, in folder: URL) throws -> FakeKubern
     let now = Instant(milliseconds: Int64(Date.now.timeIntervalSince1970 * 1_000))
     var cluster = FakeKubernetes(seed: 1, startingAt: now)
     for object in snapshot["items"]?.array ?? [] { cluster.create(object) }
-    cluster.settle()
+    cluster.advanceUntilIdle()
     return cluster
 }
 
@@ -63,7 +63,7 @@ struct ProgramUnderTest {
         try Data().write(to: output)
         let program = Bundle.main.executableURL?.deletingLastPathComponent().appending(path: "evenkeel").path ?? ""
         let clock = ContinuousClock()
-        let (start, before) = (clock.now, Self.children)
+        let (start, before) = (clock.now, Self.childProcessUsage)
         // Foundation's Process does not see the end of a program while an sshd that it has started still runs.
         let result = try await Subprocess.run(
             .path(FilePath(program)),
@@ -79,13 +79,13 @@ struct ProgramUnderTest {
         return BenchmarkMeasurement(
             name: name,
             count: count,
-            cpuSeconds: Self.children.cpu - before.cpu,
+            cpuSeconds: Self.childProcessUsage.cpu - before.cpu,
             wallSeconds: start.duration(to: clock.now) / .seconds(1),
-            peakMemory: Self.children.peak
+            peakMemory: Self.childProcessUsage.peak
         )
     }
 
-    private static var children: (cpu: Double, peak: Double) {
+    private static var childProcessUsage: (cpu: Double, peak: Double) {
         var usage = rusage()
         getrusage(RUSAGE_CHILDREN.rawValue, &usage)
         let seconds = { (time: timeval) in Double(time.tv_sec) + Double(time.tv_usec) / 1e6 }

@@ -6,7 +6,7 @@ struct OtherSSHClientsBenchmark {
     let options: SSHBenchmarkOptions
     private let folder: URL
     /// Those that stand beside ours at every number of targets: the bare client, and the command itself.
-    let constant: [ComparedSSHClient]
+    let baselines: [ComparedSSHClient]
     let others: [ComparedSSHClient]
 
     init(site: SSHBenchmarkTargets, options: SSHBenchmarkOptions) throws {
@@ -17,7 +17,7 @@ struct OtherSSHClientsBenchmark {
         let floor = folder.appending(path: "ssh-floor").path
         let isBuilt = Self.shell("cc -O2 -o \"$OUT\" \"$SOURCE\" -lssh2", ["OUT": floor, "SOURCE": source]) == 0
         let own = URL(filePath: "/proc/self/exe").resolvingSymlinksInPath().deletingLastPathComponent()
-        constant = [.floor(isBuilt ? floor : nil), .command(own.appending(path: "evenkeel").path)]
+        baselines = [.floor(isBuilt ? floor : nil), .command(own.appending(path: "evenkeel").path)]
         others = ComparedSSHClient.others
     }
 
@@ -27,7 +27,7 @@ struct OtherSSHClientsBenchmark {
     func run(_ count: Int, _ peers: [ComparedSSHClient]) throws -> [MeasuredSSHOperation: SSHBenchmarkRow] {
         let hosts = Array(site.hosts.prefix(count))
         var floor: [MeasuredSSHOperation: SSHBenchmarkRow] = [:]
-        for peer in peers where isThere(peer) {
+        for peer in peers where isInstalled(peer) {
             let environment = try environment(hosts)
             let (cost, failed) = measure(peer.line, environment)
             var rows = [row(peer, .first, count, failed, cost, units: Double(count) / 1_000)]
@@ -36,7 +36,7 @@ struct OtherSSHClientsBenchmark {
             }
             for row in rows {
                 row.show(besides: [:])
-                if peer.isFloor { floor[row.work] = row }
+                if peer.isBaseline { floor[row.work] = row }
             }
         }
         return floor
@@ -45,7 +45,7 @@ struct OtherSSHClientsBenchmark {
     func push(_ count: Int) throws {
         let hosts = Array(site.hosts.prefix(count))
         let file = try options.file(in: site.folder)
-        for peer in others where isThere(peer) {
+        for peer in others where isInstalled(peer) {
             guard let pushing = peer.pushing else { continue }
             var environment = try environment(hosts)
             environment["FILE"] = file
@@ -97,7 +97,7 @@ struct OtherSSHClientsBenchmark {
     }
 
     /// Whether a program is on the path; a name with spaces is asked itself.
-    private func isThere(_ peer: ComparedSSHClient) -> Bool {
+    private func isInstalled(_ peer: ComparedSSHClient) -> Bool {
         let question = peer.program.contains(" ") ? peer.program : "command -v '\(peer.program)'"
         if !peer.program.hasPrefix("cc "), Self.shell(question, [:]) == 0 { return true }
         print("\(peer.name): not installed (\(peer.program))")

@@ -50,7 +50,7 @@ private func plan(_ snapshot: URL, out: [Int]) throws {
         print(
             "  name order, \(size) at a time: \(order.batches) waves, \(order.rounds) rounds, "
                 + "\(order.evictions) evictions, \(order.everPending) pods Pending on the way, "
-                + "\(order.leftBehind) nodes never done (\(decimal(seconds)) CPU s)"
+                + "\(order.undrainedNodes) nodes never done (\(decimal(seconds)) CPU s)"
         )
     }
 }
@@ -62,16 +62,16 @@ private func plan(_ cluster: Cluster, out: Int, oneZone: Bool) {
         Waiver(rule: .barePod, subject: node, reason: "benchmark", expires: Instant(milliseconds: 1))
     }
     let policy = MaintenancePolicy(maxOut: .count(out), oneZoneAtATime: oneZone, defaultBudget: nil, waivers: waivers)
-    let campaign = PlanRequest(purpose: .service)
+    let campaign = PlanRequest(purpose: .maintenance)
     var plan: Plan?
     let planning = cpuSeconds {
-        plan = HopPlanner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
+        plan = HopPlanner(cluster: cluster, policy: policy, request: campaign, createdAt: now).plan()
     }
     guard let plan else { return }
     var claims = 0
     let verifying = cpuSeconds {
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
-        claims = verifier.brokenClaims(of: plan).count
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
+        claims = verifier.violations(of: plan).count
     }
     let (totals, bounds) = (plan.totals, plan.bounds)
     print(

@@ -37,7 +37,7 @@ private func measurePreflight(
     for (index, host) in site.hosts.prefix(count).enumerated() {
         cluster.create(.node(name: "node-\(index)", zone: "a", address: host))
     }
-    cluster.settle()
+    cluster.advanceUntilIdle()
     let server = FakeAPIServer(cluster: cluster)
     return try await withThrowingTaskGroup(of: Void.self) { group in
         defer { group.cancelAll() }

@@ -124,14 +124,16 @@ struct SSHBenchmark {
     func run() async throws {
         SSHBenchmarkRow.showHeader()
         let peers = try OtherSSHClientsBenchmark(site: site, options: options)
-        for count in options.targets { try await ours(count, beside: try peers.run(count, peers.constant)) }
+        for count in options.targets {
+            try await measureOwnClient(count, beside: try peers.run(count, peers.baselines))
+        }
         if options.push > 0 { try await push(Array(site.hosts.prefix(options.push))).show(besides: [:]) }
         for count in options.peers { _ = try peers.run(count, peers.others) }
         if options.push > 0, !options.peers.isEmpty { try peers.push(options.push) }
     }
 
     /// - Parameter rows: the bare client's, by what they measure.
-    private func ours(_ count: Int, beside rows: [MeasuredSSHOperation: SSHBenchmarkRow]) async throws {
+    private func measureOwnClient(_ count: Int, beside rows: [MeasuredSSHOperation: SSHBenchmarkRow]) async throws {
         let hosts = Array(site.hosts.prefix(count))
         try await first(hosts).show(besides: rows)
         if options.commands > 0 { try await reused(hosts).show(besides: rows) }

@@ -111,13 +111,13 @@ struct SSHResourceUsage {
         cost = UsageDelta(
             cpu: seconds(usage.ru_utime) + seconds(usage.ru_stime),
             wall: ProcessInfo.processInfo.systemUptime,
-            servers: site.serverID.flatMap(Self.processAndItsEnded)
+            servers: site.serverID.flatMap(Self.cpuSecondsWithChildren)
         )
         peakMebibytes = Double(usage.ru_maxrss) / 1_024
     }
 
     /// Of a process and the children it has seen the end of: fields 14 to 17 of proc_pid_stat(5).
-    private static func processAndItsEnded(_ id: Int32) -> Double? {
+    private static func cpuSecondsWithChildren(_ id: Int32) -> Double? {
         guard let text = try? String(contentsOfFile: "/proc/\(id)/stat", encoding: .utf8),
             let end = text.lastIndex(of: ")")
         else { return nil }

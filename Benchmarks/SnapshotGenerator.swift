@@ -105,9 +105,11 @@ struct SnapshotGenerator {
         var best: Int?
         for _ in 0..<64 {
             let node = random.below(nodeCount)
-            let room = free[node]
-            guard !taken.contains(node), room.cpu >= cpu, room.memory >= cpu * 3, room.pods > 0 else { continue }
-            if best.map({ free[$0].cpu < room.cpu }) ?? true { best = node }
+            let capacity = free[node]
+            guard !taken.contains(node), capacity.cpu >= cpu, capacity.memory >= cpu * 3, capacity.pods > 0 else {
+                continue
+            }
+            if best.map({ free[$0].cpu < capacity.cpu }) ?? true { best = node }
         }
         guard let best else { return nil }
         free[best] = (free[best].cpu - cpu, free[best].memory - cpu * 3, free[best].pods - 1)

@@ -12,7 +12,7 @@ import TestSupport
 ///
 /// Without a snapshot: a cluster of 30 nodes as a shop has it, with 3 out at once, and made ones of 60, 200 and 1,000 nodes
 /// with a tenth of them out.
-func benchmarkCampaignLength(arguments: [String]) async throws {
+func benchmarkRunDuration(arguments: [String]) async throws {
     if let snapshot = arguments.first {
         let seeds = option("--seeds", of: arguments).flatMap { Int($0) } ?? 20
         let maxOut = option("--out", of: arguments).flatMap { CountOrPercent($0) } ?? .percent(10)
@@ -38,18 +38,18 @@ private func option(_ name: String, of arguments: [String]) -> String? {
 
 /// One cluster, whose nodes are all to be served.
 private struct RunDurationComparison {
-    private let ground: SimulationInput
+    private let input: SimulationInput
     private let plan: Plan
     private let limit: Int
 
     /// - Parameter maxOut: how many nodes may be out at once.
     init(_ cluster: Cluster, maxOut: CountOrPercent) {
-        ground = SimulationInput(cluster)
+        input = SimulationInput(cluster)
         let policy = MaintenancePolicy(maxOut: maxOut, defaultBudget: nil)
         plan = Planner(
             cluster: cluster,
             policy: policy,
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: SimulatedCluster.start
         ).plan()
         limit = policy.nodesOut(of: cluster.nodes.count)
@@ -57,20 +57,22 @@ private struct RunDurationComparison {
 
     /// One campaign, beside the least that it could take.
     private struct SimulatedRunResult: Sendable {
-        var fleet: SimulatedCluster
+        var simulation: SimulatedCluster
         var isDone: Bool
-        var least: Double
+        var lowerBound: Double
 
-        var minutes: Double { isDone ? fleet.end.since(SimulatedCluster.start) / .seconds(60) : .infinity }
-        var ratio: Double { minutes * 60 / least }
+        var minutes: Double { isDone ? simulation.end.since(SimulatedCluster.start) / .seconds(60) : .infinity }
+        var ratio: Double { minutes * 60 / lowerBound }
     }
 
     private typealias DrainStrategy = @Sendable (SimulatedCluster) -> (SimulatedCluster, isDone: Bool)
 
     func measure(seeds: Int) async {
-        let pods = plan.nodes.compactMap(ground.node).reduce(0) { sum, node in sum + ground.home.count { $0 == node } }
+        let pods = plan.nodes.compactMap(input.node).reduce(0) { sum, node in
+            sum + input.initialNode.count { $0 == node }
+        }
         print(
-            "\(plan.nodes.count) of \(ground.cluster.nodes.count) nodes with \(pods) pods, \(limit) out at once, "
+            "\(plan.nodes.count) of \(input.cluster.nodes.count) nodes with \(pods) pods, \(limit) out at once, "
                 + "\(plan.waves.count) waves, \(seeds) times"
         )
         var table = TextTable([
@@ -87,11 +89,11 @@ private struct RunDurationComparison {
             (
                 "evenkeel, \(name)",
                 { fleet in
-                    let names = fleet.ground.cluster.nodes.map(\.name)
-                    let times = zip(names, fleet.times.earlier.map { Duration.seconds($0) })
+                    let names = fleet.input.cluster.nodes.map(\.name)
+                    let times = zip(names, fleet.times.previousMaintenance.map { Duration.seconds($0) })
                     let history = Dictionary(uniqueKeysWithValues: hasHistory ? Array(times) : [])
-                    let expected = ExpectedDurations(serviceByNode: history)
-                    let played = SimulatedRunBackend.play(
+                    let expected = ExpectedDurations(maintenanceByNode: history)
+                    let played = SimulatedRunBackend.simulate(
                         plan,
                         pace: pace,
                         drainAhead: ahead > 0 ? .count(ahead) : nil,
@@ -102,29 +104,29 @@ private struct RunDurationComparison {
                 }
             )
         }
-        var ways = [
+        var strategies = [
             ours("pace eager", .eager), ours("pace eager, second time", .eager, hasHistory: true),
             ours("a quarter drained ahead", .eager, ahead: max(1, limit / 4)), ours("pace wave", .wave),
         ]
-        ways += OtherToolStrategy.all.map { peer in (peer.name, { peer.play(plan, limit: limit, on: $0) }) }
-        for (name, way) in ways {
+        strategies += OtherToolStrategy.all.map { peer in (peer.name, { peer.simulate(plan, limit: limit, on: $0) }) }
+        for (name, strategy) in strategies {
             let cpu = ProcessResourceUsage.cpuSeconds
-            let outcomes = await outcomes(of: way, seeds: seeds)
+            let outcomes = await outcomes(of: strategy, seeds: seeds)
             table.add(
                 row(name, outcomes, pods: pods, cpu: ProcessResourceUsage.cpuSeconds - cpu).map { TextTable.Cell($0) }
             )
         }
         print(table.render(color: false))
-        print(unknowing(seeds: seeds) + "\n")
+        print(summaryWithoutHistory(seeds: seeds) + "\n")
     }
 
     /// Before the first campaign nobody knows the slow machines, and whoever starts one late waits for it.
-    private func unknowing(seeds: Int) -> String {
-        let nodes = plan.nodes.compactMap(ground.node)
+    private func summaryWithoutHistory(seeds: Int) -> String {
+        let nodes = plan.nodes.compactMap(input.node)
         let ratios = (1...UInt64(seeds)).flatMap { seed in
-            let least = RunDurationLowerBound(nodes, ground, SimulationScenario(ground, seed: seed), limit: limit)
+            let least = RunDurationLowerBound(nodes, input, SimulationScenario(input, seed: seed), limit: limit)
             var random = SplitMix(seed: seed)
-            return (1...50).map { _ in least.unknowing(using: &random) / least.seconds }
+            return (1...50).map { _ in least.secondsWithoutHistory(using: &random) / least.seconds }
         }.sorted()
         return String(
             format:
@@ -134,16 +136,16 @@ private struct RunDurationComparison {
         )
     }
 
-    private func outcomes(of way: @escaping DrainStrategy, seeds: Int) async -> [SimulatedRunResult] {
-        let (ground, limit) = (ground, limit)
+    private func outcomes(of strategy: @escaping DrainStrategy, seeds: Int) async -> [SimulatedRunResult] {
+        let (ground, limit) = (input, limit)
         let nodes = plan.nodes.compactMap(ground.node)
         return await withTaskGroup(of: SimulatedRunResult.self) { group in
             for seed in 1...UInt64(seeds) {
                 group.addTask {
                     let times = SimulationScenario(ground, seed: seed)
-                    let (fleet, isDone) = way(SimulatedCluster(ground, times))
+                    let (fleet, isDone) = strategy(SimulatedCluster(ground, times))
                     let least = RunDurationLowerBound(nodes, ground, times, limit: limit).seconds
-                    return SimulatedRunResult(fleet: fleet, isDone: isDone, least: least)
+                    return SimulatedRunResult(simulation: fleet, isDone: isDone, lowerBound: least)
                 }
             }
             return await group.reduce(into: []) { $0.append($1) }
@@ -160,10 +162,10 @@ private struct RunDurationComparison {
         let ratios = outcomes.map(\.ratio)
         return [
             name, String(format: "%.0f", share(outcomes.map(\.minutes), 0.5)),
-            String(format: "%.0f", share(outcomes.map { $0.least / 60 }, 0.5)),
+            String(format: "%.0f", share(outcomes.map { $0.lowerBound / 60 }, 0.5)),
             String(format: "%.2f", share(ratios, 0.5)), String(format: "%.2f", share(ratios, 0.9)),
-            String(format: "%.2f", mean { Double($0.fleet.evictions) } / Double(max(1, pods))),
-            String(format: "%.0f", mean(\.fleet.darkness)), "\(outcomes.count { !$0.isDone })",
+            String(format: "%.2f", mean { Double($0.simulation.evictions) } / Double(max(1, pods))),
+            String(format: "%.0f", mean(\.simulation.outageSeconds)), "\(outcomes.count { !$0.isDone })",
             String(format: "%.1f", cpu),
         ]
     }

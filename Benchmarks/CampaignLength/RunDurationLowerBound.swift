@@ -15,14 +15,14 @@ struct RunDurationLowerBound {
         let planned = Set(nodes)
         var onNode: [Int: [Int: [Int]]] = [:]
         var ofWorkload: [Int: [Int]] = [:]
-        for pod in ground.pods.indices where planned.contains(ground.home[pod]) {
-            let (node, workload) = (ground.home[pod], ground.workload[pod])
+        for pod in ground.pods.indices where planned.contains(ground.initialNode[pod]) {
+            let (node, workload) = (ground.initialNode[pod], ground.workload[pod])
             onNode[node, default: [:]][workload, default: []].append(pod)
             if !ground.isControlPlane[node] { ofWorkload[workload, default: []].append(pod) }
         }
         /// The last pods that a budget lets go need not be Ready again.
         func leaving(_ workload: Int, _ pods: [Int]) -> Double {
-            let allowed = pods.map { ground.mayMiss(with: $0) ?? .max }.max() ?? .max
+            let allowed = pods.map { ground.maxUnavailable(with: $0) ?? .max }.max() ?? .max
             let atOnce = max(1, min(allowed, pods.count))
             let readiness = pods.map { times.readiness(of: $0, visit: 0) }.sorted(by: >)
             let grace = pods.reduce(0) { $0 + times.grace(of: $1, visit: 0) }
@@ -32,25 +32,25 @@ struct RunDurationLowerBound {
             let drains = onNode[node, default: [:]].map { workload, pods in
                 max(leaving(workload, pods), pods.map { times.grace(of: $0, visit: 0) }.max() ?? 0)
             }
-            return times.service[node] + (drains.max() ?? 0)
+            return times.maintenance[node] + (drains.max() ?? 0)
         }
         workers = nodes.filter { !ground.isControlPlane[$0] }.map(out)
         controlPlane = nodes.filter { ground.isControlPlane[$0] }.map(out).reduce(0, +)
         self.limit = limit
         let budgets = ofWorkload.map { workload, pods in
-            leaving(workload, pods) + (pods.map { times.service[ground.home[$0]] }.min() ?? 0)
+            leaving(workload, pods) + (pods.map { times.maintenance[ground.initialNode[$0]] }.min() ?? 0)
         }
         let parts = [workers.reduce(0, +) / Double(limit), workers.max() ?? 0, budgets.max() ?? 0]
         seconds = controlPlane + (parts.max() ?? 0)
     }
 
     /// The same for everybody who does not know which machines are slow: each place is taken again at once, by any node.
-    func unknowing(using random: inout SplitMix) -> Double {
-        var places = Heap(repeatElement(0.0, count: limit))
+    func secondsWithoutHistory(using random: inout SplitMix) -> Double {
+        var slots = Heap(repeatElement(0.0, count: limit))
         var end = 0.0
         for length in workers.shuffled(using: &random) {
-            let back = (places.popMin() ?? 0) + length
-            places.insert(back)
+            let back = (slots.popMin() ?? 0) + length
+            slots.insert(back)
             end = max(end, back)
         }
         return max(seconds, controlPlane + end)

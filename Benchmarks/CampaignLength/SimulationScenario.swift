@@ -15,18 +15,18 @@ extension SimulationScenario {
             let usual = 240 * exp(bell() * log(3) / 1.645)
             return between(0, 1) < 0.015 ? 1800 : usual
         }
-        let grace = ground.pods.map { _ in (0..<Self.visits).map { _ in between(5, 30) } }
-        let readiness = ground.pods.map { _ in (0..<Self.visits).map { _ in between(10, 60) } }
-        let ties = (0..<Self.turns * nodes).map { _ in between(0, 1) }
+        let grace = ground.pods.map { _ in (0..<Self.samplesPerPod).map { _ in between(5, 30) } }
+        let readiness = ground.pods.map { _ in (0..<Self.samplesPerPod).map { _ in between(10, 60) } }
+        let ties = (0..<Self.tieBreakerRows * nodes).map { _ in between(0, 1) }
         let shuffled = Array(0..<nodes).shuffled(using: &random)
         // Mostly within a quarter of it.
         let earlier = service.map { $0 * exp(bell() / 4) }
         self.init(
-            service: service,
-            earlier: earlier,
+            maintenance: service,
+            previousMaintenance: earlier,
             grace: grace,
             readiness: readiness,
-            ties: ties,
+            tieBreakers: ties,
             shuffled: shuffled
         )
     }
@@ -34,8 +34,8 @@ extension SimulationScenario {
 
 extension SimulatedCluster {
     /// Seconds in which a workload of several pods had none.
-    var darkness: Double {
-        outages.filter { ground.replicas[$0.key] > 1 }.values.joined()
+    var outageSeconds: Double {
+        outages.filter { input.replicas[$0.key] > 1 }.values.joined()
             .reduce(0) { $0 + $1.upperBound.since($1.lowerBound) / .seconds(1) }
     }
 }

@@ -29,8 +29,8 @@ struct PlainWordsTests {
         for page in try Self.pages() {
             for passage in page.passages {
                 for wrong in ForbiddenWords.wrongNames(in: passage.words.map(\.text)) {
-                    let place = "\(page.path):\(passage.words[wrong.index].line)"
-                    Issue.record("\(place): \u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
+                    let location = "\(page.path):\(passage.words[wrong.index].line)"
+                    Issue.record("\(location): \u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
                 }
             }
         }
@@ -44,10 +44,10 @@ struct PlainWordsTests {
             for line in page.lines where ![.code, .screen].contains(line.kind) {
                 for match in line.text.matches(of: /\]\(([^)#]*)#?([^)]*)\)/) where !match.1.contains("://") {
                     let path = match.1.isEmpty ? page.path : Self.resolved(folder + match.1)
-                    let place = "\(page.path):\(line.number): \(match.0)"
+                    let location = "\(page.path):\(line.number): \(match.0)"
                     let file = Project.file(path).path
-                    #expect(FileManager.default.fileExists(atPath: file), "\(place)")
-                    if !match.2.isEmpty { #expect(anchors[path]?.contains(String(match.2)) == true, "\(place)") }
+                    #expect(FileManager.default.fileExists(atPath: file), "\(location)")
+                    if !match.2.isEmpty { #expect(anchors[path]?.contains(String(match.2)) == true, "\(location)") }
                 }
             }
         }

@@ -16,7 +16,7 @@ package final class APIServerWait: Sendable {
     }
 
     /// How long a run waits for the API. A control plane of one machine is away for as long as its reboot takes.
-    package static let limit: Duration = .seconds(3600)
+    package static let timeout: Duration = .seconds(3600)
     private static let retryInterval: Duration = .seconds(2)
     private static let noteInterval: Duration = .seconds(60)
 
@@ -57,9 +57,10 @@ package final class APIServerWait: Sendable {
         let line: String? = try state.withLock { state in
             let since = state.since ?? now
             state.since = since
-            if state.failure == nil, state.isInterrupted || now.since(since) >= Self.limit {
+            if state.failure == nil, state.isInterrupted || now.since(since) >= Self.timeout {
                 let end =
-                    state.isInterrupted ? "interrupted while" : "gave up after \(DurationFormatter.text(Self.limit)) of"
+                    state.isInterrupted
+                    ? "interrupted while" : "gave up after \(DurationFormatter.text(Self.timeout)) of"
                 state.failure = .unreachable(
                     "\(end) waiting for the API server\(steps); run this command again when it answers: \(error)"
                 )
@@ -67,7 +68,7 @@ package final class APIServerWait: Sendable {
             if let failure = state.failure { throw failure }
             if let last = state.lastNote, now.since(last) < Self.noteInterval { return nil }
             state.lastNote = now
-            let left = DurationFormatter.text((since + Self.limit).since(now))
+            let left = DurationFormatter.text((since + Self.timeout).since(now))
             return
                 "waiting for the API server to continue \(run), for up to \(left) (Ctrl-C ends the wait)\(steps): \(error)"
         }

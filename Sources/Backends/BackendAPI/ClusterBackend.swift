@@ -24,13 +24,13 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// The node as it is; nil where the cluster has none of this name.
     func readNode(_ name: String) async throws -> Node?
     /// Why a node that keeps its pods cannot be closed to new ones; nil where it can.
-    var cordonObjection: String? { get }
+    var cordonUnsupportedReason: String? { get }
     /// Makes the node schedulable again.
     ///
     /// - Parameter owner: whose cordon it must be; nil for one that names nobody.
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
     /// Why pods that were told to leave a node are still there, a sentence each.
-    func delays(on node: String) async throws -> [String]
+    func evictionDelays(on node: String) async throws -> [String]
 
     /// Who has the cluster; nil where nobody has.
     func lock() async throws -> ClusterLock?
@@ -46,11 +46,11 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// Where the records of unattended maintenance are kept.
     var maintenanceRecords: (any MaintenanceRecordStore)? { get }
     /// What replacing a node needs.
-    var register: (any NodeReplacementAPI)? { get }
+    var nodeReplacement: (any NodeReplacementAPI)? { get }
     /// What emptying a node without its machine needs.
-    var offNodes: (any PoweredOffNodeAPI)? { get }
+    var poweredOffNodes: (any PoweredOffNodeAPI)? { get }
     /// Where people who look at a node learn what is done to it.
-    var announcer: (any EventRecorder)? { get }
+    var eventRecorder: (any EventRecorder)? { get }
     /// What has to be on a machine before a pod can start there.
     var images: (any WorkloadImageSource)? { get }
     /// What the orchestrator tells of its own health.
@@ -64,13 +64,13 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
 
 /// An orchestrator has these parts only where it says so.
 extension ClusterBackend {
-    package var cordonObjection: String? { nil }
+    package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
     package var store: (any RunStateStore)? { nil }
     package var maintenanceRecords: (any MaintenanceRecordStore)? { nil }
-    package var register: (any NodeReplacementAPI)? { nil }
-    package var offNodes: (any PoweredOffNodeAPI)? { nil }
-    package var announcer: (any EventRecorder)? { nil }
+    package var nodeReplacement: (any NodeReplacementAPI)? { nil }
+    package var poweredOffNodes: (any PoweredOffNodeAPI)? { nil }
+    package var eventRecorder: (any EventRecorder)? { nil }
     package var images: (any WorkloadImageSource)? { nil }
     package var health: (any HealthSource)? { nil }
     package var snapshots: (any SnapshotSource)? { nil }
@@ -79,7 +79,7 @@ extension ClusterBackend {
 extension ClusterBackend {
     package func confirmLiveState() async throws { _ = try await isReady() }
     package func readNode(_ name: String) async throws -> Node? { try await snapshot().node(name) }
-    package func leaseTaken() async throws -> Instant? { try await lock()?.acquired }
+    package func leaseAcquireTime() async throws -> Instant? { try await lock()?.acquired }
 
     package func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
         try await uncordon(node: node, cordonedBy: owner)
@@ -88,7 +88,7 @@ extension ClusterBackend {
     /// Takes the cluster from the one that is called so; of a longer name, the first word is enough: the run's own.
     ///
     /// - Returns: as ``breakLock(of:)`` does.
-    package func breakLock(ofWhoIsCalled name: String) async throws -> String? {
+    package func breakLock(ofHolderNamed name: String) async throws -> String? {
         let holder = try await lock()?.holder ?? ""
         return try await breakLock(of: holder.hasPrefix("\(name) ") ? holder : name)
     }

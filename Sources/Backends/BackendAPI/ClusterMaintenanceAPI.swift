@@ -18,17 +18,17 @@ package protocol ClusterMaintenanceAPI: Sendable {
 
     /// Asks autoscalers to leave a node alone that is in work. What somebody else has asked of them stays, and an uncordon
     /// ends it.
-    func keepFromScaleDown(node: String) async throws
+    func disableScaleDown(node: String) async throws
 
     /// Everything that can move has left the node, and its machine is about to be worked on: ends what goes down with it in
     /// good order, as far as the orchestrator does not see to that by itself.
-    func vacate(node: String, owner: String) async throws
+    func closeForMaintenance(node: String, owner: String) async throws
 
     /// Makes the node schedulable again if `owner` had cordoned it, and takes the annotation away.
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome
 
     /// Takes back what was lent so that pods leave the node, for a drain that is given up; whose cordon there is stays.
-    func recall(node: String) async throws
+    func revertDrain(node: String) async throws
 
     /// Asks the Eviction API to let the pod with this UID go.
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome
@@ -40,22 +40,22 @@ package protocol ClusterMaintenanceAPI: Sendable {
 
     /// Puts the steering mark on the node, with an annotation that names `owner`; one that an earlier run of ours left
     /// there is taken over, and somebody else's is left as it is. A node that is gone is no failure.
-    func mark(node: String, owner: String) async throws
+    func addSteeringTaint(node: String, owner: String) async throws
 
     /// Takes the steering mark from the node, unless it is somebody else's.
-    func unmark(node: String) async throws
+    func removeSteeringTaint(node: String) async throws
 
     /// Waits until all that was given back takes pods again, where that needs a while. Whoever ends the wait before leaves the
     /// rest to who has the lease next.
     ///
     /// - Throws: `ControlError.unexpected` for what has not come back in its time.
-    func settle() async throws
+    func waitForReturningNodes() async throws
 
     /// Nodes that were given back and do not take pods yet, but will if somebody with the lease sees to it.
-    func returning() async throws -> [String]
+    func returningNodes() async throws -> [String]
 
     /// Somebody wants to end the run at once: whatever waits for pods elsewhere gives up, and leaves the rest to the next run.
-    func hurry()
+    func cancelWaits()
 
     /// Takes the cluster's lease, or renews it, for `holder`.
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome
@@ -63,30 +63,30 @@ package protocol ClusterMaintenanceAPI: Sendable {
     /// Since when the present holder has the lease: later than for every holder before, whatever the clocks say.
     ///
     /// - Returns: nil where nobody has it, or where the orchestrator keeps no such time.
-    func leaseTaken() async throws -> Instant?
+    func leaseAcquireTime() async throws -> Instant?
 
     /// Gives the lease back at once, if `holder` has it.
     func releaseLease(holder: String) async throws
 }
 
 extension ClusterMaintenanceAPI {
-    package func leaseTaken() async throws -> Instant? { nil }
-    package func keepFromScaleDown(node: String) async throws {}
-    package func vacate(node: String, owner: String) async throws {}
-    package func recall(node: String) async throws {}
-    package func settle() async throws {}
-    package func returning() async throws -> [String] { [] }
-    package func hurry() {}
+    package func leaseAcquireTime() async throws -> Instant? { nil }
+    package func disableScaleDown(node: String) async throws {}
+    package func closeForMaintenance(node: String, owner: String) async throws {}
+    package func revertDrain(node: String) async throws {}
+    package func waitForReturningNodes() async throws {}
+    package func returningNodes() async throws -> [String] { [] }
+    package func cancelWaits() {}
 
     /// Most schedulers know no preference among nodes.
-    package func mark(node: String, owner: String) async throws {}
-    package func unmark(node: String) async throws {}
+    package func addSteeringTaint(node: String, owner: String) async throws {}
+    package func removeSteeringTaint(node: String) async throws {}
 }
 
 extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
     /// What `body` tells, which is cancelled as soon as nobody listens any more.
     package static func following(
-        _ body: @escaping @Sendable (_ tell: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws -> Void
+        _ body: @escaping @Sendable (_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws -> Void
     ) -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         AsyncThrowingStream { continuation in
             let task = Task {
@@ -112,7 +112,7 @@ package enum ClusterWatchEvent: Sendable {
     /// Changes may have been missed, until the next `.snapshot`: from the given moment on, or from now.
     case interrupted(reason: String, since: Instant? = nil)
     /// All that happened before this moment has been told.
-    case answered(Instant)
+    case upToDate(Instant)
 }
 
 package enum CordonOutcome: Hashable, Sendable, Codable {

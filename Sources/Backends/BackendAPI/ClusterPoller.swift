@@ -6,8 +6,8 @@ import Synchronization
 package final class ClusterPoller: Sendable {
     private let time: any WallClock
     private let pause: Duration
-    private let known = Mutex<Cluster?>(nil)
-    private let due = Mutex<Instant?>(nil)
+    private let lastSnapshot = Mutex<Cluster?>(nil)
+    private let nextPoll = Mutex<Instant?>(nil)
 
     /// - Parameter pause: the least between two readings. A cluster that takes long to read is asked less often.
     package init(every pause: Duration, time: any WallClock) { (self.pause, self.time) = (pause, time) }
@@ -17,37 +17,37 @@ package final class ClusterPoller: Sendable {
     /// - Parameter read: hands over the cluster as soon as it has it, and may do more afterwards. If it throws
     ///   `ControlError.unreachable`, that is told once, and the next reading is a snapshot.
     package func poll(
-        telling tell: @escaping (ClusterWatchEvent) -> Void,
-        _ read: (_ saw: (Cluster) -> Void) async throws -> Void
+        emitting emit: @escaping (ClusterWatchEvent) -> Void,
+        _ read: (_ onRead: (Cluster) -> Void) async throws -> Void
     ) async throws {
-        if let due = due.withLock({ $0 }) { try await time.sleep(until: due) }
+        if let due = nextPoll.withLock({ $0 }) { try await time.sleep(until: due) }
         let began = time.now
         do {
             try await read { cluster in
                 guard let changes = remember(cluster).flatMap({ cluster.changes(since: $0) }) else {
-                    return tell(.snapshot(cluster))
+                    return emit(.snapshot(cluster))
                 }
-                if !changes.isEmpty { tell(.relisted(changes)) }
+                if !changes.isEmpty { emit(.relisted(changes)) }
             }
         } catch ClusterAPIError.unreachable(let reason) {
-            if remember(nil) != nil { tell(.interrupted(reason: reason)) }
+            if remember(nil) != nil { emit(.interrupted(reason: reason)) }
         }
         let now = time.now
-        due.withLock { $0 = now + max(pause, now.since(began) * 2) }
+        nextPoll.withLock { $0 = now + max(pause, now.since(began) * 2) }
     }
 
     /// Reads until there is something new.
     package func next(_ read: () async throws -> Cluster) async throws -> ClusterWatchEvent {
         while true {
-            var news: ClusterWatchEvent?
-            try await poll(telling: { news = $0 }) { saw in saw(try await read()) }
-            if let news { return news }
+            var event: ClusterWatchEvent?
+            try await poll(emitting: { event = $0 }) { onRead in onRead(try await read()) }
+            if let event { return event }
         }
     }
 
     /// - Returns: what was known before.
     private func remember(_ cluster: Cluster?) -> Cluster? {
-        known.withLock { known in
+        lastSnapshot.withLock { known in
             defer { known = cluster }
             return known
         }

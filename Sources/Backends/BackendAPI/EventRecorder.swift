@@ -3,15 +3,15 @@ package import ClusterModel
 /// Shows in the orchestrator's own tools what is done to the cluster's nodes.
 package protocol EventRecorder: Sendable {
     /// - Throws: if it cannot be told, for example for lack of rights. A run ignores that.
-    func announce(_ notice: NodeMaintenanceEvent) async throws
+    func recordEvent(_ notice: NodeMaintenanceEvent) async throws
 
     /// Whether the cluster's nodes have a place for signs of their maintenance.
-    func hasSigns() async throws -> Bool
+    func supportsConditions() async throws -> Bool
 
     /// Makes the node show exactly these signs of ours; none once its maintenance is over. What others have written stays.
     ///
     /// A node that is gone is no failure.
-    func show(_ signs: [MaintenanceCondition], on node: String) async throws
+    func setConditions(_ conditions: [MaintenanceCondition], on node: String) async throws
 }
 
 /// What people are told of a node, or of a workload with a pod on it.

@@ -12,7 +12,7 @@ package protocol HealthSource: Sendable {
     func configuration() async throws -> PreUpgradeClusterFacts
 
     /// Lets the server judge a pod of each workload, without making it.
-    func tryTemplates() async throws -> PodDryRunResult
+    func dryRunPodTemplates() async throws -> PodDryRunResult
 }
 
 /// Only Kubernetes retires versions of its API, keeps its configuration where everybody can read it, and judges pods before it
@@ -20,7 +20,7 @@ package protocol HealthSource: Sendable {
 extension HealthSource {
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
     package func configuration() async throws -> PreUpgradeClusterFacts { PreUpgradeClusterFacts() }
-    package func tryTemplates() async throws -> PodDryRunResult { PodDryRunResult() }
+    package func dryRunPodTemplates() async throws -> PodDryRunResult { PodDryRunResult() }
 }
 
 /// Whether the server would still take the pods that workloads make.
@@ -38,17 +38,17 @@ package struct HealthReport: Sendable {
     package var checks: [HealthCheck] = []
     /// The server's clock against ours; positive where it is ahead. Exact to about a second.
     package var clockSkew: Duration?
-    package var serverCertificateEnds: Instant?
-    package var clientCertificateEnds: Instant?
+    package var serverCertificateExpiry: Instant?
+    package var clientCertificateExpiry: Instant?
     package var deprecated: [DeprecatedAPI] = []
     /// The size of the database that the server keeps the cluster in; nil where it does not tell.
     package var databaseBytes: Int64?
     package var conditions: [NodeCondition] = []
     package var pods: [PodProblem] = []
     /// What the orchestrator's own rules make of the cluster, in words.
-    package var troubles: [HealthProblem] = []
+    package var problems: [HealthProblem] = []
     /// What could not be looked at, and why.
-    package var unseen: [String] = []
+    package var skippedChecks: [String] = []
 
     package init() {}
 
@@ -60,11 +60,11 @@ package struct HealthReport: Sendable {
         pods = cluster.pods.filter { !$0.isFinished && !$0.terminating && !$0.ready }.map {
             PodProblem(pod: $0.id, kind: $0.node == nil || $0.phase == .pending ? .pending : .unready, message: "")
         }
-        troubles = Self.lackingWorkloads(in: cluster) + Self.closedNodes(in: cluster)
+        problems = Self.missingPodProblems(in: cluster) + Self.cordonedNodeProblems(in: cluster)
     }
 
     /// Pods that are not there are none that could be unhealthy.
-    private static func lackingWorkloads(in cluster: Cluster) -> [HealthProblem] {
+    private static func missingPodProblems(in cluster: Cluster) -> [HealthProblem] {
         var (present, healthy): ([WorkloadID: Int], [WorkloadID: Int]) = ([:], [:])
         for pod in cluster.pods where !pod.isFinished && !pod.terminating {
             guard let id = pod.workload else { continue }
@@ -79,23 +79,23 @@ package struct HealthReport: Sendable {
                 "missing-pods",
                 count == 0 ? .broken : .warning,
                 "\(workload.id.namespace)/\(workload.id.name)",
-                "\(count) of \(wanted) \(cluster.terms.pod)s are healthy",
+                "\(count) of \(wanted) \(cluster.wording.pod)s are healthy",
                 fix: "bring hosts back that are out, or find out why it does not start"
             )
         }
     }
 
-    private static func closedNodes(in cluster: Cluster) -> [HealthProblem] {
+    private static func cordonedNodeProblems(in cluster: Cluster) -> [HealthProblem] {
         cluster.nodes.filter(\.unschedulable).map { node in
-            let way = "evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(node.cordonOwner ?? "nobody"))"
+            let command = "evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(node.cordonOwner ?? "nobody"))"
             return HealthProblem(
                 "closed-host",
                 .warning,
                 node.name,
-                "it is \(cluster.terms.cordoned) by \(node.cordonOwner ?? "somebody else")",
+                "it is \(cluster.wording.cordoned) by \(node.cordonOwner ?? "somebody else")",
                 fix: node.cordonOwner == nil
-                    ? "ask who did, then run `\(way)`"
-                    : "if no run is at work there: continue with `evenkeel resume`, undo with `evenkeel abort`, or run `\(way)`"
+                    ? "ask who did, then run `\(command)`"
+                    : "if no run is at work there: continue with `evenkeel resume`, undo with `evenkeel abort`, or run `\(command)`"
             )
         }
     }

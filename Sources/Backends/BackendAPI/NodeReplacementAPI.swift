@@ -8,10 +8,10 @@ package protocol NodeReplacementAPI: Sendable {
     /// have been deleted meanwhile.
     ///
     /// - Returns: what was new to it, as `label pool=gpu`.
-    func inherit(from node: String, by heir: String) async throws -> [String]
+    func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String]
 
     /// What `inherit` would bring, without doing it.
-    func inheritance(from node: String, for heir: String) async throws -> CustomNodeMetadata
+    func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata
 
     /// Deletes the Node object if `owner` has cordoned it; what people had given the node is kept for its heir.
     ///

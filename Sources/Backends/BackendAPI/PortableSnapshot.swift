@@ -13,7 +13,7 @@ package protocol PortableSnapshot: Sendable {
     /// The same cluster with other names for everything that people have named.
     ///
     /// - Returns: also each name with what stands for it, sorted.
-    func anonymous() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)])
+    func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)])
     /// The file's bytes.
     ///
     /// - Parameter version: of the orchestrator, in place of what it says.

@@ -5,16 +5,16 @@ package import ClusterModel
 package protocol PoweredOffNodeAPI: Sendable {
     /// Why this cluster cannot be told that a machine is off, so that only deleting its node removes its pods; nil where
     /// it can.
-    func objection(toMarkingIn cluster: Cluster) -> String?
+    func markingUnsupportedReason(in cluster: Cluster) -> String?
 
     /// Tells the cluster that the machine is off: it removes the pods that nobody can end there, and detaches their volumes.
-    func markOff(_ node: String, owner: String) async throws
+    func markOutOfService(_ node: String, owner: String) async throws
 
     /// Tells it so no more, if `owner` had.
-    func unmarkOff(_ node: String, owner: String) async throws
+    func unmarkOutOfService(_ node: String, owner: String) async throws
 
     /// What is still bound to the node: pods, without those of its own agents, and attached volumes.
-    func remains(on node: String) async throws -> (pods: [Pod], volumes: Int)
+    func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int)
 
     /// Deletes the node with this UID: the cluster forgets the machine, and removes what was left of its pods.
     func deleteNode(_ name: String, uid: String) async throws

@@ -9,7 +9,7 @@ extension ECSCluster: ClusterBackend {
     /// Evenkeel reads `agentConnected` every 5 s. AWS states no limit for how late it notices a lost agent.
     package var notReadyDelay: Duration { .seconds(10) }
 
-    package var cordonObjection: String? {
+    package var cordonUnsupportedReason: String? {
         "ECS places tasks on a host until it drains it: use `evenkeel drain`, which empties the host and keeps it closed"
     }
 
@@ -31,10 +31,10 @@ extension ECSCluster: ClusterBackend {
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let host = try await instance(node) else { return .gone }
         if host.owner != owner, host.isDraining || host.owner != nil { return .foreign(owner: host.owner) }
-        _ = returned.withLock { $0.remove(node) }
+        _ = uncordonedHosts.withLock { $0.remove(node) }
         if host.owner == owner { return .alreadyOurs }
         try await requireLease()
-        try await put(owner, on: host)
+        try await setOwner(owner, on: host)
         return .cordoned
     }
 
@@ -43,10 +43,10 @@ extension ECSCluster: ClusterBackend {
         if host.owner != owner { return .foreign(owner: host.owner) }
         try await requireLease()
         // First: an eviction elsewhere would drain the host again while its note is there.
-        _ = returned.withLock { $0.insert(node) }
-        if host.isDraining { try await set("ACTIVE", on: [host]) }
+        _ = uncordonedHosts.withLock { $0.insert(node) }
+        if host.isDraining { try await setStatus("ACTIVE", on: [host]) }
         // Last: a run that dies before finds the host by it.
-        if host.owner != nil { try await put(nil, on: host) }
+        if host.owner != nil { try await setOwner(nil, on: host) }
         return .uncordoned
     }
 
@@ -58,7 +58,7 @@ extension ECSCluster: ClusterBackend {
         guard let host = hosts.first(where: { $0.containerInstanceArn == task.containerInstanceArn }),
             host.isDraining || host.owner != nil
         else { return .denied(message: "the host of \(pod.name) is not in maintenance") }
-        try await drain(hosts.filter { $0.name == host.name || leavesWithRun($0) })
+        try await drain(hosts.filter { $0.name == host.name || isCordonedByCurrentRun($0) })
         if task.service == nil {
             return .denied(message: "\(pod.name) belongs to no service: ECS leaves it where it is until it ends")
         }
@@ -70,15 +70,15 @@ extension ECSCluster: ClusterBackend {
         guard let task = try await tasks([uid]).first, !task.isStopped else { return .gone }
         if task.isStopping { return .admitted }
         try await requireLease()
-        try await api.tell(
+        try await api.perform(
             "StopTask",
-            question { ($0.task, $0.reason) = (uid, "evenkeel: its host is in maintenance") }
+            request { ($0.task, $0.reason) = (uid, "evenkeel: its host is in maintenance") }
         )
         return .admitted
     }
 
     /// Tasks that run on each host go last, once all others have.
-    package func vacate(node: String, owner: String) async throws {
+    package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await instance(node), host.owner == owner else { return }
         try await drain([host])
         let end = time.now + .seconds(120)
@@ -88,15 +88,15 @@ extension ECSCluster: ClusterBackend {
     }
 
     /// What the services of tasks that are still there have said of late.
-    package func delays(on node: String) async throws -> [String] {
+    package func evictionDelays(on node: String) async throws -> [String] {
         guard let host = try await instance(node) else { return [] }
         let names = Set(try await liveTasks(on: host.containerInstanceArn).compactMap(\.service)).sorted()
         let since = Double(time.now.milliseconds) / 1000 - 900
         return try await services(names).compactMap { service in
-            let trouble = service.events?.first { event in
+            let problem = service.events?.first { event in
                 (event.createdAt ?? 0) > since && event.message.contains("unable")
             }
-            return trouble.map { "\(service.serviceName): \($0.message)" }
+            return problem.map { "\(service.serviceName): \($0.message)" }
         }
     }
 
@@ -108,10 +108,10 @@ extension ECSCluster: ClusterBackend {
 
     /// All hosts of the run that has the cluster leave at once, also after a resume. Others, such as those that a person has
     /// cordoned, wait until somebody drains them.
-    private func leavesWithRun(_ host: ContainerInstance) -> Bool {
+    private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
         guard let owner = host.owner, let holder = lease.fence.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")
-        return isOurs && !returned.withLock { $0.contains(host.name) }
+        return isOurs && !uncordonedHosts.withLock { $0.contains(host.name) }
     }
 
     private func drain(_ hosts: [ContainerInstance]) async throws {
@@ -119,31 +119,31 @@ extension ECSCluster: ClusterBackend {
         if open.isEmpty { return }
         try await requireLease()
         for start in stride(from: 0, to: open.count, by: 10) {
-            try await set("DRAINING", on: Array(open[start..<min(start + 10, open.count)]))
+            try await setStatus("DRAINING", on: Array(open[start..<min(start + 10, open.count)]))
         }
     }
 
     /// - Parameter hosts: ten at most.
-    private func set(_ status: String, on hosts: [ContainerInstance]) async throws {
+    private func setStatus(_ status: String, on hosts: [ContainerInstance]) async throws {
         struct Response: Decodable { var failures: [ECSFailure]? }
-        let question = question { ($0.containerInstances, $0.status) = (hosts.map(\.containerInstanceArn), status) }
-        let answer: Response = try await api.call("UpdateContainerInstancesState", question)
+        let request = request { ($0.containerInstances, $0.status) = (hosts.map(\.containerInstanceArn), status) }
+        let response: Response = try await api.call("UpdateContainerInstancesState", request)
         // A host that is gone by now is seen as such at the next look.
-        guard let failure = answer.failures?.first(where: { !$0.isMissing }) else { return }
-        throw ClusterAPIError.unexpected("AWS does not set a host to \(status): \(failure.words)")
+        guard let failure = response.failures?.first(where: { !$0.isMissing }) else { return }
+        throw ClusterAPIError.unexpected("AWS does not set a host to \(status): \(failure.text)")
     }
 
     /// - Parameter owner: nil takes the note away.
-    private func put(_ owner: String?, on host: ContainerInstance) async throws {
+    private func setOwner(_ owner: String?, on host: ContainerInstance) async throws {
         // With the whole ARN the kind of target is known.
         let attribute = ECSAttribute(
             name: ContainerInstance.ownerAttribute,
             value: owner,
             targetId: host.containerInstanceArn
         )
-        try await api.tell(
+        try await api.perform(
             owner == nil ? "DeleteAttributes" : "PutAttributes",
-            question { $0.attributes = [attribute] }
+            request { $0.attributes = [attribute] }
         )
     }
 }

@@ -11,7 +11,7 @@ private struct ECSLeaseStore: LeaseStore {
 
     let cluster: ECSCluster
     /// AWS writes whatever comes last.
-    let secondLook: Duration? = .seconds(2)
+    let recheckDelay: Duration? = .seconds(2)
 
     /// - Returns: the cluster's ARN beside the terms.
     func read() async throws -> (terms: LeaseRecord?, stored: String) {
@@ -20,7 +20,7 @@ private struct ECSLeaseStore: LeaseStore {
         guard parts.count == 4, let acquired = Instant(text: parts[1]), let renewed = Instant(text: parts[2]),
             let seconds = Int(parts[3])
         else { return (nil, seen.clusterArn) }
-        let holder = Self.plain(parts[0])
+        let holder = Self.unescaped(parts[0])
         return (
             LeaseRecord(holder: holder, acquired: acquired, renewed: renewed, duration: .seconds(seconds)),
             seen.clusterArn
@@ -29,13 +29,13 @@ private struct ECSLeaseStore: LeaseStore {
 
     func write(_ terms: LeaseRecord, over arn: String) async throws {
         let times = [terms.acquired, terms.renewed].compactMap { $0?.description }
-        let words = [Self.allowed(terms.holder)] + times + ["\(terms.duration.components.seconds)"]
-        let tag = ECSTag(key: Self.tag, value: words.joined(separator: " "))
-        try await cluster.api.tell("TagResource", ECSRequest(resourceArn: arn, tags: [tag]))
+        let fields = [Self.escaped(terms.holder)] + times + ["\(terms.duration.components.seconds)"]
+        let tag = ECSTag(key: Self.tag, value: fields.joined(separator: " "))
+        try await cluster.api.perform("TagResource", ECSRequest(resourceArn: arn, tags: [tag]))
     }
 
     func clear(_ arn: String) async throws {
-        try await cluster.api.tell("UntagResource", ECSRequest(resourceArn: arn, tagKeys: [Self.tag]))
+        try await cluster.api.perform("UntagResource", ECSRequest(resourceArn: arn, tagKeys: [Self.tag]))
     }
 
     /// Each request is repeated by itself, and no write fails for a conflict.
@@ -43,16 +43,16 @@ private struct ECSLeaseStore: LeaseStore {
 
     /// A tag takes letters, digits, spaces and `_.:/=+-@` only.
     /// Other characters are written as `=` and their number in two hexadecimal digits for each byte.
-    private static func allowed(_ text: String) -> String {
+    private static func escaped(_ text: String) -> String {
         text.utf8.map { byte in
             let character = Character(UnicodeScalar(byte))
-            let isFree = byte < 128 && (character.isLetter || character.isNumber || "_.:/+-@".contains(character))
-            return isFree ? String(character) : "=" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
+            let isAllowed = byte < 128 && (character.isLetter || character.isNumber || "_.:/+-@".contains(character))
+            return isAllowed ? String(character) : "=" + (byte < 16 ? "0" : "") + String(byte, radix: 16)
         }
         .joined()
     }
 
-    private static func plain(_ text: String) -> String {
+    private static func unescaped(_ text: String) -> String {
         var bytes: [UInt8] = []
         var rest = Array(text.utf8)[...]
         while let byte = rest.popFirst() {

@@ -12,7 +12,7 @@ package final class ECSCluster: Sendable {
     let time: any WallClock
     package let lease: LeaseManager
     /// Hosts that this process gives back, whose note may still be there.
-    let returned = Mutex<Set<String>>([])
+    let uncordonedHosts = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
     private let interfacesSeen = Mutex<[String: Int64]>([:])
 
@@ -38,17 +38,17 @@ package final class ECSCluster: Sendable {
     // MARK: Reading
 
     /// A question about this cluster.
-    func question(_ change: (inout ECSRequest) -> Void = { _ in }) -> ECSRequest {
-        var question = ECSRequest(cluster: name)
-        change(&question)
-        return question
+    func request(_ change: (inout ECSRequest) -> Void = { _ in }) -> ECSRequest {
+        var request = ECSRequest(cluster: name)
+        change(&request)
+        return request
     }
 
     func describe() async throws -> ECSClusterDescription {
         struct Response: Decodable { var clusters: [ECSClusterDescription]? }
-        let question = ECSRequest(clusters: [name], include: ["TAGS"])
-        let answer: Response = try await api.call("DescribeClusters", question)
-        guard let cluster = answer.clusters?.first, cluster.status != "INACTIVE" else {
+        let request = ECSRequest(clusters: [name], include: ["TAGS"])
+        let response: Response = try await api.call("DescribeClusters", request)
+        guard let cluster = response.clusters?.first, cluster.status != "INACTIVE" else {
             throw ClusterAPIError.refused("there is no ECS cluster \(name): are ecs.cluster and ecs.region right?")
         }
         return cluster
@@ -62,14 +62,14 @@ package final class ECSCluster: Sendable {
             var serviceArns: [String]?
             var nextToken: String?
         }
-        var question = question(change)
-        question.maxResults = 100
+        var request = request(change)
+        request.maxResults = 100
         var arns: [String] = []
         while true {
-            let page: ListPage = try await api.call(operation, question)
+            let page: ListPage = try await api.call(operation, request)
             arns += page.containerInstanceArns ?? page.taskArns ?? page.serviceArns ?? []
             guard let next = page.nextToken, !next.isEmpty else { return arns }
-            question.nextToken = next
+            request.nextToken = next
         }
     }
 
@@ -77,26 +77,26 @@ package final class ECSCluster: Sendable {
         // A machine whose agent has lost its data is registered once more, and its old registration stays without an agent.
         let hosts = Dictionary(
             try await registrations().map { ($0.name, $0) },
-            uniquingKeysWith: { $0.liveliness < $1.liveliness ? $1 : $0 }
+            uniquingKeysWith: { $0.registrationRank < $1.registrationRank ? $1 : $0 }
         )
         return hosts.values.sorted { $0.name < $1.name }
     }
 
     private func registrations() async throws -> [ContainerInstance] {
         struct Response: Decodable { var containerInstances: [ContainerInstance]? }
-        return try await inParts(try await arns("ListContainerInstances"), of: 100) { arns in
-            let question = self.question { $0.containerInstances = arns }
-            let answer: Response = try await self.api.call("DescribeContainerInstances", question)
-            return answer.containerInstances ?? []
+        return try await inBatches(try await arns("ListContainerInstances"), of: 100) { arns in
+            let request = self.request { $0.containerInstances = arns }
+            let response: Response = try await self.api.call("DescribeContainerInstances", request)
+            return response.containerInstances ?? []
         }
         .filter { $0.status != "INACTIVE" }
     }
 
     func tasks(_ arns: [String]) async throws -> [ECSTask] {
         struct Response: Decodable { var tasks: [ECSTask]? }
-        return try await inParts(arns, of: 100) { arns in
-            let answer: Response = try await self.api.call("DescribeTasks", self.question { $0.tasks = arns })
-            return answer.tasks ?? []
+        return try await inBatches(arns, of: 100) { arns in
+            let response: Response = try await self.api.call("DescribeTasks", self.request { $0.tasks = arns })
+            return response.tasks ?? []
         }
     }
 
@@ -111,9 +111,9 @@ package final class ECSCluster: Sendable {
 
     func services(_ names: [String]) async throws -> [ECSService] {
         struct Response: Decodable { var services: [ECSService]? }
-        return try await inParts(names, of: 10) { names in
-            let answer: Response = try await self.api.call("DescribeServices", self.question { $0.services = names })
-            return answer.services ?? []
+        return try await inBatches(names, of: 10) { names in
+            let response: Response = try await self.api.call("DescribeServices", self.request { $0.services = names })
+            return response.services ?? []
         }
     }
 
@@ -131,7 +131,7 @@ package final class ECSCluster: Sendable {
             services: services,
             definitions: try await definitions(wanted),
             managedProviders: Set(providers.filter { $0.managedInstancesProvider != nil }.map(\.name)),
-            scalingProviders: Set(providers.filter(\.scales).map(\.name))
+            scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
         let inUse = state.interfacesInUse
         // A host that has just come back runs none, and takes as many as before.
@@ -146,8 +146,8 @@ package final class ECSCluster: Sendable {
         struct Response: Decodable { var taskDefinition: TaskDefinition }
         let known = definitions.withLock { $0 }
         for arn in arns.subtracting(known.keys).sorted() {
-            let answer: Response = try await api.call("DescribeTaskDefinition", ECSRequest(taskDefinition: arn))
-            definitions.withLock { $0[arn] = answer.taskDefinition }
+            let response: Response = try await api.call("DescribeTaskDefinition", ECSRequest(taskDefinition: arn))
+            definitions.withLock { $0[arn] = response.taskDefinition }
         }
         return definitions.withLock { $0 }
     }
@@ -160,17 +160,17 @@ package final class ECSCluster: Sendable {
         struct Response: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)
         let found = await tryOrLog {
-            try await inParts(names.sorted(), of: 10) { names in
-                let question = ECSRequest(cluster: cluster, capacityProviders: names)
-                let answer: Response = try await self.api.call("DescribeCapacityProviders", question)
-                return answer.capacityProviders ?? []
+            try await inBatches(names.sorted(), of: 10) { names in
+                let request = ECSRequest(cluster: cluster, capacityProviders: names)
+                let response: Response = try await self.api.call("DescribeCapacityProviders", request)
+                return response.capacityProviders ?? []
             }
         }
         return found ?? []
     }
 
     /// AWS takes so many at once.
-    private func inParts<Value>(
+    private func inBatches<Value>(
         _ names: [String],
         of size: Int,
         _ body: ([String]) async throws -> [Value]

@@ -3,32 +3,32 @@ import CZlib
 /// The gzip format (RFC 1952), as `gunzip` reads it.
 package enum Gzip {
     /// How every such file begins.
-    package static let mark: [UInt8] = [0x1F, 0x8B]
+    package static let magicBytes: [UInt8] = [0x1F, 0x8B]
 
     struct ZlibError: Error {}
 
     /// zlib's largest window, and 16 for gzip's header and trailer (`zlib.h`).
-    private static let window: Int32 = 15 + 16
+    private static let windowBits: Int32 = 15 + 16
     /// Nothing that is kept here unpacks to more.
-    private static let longest = 1 << 26
+    private static let maxBytes = 1 << 26
 
     /// - Parameter level: from 1, the quickest, for what is packed again and again, to 9.
-    static func pack(_ bytes: [UInt8], level: Int32 = 1) throws -> [UInt8] {
+    static func compress(_ bytes: [UInt8], level: Int32 = 1) throws -> [UInt8] {
         var stream = z_stream()
         let size = Int32(MemoryLayout<z_stream>.size)
-        let begun = deflateInit2_(&stream, level, Z_DEFLATED, window, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
+        let begun = deflateInit2_(&stream, level, Z_DEFLATED, windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION, size)
         guard begun == Z_OK else { throw ZlibError() }
         defer { deflateEnd(&stream) }
-        let room = Int(deflateBound(&stream, uLong(bytes.count)))
-        return try run(&stream, bytes, room) { deflate($0, Z_FINISH) }
+        let capacity = Int(deflateBound(&stream, uLong(bytes.count)))
+        return try run(&stream, bytes, capacity) { deflate($0, Z_FINISH) }
     }
 
-    static func unpack(_ bytes: [UInt8]) throws -> [UInt8] {
+    static func decompress(_ bytes: [UInt8]) throws -> [UInt8] {
         // The last four bytes say how long the text is.
         let length = bytes.suffix(4).reversed().reduce(0) { $0 << 8 | Int($1) }
-        guard bytes.count >= 18, length <= longest else { throw ZlibError() }
+        guard bytes.count >= 18, length <= maxBytes else { throw ZlibError() }
         var stream = z_stream()
-        guard inflateInit2_(&stream, window, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
+        guard inflateInit2_(&stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
             throw ZlibError()
         }
         defer { inflateEnd(&stream) }
@@ -37,9 +37,9 @@ package enum Gzip {
     }
 
     /// Unpacks a file of any size, also one of several parts, as compressors write it that work side by side.
-    package static func unpackFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
+    package static func decompressFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
         var stream = z_stream()
-        guard inflateInit2_(&stream, window, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
+        guard inflateInit2_(&stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
             throw ZlibError()
         }
         defer { inflateEnd(&stream) }
@@ -50,9 +50,9 @@ package enum Gzip {
             let part = UnsafeRawBufferPointer(rebasing: rest.prefix(1 << 30))
             stream.next_in = UnsafeMutablePointer(mutating: part.bindMemory(to: UInt8.self).baseAddress)
             stream.avail_in = uInt(part.count)
-            let state = chunk.withUnsafeMutableBufferPointer { room in
-                stream.next_out = room.baseAddress
-                stream.avail_out = uInt(room.count)
+            let state = chunk.withUnsafeMutableBufferPointer { capacity in
+                stream.next_out = capacity.baseAddress
+                stream.avail_out = uInt(capacity.count)
                 return CZlib.inflate(&stream, Z_NO_FLUSH)
             }
             chunk.withUnsafeBufferPointer {
@@ -60,7 +60,7 @@ package enum Gzip {
             }
             rest = rest.dropFirst(part.count - Int(stream.avail_in))
             if state == Z_STREAM_END {
-                guard rest.starts(with: mark) else { return text }
+                guard rest.starts(with: magicBytes) else { return text }
                 inflateReset(&stream)
             } else if state != Z_OK {
                 throw ZlibError()
@@ -82,18 +82,18 @@ package enum Gzip {
     private static func run(
         _ stream: inout z_stream,
         _ bytes: [UInt8],
-        _ room: Int,
+        _ capacity: Int,
         _ work: (UnsafeMutablePointer<z_stream>) -> Int32
     ) throws -> [UInt8] {
         var input = bytes
         return try input.withUnsafeMutableBufferPointer { input in
-            try [UInt8](unsafeUninitializedCapacity: room) { output, count in
+            try [UInt8](unsafeUninitializedCapacity: capacity) { output, count in
                 stream.next_in = input.baseAddress
                 stream.avail_in = uInt(input.count)
                 stream.next_out = output.baseAddress
-                stream.avail_out = uInt(room)
+                stream.avail_out = uInt(capacity)
                 guard work(&stream) == Z_STREAM_END else { throw ZlibError() }
-                count = room - Int(stream.avail_out)
+                count = capacity - Int(stream.avail_out)
             }
         }
     }

@@ -10,13 +10,13 @@ enum MappedFile {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         if descriptor < 0 { throw failure() }
         defer { close(descriptor) }
-        var facts = stat()
-        if fstat(descriptor, &facts) != 0 { throw failure() }
-        guard facts.st_mode & S_IFMT == S_IFREG else {
+        var info = stat()
+        if fstat(descriptor, &info) != 0 { throw failure() }
+        guard info.st_mode & S_IFMT == S_IFREG else {
             let handle = FileHandle(fileDescriptor: descriptor, closeOnDealloc: false)
             return try (try handle.readToEnd() ?? Data()).withUnsafeBytes { try body($0, nil) }
         }
-        let size = Int(facts.st_size)
+        let size = Int(info.st_size)
         if size == 0 { return try body(UnsafeRawBufferPointer(start: nil, count: 0), nil) }
         guard let start = mmap(nil, size, PROT_READ, MAP_PRIVATE, descriptor, 0), start != MAP_FAILED else {
             throw failure()
@@ -34,14 +34,14 @@ enum MappedFile {
 /// They can still be read: the kernel brings them in again.
 final class MappedPageReleaser {
     private let start: UnsafeMutableRawPointer
-    private var due = MappedPageReleaser.step
+    private var nextReleaseOffset = MappedPageReleaser.step
     private static let step = 32 << 20
 
     init(start: UnsafeMutableRawPointer) { self.start = start }
 
     func release(before offset: Int) {
-        if offset < due { return }
-        madvise(start, due, MADV_DONTNEED)
-        due += Self.step
+        if offset < nextReleaseOffset { return }
+        madvise(start, nextReleaseOffset, MADV_DONTNEED)
+        nextReleaseOffset += Self.step
     }
 }

@@ -78,11 +78,11 @@ package struct Evenkeel: AsyncParsableCommand {
     /// Runs what the command line says and ends the program with the exit code that belongs to it.
     package static func runToExit() async -> Never {
         do {
-            let words = DeprecatedCLINames.renewed(arguments.others)
-            var command = try await asyncParseAsRoot(words)
+            let text = DeprecatedCLINames.modernized(arguments.others)
+            var command = try await asyncParseAsRoot(text)
             if !arguments.log.isEmpty {
                 let options = try LogOptions.parse(arguments.log)
-                try await CommandErrorHandler.reporting { try options.startLog(command: commandPath(in: words)) }
+                try await CommandErrorHandler.reporting { try options.startLog(command: commandPath(in: text)) }
             }
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
@@ -93,25 +93,25 @@ package struct Evenkeel: AsyncParsableCommand {
         } catch let code as ExitCode {
             exit(withError: code)
         } catch  where exitCode(for: error).isSuccess {
-            Console.screen(HelpShortener.shortened(fullMessage(for: error)))
+            Console.printStyled(HelpShortener.shortened(fullMessage(for: error)))
             exit()
         } catch {
             // What the parser says of wrong usage takes one line, as every other failure does.
             guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
-            var words = message(for: error).split(whereSeparator: \.isNewline).joined(separator: " ")
-            if words.hasSuffix(".") { words.removeLast() }
+            var text = message(for: error).split(whereSeparator: \.isNewline).joined(separator: " ")
+            if text.hasSuffix(".") { text.removeLast() }
             let path = commandPath(in: arguments.others)
             if path == [ExecCommand.configuration.commandName], !CommandLine.arguments.contains("--") {
-                words += ": what is to run there comes after --"
+                text += ": what is to run there comes after --"
             }
-            if let command = misspelt(behind: path) { words += ": did you mean `\(command)`?" }
-            Console.note("evenkeel: \(words): see `\((["evenkeel"] + path).joined(separator: " ")) --help`")
+            if let command = suggestedCommand(behind: path) { text += ": did you mean `\(command)`?" }
+            Console.printNote("evenkeel: \(text): see `\((["evenkeel"] + path).joined(separator: " ")) --help`")
             exit(withError: ExitCode(ExitStatus.usage.rawValue))
         }
     }
 
     /// The command that somebody may have meant who typed one that is not there.
-    private static func misspelt(behind path: [String]) -> String? {
+    private static func suggestedCommand(behind path: [String]) -> String? {
         let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
         return SpellingSuggestion.nearest(

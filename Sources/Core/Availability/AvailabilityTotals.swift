@@ -7,7 +7,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
     package var observed = Duration.zero
     package var unobserved = Duration.zero
     /// Time in which the thing may have been there: all but what somebody looked at without seeing it yet.
-    package var possible = Duration.zero
+    package var possibleLifetime = Duration.zero
     package var down = Duration.zero
     /// Of `down`, what belongs to outages that began in maintenance, up to the end of that.
     package var plannedDown = Duration.zero
@@ -39,18 +39,18 @@ package struct AvailabilityTotals: Hashable, Sendable {
         budgets: [HealthTimeline] = [],
         window: Interval,
         maintenance: [Interval],
-        looks: [Interval] = []
+        observedPeriods: [Interval] = []
     ) {
         belowBudget = budgets.flatMap { $0.belowWanted(in: window) }.union.duration
         plannedBelowBudget = Self.plannedBelow(budgets, in: window, maintenance)
-        let looked = own.map { [$0] } ?? budgets
-        unobserved = looked.flatMap { $0.unobservedSinceFirstStep(in: window) }.union.duration
+        let timelines = own.map { [$0] } ?? budgets
+        unobserved = timelines.flatMap { $0.unobservedSinceFirstStep(in: window) }.union.duration
         guard let own else { return }
         let before = Interval(
             from: window.start,
             to: max(window.start, min(own.steps.first?.at ?? window.end, window.end))
         )
-        possible = window.duration - looks.compactMap { $0.intersection(before) }.duration
+        possibleLifetime = window.duration - observedPeriods.compactMap { $0.intersection(before) }.duration
         observed = own.observed(in: window).duration
         let planned = own.plannedOutages(until: window.end, by: maintenance)
         plannedDown = planned.compactMap { $0.intersection(window) }.flatMap { own.down(in: $0) }.duration
@@ -78,7 +78,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
             self.outages += 1
             let isPlanned = outage.isPlanned(in: planned)
             plannedOutages += isPlanned ? 1 : 0
-            guard let repair = outage.repair else { continue }
+            guard let repair = outage.repairTime else { continue }
             repaired += repair
             repairs += 1
             plannedRepaired += isPlanned ? repair : .zero
@@ -94,7 +94,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
         var sum = left
         sum.observed += right.observed
         sum.unobserved += right.unobserved
-        sum.possible += right.possible
+        sum.possibleLifetime += right.possibleLifetime
         sum.down += right.down
         sum.plannedDown += right.plannedDown
         sum.belowBudget += right.belowBudget
@@ -120,7 +120,7 @@ extension AvailabilityTotals {
     package var unplannedOutages: Int { outages - plannedOutages }
 
     /// Observed time as a part of all time in which the thing may have been there.
-    package var coverage: Double? { share(min(observed, possible), of: possible) }
+    package var coverage: Double? { share(min(observed, possibleLifetime), of: possibleLifetime) }
     /// Observed time that was not down, as a part of all observed time.
     package var availability: Double? { share(observed - down, of: observed) }
 

@@ -32,11 +32,11 @@ package struct ErrorBudget: Hashable, Sendable {
     }
 
     /// Negative where more was spent than allowed.
-    package var left: Duration { allowed - spent }
+    package var remaining: Duration { allowed - spent }
 
     /// 1 where all of it is spent; nil where there is none.
     package var spentShare: Double? { allowed > .zero ? spent / allowed : nil }
 
     /// Holds where nothing was observed too.
-    package var isKept: Bool { spent <= allowed }
+    package var isMet: Bool { spent <= allowed }
 }

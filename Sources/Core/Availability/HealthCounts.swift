@@ -37,7 +37,7 @@ package struct HealthCounts: Sendable {
         var pods: [WorkloadID?: Int] = [:]
     }
 
-    private var members: [PodID: PodEntry] = [:]
+    private var podEntries: [PodID: PodEntry] = [:]
     private var replicas: [WorkloadID: Int?] = [:]
     private var healthy: [WorkloadID: Int] = [:]
     /// Its pods that have not finished.
@@ -71,7 +71,7 @@ package struct HealthCounts: Sendable {
             nodes[name] = nil
             touched.insert(.node(name))
         case .pod(let pod): put(pod)
-        case .podGone(let id, let uid): if members[id]?.uid == uid { remove(id) }
+        case .podGone(let id, let uid): if podEntries[id]?.uid == uid { remove(id) }
         case .workload(let workload): setReplicas(workload.replicas, of: workload.id)
         case .workloadGone(let id):
             replicas[id] = nil
@@ -81,7 +81,8 @@ package struct HealthCounts: Sendable {
             budgets[id.namespace]?[id] = nil
             selections[id] = nil
             touched.insert(.budget(id))
-        case .volume, .volumeGone, .volumeLimits, .devices, .namespace, .namespaceGone, .leaders, .serverBehaviour,
+        case .volume, .volumeGone, .volumeLimits, .devices, .namespace, .namespaceGone, .leaders,
+            .effectiveServerVersion,
             .quotas:
             break
         }
@@ -129,12 +130,12 @@ extension HealthCounts {
                 healthy: selection.healthy,
                 // Where no pod is wanted there is none to keep, whatever `minAvailable` says.
                 wanted: expected > 0 ? budget.rule.desiredHealthy(of: expected) : 0,
-                workloads: selection.pods.filter { isThere($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
+                workloads: selection.pods.filter { exists($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
             )
         }
     }
 
-    private func isThere(_ workload: WorkloadID?, pods: Int) -> Bool {
+    private func exists(_ workload: WorkloadID?, pods: Int) -> Bool {
         pods > 0 || workload.map { replicas[$0] != nil } ?? false
     }
 
@@ -151,7 +152,7 @@ extension HealthCounts {
 
 extension HealthCounts {
     private mutating func put(_ pod: Pod) {
-        if members[pod.id] != nil { remove(pod.id) }
+        if podEntries[pod.id] != nil { remove(pod.id) }
         let member = PodEntry(
             uid: pod.uid,
             workload: pod.workload,
@@ -159,13 +160,13 @@ extension HealthCounts {
             isFinished: pod.isFinished,
             labels: pod.labels
         )
-        members[pod.id] = member
+        podEntries[pod.id] = member
         inNamespace[pod.id.namespace, default: []].insert(pod.id)
         count(member, pod.id, by: 1)
     }
 
     private mutating func remove(_ id: PodID) {
-        guard let member = members.removeValue(forKey: id) else { return }
+        guard let member = podEntries.removeValue(forKey: id) else { return }
         inNamespace[id.namespace]?.remove(id)
         count(member, id, by: -1)
     }
@@ -204,7 +205,7 @@ extension HealthCounts {
         if let known, known.selector == budget.selector { return }
         selections[budget.id] = SelectedPods()
         for id in inNamespace[budget.id.namespace, default: []] {
-            guard let member = members[id], !member.isFinished else { continue }
+            guard let member = podEntries[id], !member.isFinished else { continue }
             if budget.selects(member.labels, in: id.namespace) { add(member, to: budget.id, by: 1) }
         }
     }

@@ -7,16 +7,16 @@ extension HealthTimeline {
     /// unobserved only while nobody looks, so time that two of them saw counts once.
     package static func merged(_ sources: [HealthTimeline]) -> HealthTimeline {
         guard sources.count != 1 else { return sources[0] }
-        let words = sources.enumerated().flatMap { source, timeline in
+        let entries = sources.enumerated().flatMap { source, timeline in
             timeline.steps.enumerated().map { (at: $0.element.at, source: source, order: $0.offset, step: $0.element) }
         }.sorted { ($0.at, $0.source, $0.order) < ($1.at, $1.source, $1.order) }
         var latest = [Step?](repeating: nil, count: sources.count)
         var merged: [Step] = []
-        for (index, word) in words.enumerated() {
-            latest[word.source] = word.step
-            if index + 1 < words.count, words[index + 1].at == word.at { continue }
-            let step = newest(of: latest, at: word.at)
-            if merged.last.map({ !$0.saysTheSame(as: step) }) ?? true { merged.append(step) }
+        for (index, entry) in entries.enumerated() {
+            latest[entry.source] = entry.step
+            if index + 1 < entries.count, entries[index + 1].at == entry.at { continue }
+            let step = newest(of: latest, at: entry.at)
+            if merged.last.map({ !$0.hasSameValues(as: step) }) ?? true { merged.append(step) }
         }
         return HealthTimeline(merged)
     }
@@ -26,14 +26,14 @@ extension HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
         let known = Interval(from: first.at, to: last.at + .milliseconds(1))
-        return merged.withoutEchoes(in: sources.flatMap { $0.observed(in: known) }.overlaps)
+        return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observed(in: known) }.overlaps)
     }
 
     /// The same where several observers looked in these times.
     ///
     /// Pods often end one after another. Who is late still tells of some when the others have seen the last one end: that is
     /// no recovery.
-    package func withoutEchoes(in times: [Interval]) -> HealthTimeline {
+    package func withoutFalseRecoveries(in times: [Interval]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [Step] = []
         for (index, step) in steps.enumerated() {
@@ -49,13 +49,13 @@ extension HealthTimeline {
 
     /// When it is down again, if that is at once.
     private func downSoon(after index: Int) -> Instant? {
-        let lateness = Duration.seconds(2)
-        let soon = steps[(index + 1)...].prefix { $0.at.since(steps[index].at) < lateness }
+        let maxLag = Duration.seconds(2)
+        let soon = steps[(index + 1)...].prefix { $0.at.since(steps[index].at) < maxLag }
         return soon.first(where: \.isDown)?.at
     }
 
-    private static func newest(of words: [Step?], at instant: Instant) -> Step {
-        let seen = words.compactMap(\.self).filter(\.observed)
+    private static func newest(of entries: [Step?], at instant: Instant) -> Step {
+        let seen = entries.compactMap(\.self).filter(\.observed)
         guard let newest = seen.max(by: { ($0.at, -$0.healthy) < ($1.at, -$1.healthy) }) else {
             return Step(at: instant, healthy: 0, wanted: 0, observed: false)
         }
@@ -65,25 +65,25 @@ extension HealthTimeline {
     /// The same where somebody looked in these spans only, each of which began with a look at everything.
     ///
     /// What did not change over a gap has no step of its own after it: the look at the next span's begin confirms it.
-    package func seen(in spans: [Interval]) -> HealthTimeline {
+    package func restricted(to spans: [Interval]) -> HealthTimeline {
         var kept: [Step] = []
         var next = 0
-        var holding: Step?
+        var current: Step?
         for span in spans.union {
             while next < steps.count, steps[next].at <= span.start {
-                holding = steps[next]
+                current = steps[next]
                 next += 1
             }
-            if var step = holding {
+            if var step = current {
                 step.at = span.start
                 kept.append(step)
             }
             while next < steps.count, steps[next].at < span.end {
                 kept.append(steps[next])
-                holding = steps[next]
+                current = steps[next]
                 next += 1
             }
-            if holding != nil { kept.append(Step(at: span.end, healthy: 0, wanted: 0, observed: false)) }
+            if current != nil { kept.append(Step(at: span.end, healthy: 0, wanted: 0, observed: false)) }
         }
         return HealthTimeline(kept)
     }
@@ -103,7 +103,7 @@ extension HealthTimeline {
 }
 
 extension HealthTimeline.Step {
-    func saysTheSame(as other: Self) -> Bool {
+    func hasSameValues(as other: Self) -> Bool {
         guard observed, other.observed else { return observed == other.observed }
         return healthy == other.healthy && wanted == other.wanted
     }

@@ -39,10 +39,10 @@ extension [Interval] {
     /// The moments that lie in more than one of them.
     package var overlaps: [Interval] {
         var common: [Interval] = []
-        var reach: Instant?
+        var latestEnd: Instant?
         for interval in filter({ !$0.isEmpty }).sorted(by: { $0.start < $1.start }) {
-            if let reach { common.append(Interval(from: interval.start, to: Swift.min(interval.end, reach))) }
-            reach = Swift.max(reach ?? interval.end, interval.end)
+            if let latestEnd { common.append(Interval(from: interval.start, to: Swift.min(interval.end, latestEnd))) }
+            latestEnd = Swift.max(latestEnd ?? interval.end, interval.end)
         }
         return common.union
     }

@@ -14,14 +14,14 @@ package struct Outage: Hashable, Sendable {
     /// It was seen to end, be it after the window.
     package var isOver: Bool
     /// All the time in which it was seen down, also before the window; nil where it did not end in the window.
-    package var repair: Duration?
+    package var repairTime: Duration?
 
     package init(start: Instant, end: Instant, down: Duration, isOver: Bool) {
         self.start = start
         self.end = end
         self.down = down
         self.isOver = isOver
-        repair = isOver ? down : nil
+        repairTime = isOver ? down : nil
     }
 }
 
@@ -30,10 +30,10 @@ extension HealthTimeline {
     ///
     /// Whether one is over, and how long its repair took, the steps around the window tell.
     package func outages(in window: Interval) -> [Outage] {
-        episodes(until: window.end).compactMap { $0.cut(to: window) }
+        unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
-    private func episodes(until end: Instant) -> [FullLengthOutage] {
+    private func unclippedOutages(until end: Instant) -> [FullLengthOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
         // The last step has a length too, so that it can end an outage.
         let known = Interval(from: first.at, to: max(end, last.at + .milliseconds(1)))
@@ -59,11 +59,11 @@ private struct FullLengthOutage {
     var isOver = false
 
     /// Nil where it was not seen down in the window.
-    func cut(to window: Interval) -> Outage? {
+    func clipped(to window: Interval) -> Outage? {
         let parts = down.compactMap { $0.intersection(window) }
         guard let first = parts.first, let last = parts.last, let end = down.last?.end else { return nil }
         var outage = Outage(start: first.start, end: last.end, down: parts.duration, isOver: isOver)
-        outage.repair = isOver && end <= window.end ? down.duration : nil
+        outage.repairTime = isOver && end <= window.end ? down.duration : nil
         return outage
     }
 }

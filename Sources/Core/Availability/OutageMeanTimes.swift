@@ -4,7 +4,7 @@ import ClusterModel
 package enum OutageMeanTimes {
     /// MTTR: the mean observed length of the outages that ended.
     package static func toRepair(_ outages: some Sequence<Outage>) -> Duration? {
-        mean(outages.compactMap(\.repair))
+        mean(outages.compactMap(\.repairTime))
     }
 
     /// MTBF: the mean time from the start of an outage to the start of the next one of the same thing.

@@ -39,8 +39,8 @@ package struct ProbeResultCounts: Hashable, Sendable {
         self.start = start
     }
 
-    package mutating func count(_ look: ProbeResult) {
-        switch look {
+    package mutating func count(_ result: ProbeResult) {
+        switch result {
         case .good(let latency):
             good += 1
             self.latency.record(latency)
@@ -66,24 +66,24 @@ package struct ProbeRecord: Hashable, Sendable {
     /// One healthy of one wanted while it is up.
     package var timeline: HealthTimeline
     /// By the begin of each time down, how long before it the last good look was.
-    package var leads: [Instant: Duration]
+    package var timesSinceLastSuccess: [Instant: Duration]
     /// Nil where looks are not counted.
-    package var looks: ProbeResultCounts?
+    package var counts: ProbeResultCounts?
 
     /// - Parameter sources: the times of each process that looked, each in the order of time.
-    package init(_ id: ProbeID, sources: [[ProbeUpOrDownPeriod]], looks: ProbeResultCounts? = nil) {
+    package init(_ id: ProbeID, sources: [[ProbeUpOrDownPeriod]], counts: ProbeResultCounts? = nil) {
         self.id = id
-        self.looks = looks
+        self.counts = counts
         timeline = sources.isEmpty ? HealthTimeline([]) : .merged(sources.map(HealthTimeline.init(probed:)))
-        leads = Dictionary(
-            sources.joined().filter { !$0.isUp }.map { ($0.start, $0.lead) },
+        timesSinceLastSuccess = Dictionary(
+            sources.joined().filter { !$0.isUp }.map { ($0.start, $0.sinceLastSuccess) },
             uniquingKeysWith: min
         )
     }
 
     /// The most that these outages can have lasted: each from the last good look before it.
-    package func longestDown(_ outages: [Outage]) -> Duration {
-        outages.reduce(.zero) { $0 + $1.down + leads[$1.start, default: .zero] }
+    package func maxPossibleDowntime(_ outages: [Outage]) -> Duration {
+        outages.reduce(.zero) { $0 + $1.down + timesSinceLastSuccess[$1.start, default: .zero] }
     }
 }
 

@@ -16,13 +16,13 @@ package struct ProbeUpOrDownPeriod: Hashable, Sendable {
     package var end: Instant
     package var isUp: Bool
     /// How long before a failed look the last good one was begun; zero where none came before, and of time up.
-    package var lead: Duration
+    package var sinceLastSuccess: Duration
 
-    package init(start: Instant, end: Instant, isUp: Bool, lead: Duration = .zero) {
+    package init(start: Instant, end: Instant, isUp: Bool, sinceLastSuccess: Duration = .zero) {
         self.start = start
         self.end = end
         self.isUp = isUp
-        self.lead = lead
+        self.sinceLastSuccess = sinceLastSuccess
     }
 }
 
@@ -32,27 +32,27 @@ package struct ProbeUpOrDownPeriod: Hashable, Sendable {
 /// first good one after it. Where the next look comes later than two intervals after the one before, nobody looked
 /// meanwhile: the time between is a gap, and so is that after a missed look.
 package struct ProbeUpOrDownPeriodBuilder: Sendable {
-    private let longestStep: Duration
+    private let maxPause: Duration
     private var current: ProbeUpOrDownPeriod?
     private var lastGood: Instant?
     private var changed: [ProbeUpOrDownPeriod] = []
 
     package init(every interval: Duration) {
-        longestStep = interval * 2
+        maxPause = interval * 2
     }
 
     /// Takes what the look that was begun at this moment found, in the order in which looks were begun.
-    package mutating func take(_ look: ProbeResult, at instant: Instant) {
+    package mutating func add(_ result: ProbeResult, at instant: Instant) {
         // A clock that was set back lives no second twice.
         let at = current.map { max($0.end, instant) } ?? instant
-        if let before = current, at.since(before.end) > longestStep { breakOff() }
+        if let before = current, at.since(before.end) > maxPause { beginGap() }
         current?.end = at
-        guard look != .missed else { return breakOff() }
-        let isUp = look != .failed
+        guard result != .missed else { return beginGap() }
+        let isUp = result != .failed
         if current?.isUp != isUp {
             close()
             let lead = isUp ? .zero : lastGood.map { at.since($0) } ?? .zero
-            current = ProbeUpOrDownPeriod(start: at, end: at, isUp: isUp, lead: lead)
+            current = ProbeUpOrDownPeriod(start: at, end: at, isUp: isUp, sinceLastSuccess: lead)
         }
         if isUp { lastGood = at }
     }
@@ -63,7 +63,7 @@ package struct ProbeUpOrDownPeriodBuilder: Sendable {
         return changed + (current.map { [$0] } ?? [])
     }
 
-    private mutating func breakOff() {
+    private mutating func beginGap() {
         close()
         lastGood = nil
     }
@@ -87,12 +87,12 @@ package struct ProbeResultQueue: Sendable {
     }
 
     /// What this look has ended brings, the earliest first: itself, and those behind it that waited for it.
-    package mutating func end(_ number: Int, _ look: ProbeResult) -> [(at: Instant, look: ProbeResult)] {
-        begun[number - passed].look = look
+    package mutating func end(_ number: Int, _ result: ProbeResult) -> [(at: Instant, look: ProbeResult)] {
+        begun[number - passed].look = result
         var ready: [(at: Instant, look: ProbeResult)] = []
         for entry in begun {
-            guard let look = entry.look else { break }
-            ready.append((entry.at, look))
+            guard let result = entry.look else { break }
+            ready.append((entry.at, result))
         }
         begun.removeFirst(ready.count)
         passed += ready.count

@@ -53,7 +53,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     func limit(of release: Version?) -> MaxKubernetesVersion {
         if releases.isEmpty { return .unlimited }
         guard let release else { return .unknown }
-        if let first = noLimitFrom.flatMap({ Version($0) }), !first.isOfLaterMinor(than: release) { return .unlimited }
+        if let first = noLimitFrom.flatMap({ Version($0) }), !first.hasLaterMinor(than: release) { return .unlimited }
         let rows = rows
         let ofMinor = rows.filter { $0.release.minorsAhead(of: release) == 0 }
         let own = ofMinor.first { $0.release.patch == release.patch } ?? ofMinor.first { $0.release.patch == nil }

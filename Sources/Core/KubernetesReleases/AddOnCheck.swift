@@ -18,7 +18,7 @@ package struct AddOnCheck: Sendable {
 
     /// - Parameter isManaged: no node of the cluster serves the API.
     package init(_ cluster: Cluster, isManaged: Bool, table: AddOnTable = .standard) {
-        for running in cluster.evidence.addOns.sorted(by: { $0.description < $1.description }) {
+        for running in cluster.upgradeCheckData.addOns.sorted(by: { $0.description < $1.description }) {
             guard let row = table.byName[running.name], isManaged || row.bundled != true else { continue }
             let limit = row.limit(of: running.release)
             if let distribution = Self.distribution(upgrading: running, limit, in: cluster) {
@@ -39,8 +39,8 @@ package struct AddOnCheck: Sendable {
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
         // Later stops of a plan still show the add-on's first release, so the lag is counted from where the plan began.
-        let firstStop = cluster.evidence.passedMinors.values.joined().min()
-        let start = min(present.minor, firstStop.map { $0 - 1 } ?? present.minor)
+        let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
+        let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
         switch limit {
         case .stated(let minor), .atMost(let minor, _):
             return start - minor > usualLagOfDistribution ? nil : distribution

@@ -1,7 +1,7 @@
 /// Which systems have version 1 of control groups unless somebody has changed that.
 enum CgroupDefaults {
     /// - Parameter image: as a node names its system.
-    static func areOld(on image: String) -> Bool { systems.contains(where: "\(image) ".hasPrefix) }
+    static func usesV1(on image: String) -> Bool { systems.contains(where: "\(image) ".hasPrefix) }
 
     private static let systems: [String] =
         suse + [

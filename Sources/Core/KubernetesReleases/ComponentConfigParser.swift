@@ -45,10 +45,10 @@ package enum ComponentConfigParser {
         var found: [ComponentArgument] = []
 
         /// Anchors that name one another can make a small file grow without end.
-        private static let most = 10_000
+        private static let maxArguments = 10_000
 
         mutating func read(_ value: Yams.Node, of component: String, at path: String) {
-            if found.count > Self.most { return }
+            if found.count > Self.maxArguments { return }
             if component == "kubeadm", let other = sections[path] { return readExtra(value, of: other) }
             switch value {
             case .scalar(let scalar):
@@ -60,7 +60,7 @@ package enum ComponentConfigParser {
                     let gates = members.compactMap { pair in
                         pair.key.scalar.map { "\($0.string)=\(pair.value.scalar?.string ?? "")" }
                     }
-                    return add(component, ComponentArgument.gates, gates.joined(separator: ","))
+                    return add(component, ComponentArgument.featureGates, gates.joined(separator: ","))
                 }
                 for (key, value) in members {
                     let name = key.scalar?.string ?? ""
@@ -95,8 +95,8 @@ extension ComponentArgument {
 
     /// What of it matters to any release: of most only that it is there, as values may be secrets. Nil where nothing does.
     package var trimmed: ComponentArgument? {
-        if [Self.controlGroups, Self.refusesOldGroups, Self.emulatedVersion].contains(name) { return self }
-        let facts = ReleaseTable.kubernetes.facts(about: self)
+        if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
+        let facts = ReleaseTable.kubernetes.changes(affecting: self)
         if facts.isEmpty { return nil }
         var argument = self
         if let folder = facts.lazy.compactMap({ $0.when?.under }).first {

@@ -5,26 +5,26 @@ package struct EmulationFlags: Sendable {
     /// The oldest version that a flag names.
     package let version: Version
     /// The nodes and configuration objects that have the flag, sorted.
-    package let places: [String]
+    package let locations: [String]
 
     /// What to do if no trial is open.
-    package static let removal =
+    package static let removalFix =
         "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, on one node at a time; "
         + "with kubeadm it stands in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"
 
     /// - Returns: nil if the cluster shows no such flag.
     package init?(in cluster: Cluster) {
-        let flags = cluster.evidence.arguments.filter { $0.name == ComponentArgument.emulatedVersion }
+        let flags = cluster.upgradeCheckData.arguments.filter { $0.name == ComponentArgument.emulatedVersion }
         // The value is `1.33` or `kube=1.33`.
         let named = flags.compactMap { $0.value.split(separator: "=").last.flatMap { Version($0) } }
         guard let version = (named + [cluster.emulatedVersion].compactMap(\.self)).min() else { return nil }
         self.version = version
-        places = Set(flags.compactMap { $0.node ?? $0.source }).sorted()
+        locations = Set(flags.compactMap { $0.node ?? $0.source }).sorted()
     }
 
     /// As `the control plane has --emulated-version=1.33 (cp-1, cp-2)`.
     package var summary: String {
         "the control plane has --emulated-version=\(version.major).\(version.minor)"
-            + (places.isEmpty ? "" : " (\(places.joined(separator: ", ")))")
+            + (locations.isEmpty ? "" : " (\(locations.joined(separator: ", ")))")
     }
 }

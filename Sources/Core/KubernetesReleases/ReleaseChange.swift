@@ -118,17 +118,17 @@ extension ReleaseChange {
     /// What it means for an upgrade.
     package enum Severity: Hashable, Sendable {
         /// Something does not start, or the upgrade stops half-way.
-        case stops
-        case warns
-        case informs
+        case blocking
+        case warning
+        case info
     }
 
-    package var weight: Severity {
+    package var severity: Severity {
         // A cloud's own controllers have releases of their own, and do not change with the nodes.
-        if component == "cloud-controller-manager" { return .warns }
-        if stops == false { return .informs }
+        if component == "cloud-controller-manager" { return .warning }
+        if stops == false { return .info }
         let isOfArguments = kind == .gate && when == nil || kind == .flag || kind == .configuration || isEtcdArgument
-        return stops == true || stored == true || isOfArguments ? .stops : .warns
+        return stops == true || stored == true || isOfArguments ? .blocking : .warning
     }
 
     private var isEtcdArgument: Bool { kind == .etcd && name.hasPrefix("--") }
@@ -137,25 +137,25 @@ extension ReleaseChange {
     package func isCrossed(from old: Int?, to new: Int) -> Bool { minor <= new && (old.map { $0 < minor } ?? true) }
 
     /// Whether it is about nodes, and not about objects or those who write them.
-    package var isOfNodes: Bool {
+    package var affectsNodes: Bool {
         kind != .api && kind != .volume && when?.objects == nil && when?.pods == nil && when?.addOn == nil
     }
 
     /// Whether it is about the etcd cluster as a whole: one old member puts all members at risk.
-    package var isOfAllMembers: Bool { when?.member != nil }
+    package var affectsAllEtcdMembers: Bool { when?.member != nil }
 
     /// What a waiver may call it: its name, without spaces.
     package var subject: String { name.split(separator: " ").joined(separator: "-") }
 
     /// What people do about it.
     package var advice: String {
-        let advice = remedy ?? usualRemedy
+        let advice = remedy ?? defaultRemedy
         let isReplaced = [.api, .configuration, .flag].contains(kind)
         guard isReplaced, let successor, !advice.contains(successor) else { return advice }
         return "\(advice); in its place: \(successor)"
     }
 
-    private var usualRemedy: String {
+    private var defaultRemedy: String {
         switch kind {
         case .gate:
             set == nil ? "take it out of --feature-gates and featureGates" : "take it out, or set it to its default"

@@ -13,11 +13,11 @@ package struct ReleaseTable: Sendable {
     /// By the kind of volume, the oldest minor first.
     private let volumes: [String: [ReleaseChange]]
     /// What kubeadm writes on nodes, and takes out in one release only.
-    let cleaned: [ReleaseChange]
+    let kubeadmCleanups: [ReleaseChange]
     /// About a node itself.
-    package let ofNodes: [ReleaseChange]
+    package let nodeChanges: [ReleaseChange]
     /// About pods and other objects, and what is told of every upgrade.
-    package let ofObjects: [ReleaseChange]
+    package let objectChanges: [ReleaseChange]
     /// The last minor whose code was read. Every release removes feature gates; rows of later ones are only announcements.
     package let lastKnownMinor: Int
 
@@ -39,9 +39,9 @@ package struct ReleaseTable: Sendable {
         apis = Dictionary(facts.compactMap { fact in fact.removedAPI.map { ($0, fact) } }) { first, _ in first }
         paths = facts.filter { $0.when?.under != nil }
         volumes = Dictionary(grouping: facts.filter { $0.kind == .volume }, by: \.name)
-        cleaned = facts.filter { $0.cleaner != nil && $0.component == "kubeadm" }
-        ofNodes = facts.filter { $0.when?.isOfNodes ?? false }
-        ofObjects = facts.filter { $0.when?.isOfObjects ?? false }
+        kubeadmCleanups = facts.filter { $0.cleaner != nil && $0.component == "kubeadm" }
+        nodeChanges = facts.filter { $0.when?.affectsNodes ?? false }
+        objectChanges = facts.filter { $0.when?.affectsObjects ?? false }
         lastKnownMinor = facts.filter { $0.kind == .gate }.map(\.minor).max() ?? 0
     }
 
@@ -76,17 +76,17 @@ package struct ReleaseTable: Sendable {
     package func removals(ofVolume kind: String) -> [ReleaseChange] { volumes[kind] ?? [] }
 
     /// What releases hold against an argument, whatever their minor.
-    package func facts(about argument: ComponentArgument) -> [ReleaseChange] {
-        var found = paths.filter { $0.isAbout(argument) }
+    package func changes(affecting argument: ComponentArgument) -> [ReleaseChange] {
+        var found = paths.filter { $0.affects(argument) }
         // A path is known by its end, as `kms.apiVersion`.
         let parts = argument.name.split(separator: ".")
         let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
         // A plugin that is gone can be switched off no more than on.
         let enabling = argument.name.replacing("--disable-", with: "--enable-")
         for name in Set(ends + [argument.name, enabling]) {
-            found += (arguments[name] ?? []).filter { $0.isAbout(argument) }
+            found += (arguments[name] ?? []).filter { $0.affects(argument) }
         }
-        if argument.name == ComponentArgument.gates {
+        if argument.name == ComponentArgument.featureGates {
             for (gate, value) in argument.settings {
                 found += (gates[gate] ?? []).filter { $0.set == nil || $0.set == value }
             }
@@ -109,8 +109,8 @@ extension ReleaseChange {
     }
 
     /// Whether the argument is the one that is meant, with its component and its value.
-    fileprivate func isAbout(_ argument: ComponentArgument) -> Bool {
-        if let components = when?.components ?? component.map({ [$0] }), !isOfInstaller {
+    fileprivate func affects(_ argument: ComponentArgument) -> Bool {
+        if let components = when?.components ?? component.map({ [$0] }), !isKubeadmChange {
             guard components.contains(argument.component) else { return false }
         }
         let values = argument.value.split(separator: ",").map(String.init)
@@ -139,16 +139,16 @@ extension ReleaseChange {
     }
 
     /// What kubeadm does, it does to the arguments of others.
-    private var isOfInstaller: Bool { component == "kubeadm" && when?.components == nil }
+    private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
 
     /// Reads `2` and `1.6` as well as `1.7.2`.
     static func version(_ text: String) -> Version? { Version(text.contains(".") ? text : "\(text).0") }
 }
 
 extension ReleaseChange.Condition {
-    fileprivate var isOfNodes: Bool {
+    fileprivate var affectsNodes: Bool {
         argument == nil && (runtime ?? kernel ?? member) != nil || cgroups != nil || servers != nil || from != nil
     }
 
-    fileprivate var isOfObjects: Bool { objects != nil || pods != nil || addOn != nil || always == true }
+    fileprivate var affectsObjects: Bool { objects != nil || pods != nil || addOn != nil || always == true }
 }

@@ -6,7 +6,7 @@ extension Finding {
         /// A budget that no state of its workload lets evict anything.
         case impossibleBudget = "impossible-budget"
         /// A budget that allows no eviction as its pods are now.
-        case spentBudget = "spent-budget"
+        case exhaustedBudget = "spent-budget"
         /// The API server refuses to evict a pod that two budgets select.
         case twoBudgets = "two-budgets"
         /// A workload without a budget that has to move a healthy pod though another one is broken.
@@ -24,13 +24,13 @@ extension Finding {
         /// A pod whose controller is no built-in kind.
         case unknownController = "unknown-controller"
         /// No other node has room for a pod.
-        case noRoom = "no-room"
+        case noCapacity = "no-room"
         /// No other node satisfies a pod's selector, affinity or tolerations.
         case pinnedPod = "pinned-pod"
         /// A workload of one pod is down while that pod moves.
         case singleReplica = "single-replica"
         /// The API refuses requests while the only pod that judges them moves.
-        case loneWebhook = "lone-webhook"
+        case singleWebhookPod = "lone-webhook"
         /// A server of Vault or OpenBao that somebody has to unseal once it has moved.
         case sealedVault = "sealed-vault"
         /// A budget that lets all pods of a workload leave at once.
@@ -46,9 +46,9 @@ extension Finding {
         /// Data in an emptyDir volume ends with its pod, and data in a folder of a node stays there.
         case emptyDirectory = "empty-directory"
         /// A node that somebody else has cordoned.
-        case foreignCordon = "foreign-cordon"
+        case externalCordon = "foreign-cordon"
         /// A node that somebody else services, or is about to delete.
-        case foreignWork = "foreign-work"
+        case externalMaintenance = "foreign-work"
         /// A node that is not Ready.
         case nodeNotReady = "node-not-ready"
         /// The version skew policy forbids the step.
@@ -64,7 +64,7 @@ extension Finding {
         /// The makers of an add-on know no Kubernetes as new as the wanted one.
         case addOn = "add-on"
         /// A node is at the wanted version, or above it.
-        case alreadyThere = "already-there"
+        case alreadyAtVersion = "already-there"
         /// The control plane has too few members to lose one without an outage of the API.
         case controlPlaneQuorum = "control-plane-quorum"
         /// Waits for control-plane nodes that stand in the way.
@@ -90,7 +90,7 @@ extension Finding {
         /// A kind of objects that the snapshot does not hold.
         case missingKind = "missing-kind"
         /// Something in the snapshot that cannot be as it stands there.
-        case oddObject = "odd-object"
+        case inconsistentObject = "odd-object"
         /// A waiver whose time has passed, or that meets no obstacle.
         case expiredWaiver = "expired-waiver"
         /// A pod uses a field that this program does not know: it may be a rule of a newer Kubernetes.
@@ -130,7 +130,7 @@ extension Finding {
 
 extension Finding.Rule {
     /// The rules about the playbook's work on a machine. The subject of such a finding is the code of its check.
-    package static let ofMachines: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
+    package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 
 /// What several findings of one rule have in common, as `2 pods have no controller: nothing recreates them`.
@@ -138,12 +138,12 @@ package struct FindingHeadline: Hashable, Sendable {
     /// What is counted.
     private var noun: String
     /// What is wrong with one of them.
-    private var one: LocalizableMessage
+    private var singular: LocalizableMessage
     /// And with several, where that is said in other words.
-    private var many: LocalizableMessage?
+    private var plural: LocalizableMessage?
 
-    private init(_ noun: String, _ one: LocalizableMessage, _ many: LocalizableMessage? = nil) {
-        (self.noun, self.one, self.many) = (noun, one, many)
+    private init(_ noun: String, _ singular: LocalizableMessage, _ plural: LocalizableMessage? = nil) {
+        (self.noun, self.singular, self.plural) = (noun, singular, plural)
     }
 
     /// Whether it tells how many pods there are, and not how many workloads or budgets.
@@ -151,7 +151,7 @@ package struct FindingHeadline: Hashable, Sendable {
 
     /// - Parameter terms: what the readers call things.
     package func text(_ count: Int, in terms: OrchestratorWording = OrchestratorWording()) -> LocalizableMessage {
-        terms.own("\(count, noun) \(count == 1 ? one : many ?? one)")
+        terms.translate("\(count, noun) \(count == 1 ? singular : plural ?? singular)")
     }
 
     /// - Parameter severity: an obstacle keeps its node in service; anything else only says what people may notice.
@@ -166,7 +166,7 @@ package struct FindingHeadline: Hashable, Sendable {
             "may take the API down while it is out",
             "may take the API down while they are out"
         ),
-        .noRoom: waits, .pinnedPod: waits, .podAffinity: waits, .podAntiAffinity: waits, .topologySpread: waits,
+        .noCapacity: waits, .pinnedPod: waits, .podAffinity: waits, .podAntiAffinity: waits, .topologySpread: waits,
         .volume: waits, .hostPort: waits,
     ]
 
@@ -184,24 +184,24 @@ package struct FindingHeadline: Hashable, Sendable {
     )
 
     /// Of findings about data that stays on its node.
-    package static let leftData = FindingHeadline(
+    package static let dataLeftBehind = FindingHeadline(
         "workload",
         "may start without the data on its node",
         "may start without the data on their nodes"
     )
 
     /// Rules of which the headline says all: the findings differ only in whom they are about.
-    package static let complete: Set<Finding.Rule> = [
-        .barePod, .jobRunning, .foreignCordon, .nodeNotReady, .controlPlaneFirst, .missingNode,
+    package static let selfExplanatoryRules: Set<Finding.Rule> = [
+        .barePod, .jobRunning, .externalCordon, .nodeNotReady, .controlPlaneFirst, .missingNode,
     ]
 
     /// Each rule has one.
     package static let all =
-        budgets.merging(pods) { $1 }.merging(places) { $1 }.merging(nodes) { $1 }.merging(sources) { $1 }
+        budgets.merging(pods) { $1 }.merging(placement) { $1 }.merging(nodes) { $1 }.merging(sources) { $1 }
 
     private static let budgets: [Finding.Rule: FindingHeadline] = [
         .impossibleBudget: .init("PDB", "never allows an eviction", "never allow an eviction"),
-        .spentBudget: .init("PDB", "allows no eviction now", "allow no eviction now"),
+        .exhaustedBudget: .init("PDB", "allows no eviction now", "allow no eviction now"),
         .uncountedBudget: .init("PDB", "has no valid status", "have no valid status"),
         .unhealthyPods: .init("PDB", "waits for pods that are not ready", "wait for pods that are not ready"),
         .twoBudgets: .init(
@@ -240,7 +240,7 @@ package struct FindingHeadline: Hashable, Sendable {
             "has a broken pod, and a healthy one has to move",
             "have broken pods, and healthy ones have to move"
         ),
-        .loneWebhook: .init(
+        .singleWebhookPod: .init(
             "pod",
             "alone answers a webhook that must not fail",
             "alone answer webhooks that must not fail"
@@ -275,8 +275,8 @@ package struct FindingHeadline: Hashable, Sendable {
         ),
     ]
 
-    private static let places: [Finding.Rule: FindingHeadline] = [
-        .noRoom: .init("pod", "fits on no other node", "fit on no other node"),
+    private static let placement: [Finding.Rule: FindingHeadline] = [
+        .noCapacity: .init("pod", "fits on no other node", "fit on no other node"),
         .pinnedPod: .init("pod", "can run on no other node"),
         .podAffinity: .init(
             "pod",
@@ -298,8 +298,12 @@ package struct FindingHeadline: Hashable, Sendable {
     ]
 
     private static let nodes: [Finding.Rule: FindingHeadline] = [
-        .foreignCordon: .init("node", "was cordoned by somebody else", "were cordoned by somebody else"),
-        .foreignWork: .init("node", "is needed by another tool or person", "are needed by other tools or people"),
+        .externalCordon: .init("node", "was cordoned by somebody else", "were cordoned by somebody else"),
+        .externalMaintenance: .init(
+            "node",
+            "is needed by another tool or person",
+            "are needed by other tools or people"
+        ),
         .nodeNotReady: .init("node", "is not Ready", "are not Ready"),
         .versionSkew: .init("node", "cannot be upgraded yet: the versions would be too far apart"),
         .controlPlaneQuorum: .init("control-plane node", "cannot leave: too few others are healthy"),
@@ -309,7 +313,7 @@ package struct FindingHeadline: Hashable, Sendable {
             "has an address that volumes or Services need",
             "have addresses that volumes or Services need"
         ),
-        .alreadyThere: .init("node", "has this version already", "have this version already"),
+        .alreadyAtVersion: .init("node", "has this version already", "have this version already"),
         .versionNote: .init("node", "needs a change before the upgrade", "need a change before the upgrade"),
         .missingNode: .init("name", "is not a node of the cluster", "are not nodes of the cluster"),
         .windowsNode: .init("node", "runs Windows and is left out", "run Windows and are left out"),
@@ -329,7 +333,7 @@ package struct FindingHeadline: Hashable, Sendable {
         .removedAPI: .init("API version", "in use will be gone after the upgrade"),
         .removedVolume: .init("volume type", "in use will not work after the upgrade"),
         .missingKind: .init("object kind", "is missing in the snapshot", "are missing in the snapshot"),
-        .oddObject: .init("object", "in the snapshot cannot be right"),
+        .inconsistentObject: .init("object", "in the snapshot cannot be right"),
         .expiredWaiver: .init("waiver", "has no effect", "have no effect"),
         .notChecked: .init("check", "could not be made"),
         .nothingToDo: .init("selection", "has nothing to do", "have nothing to do"),

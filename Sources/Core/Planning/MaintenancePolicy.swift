@@ -104,11 +104,11 @@ package enum JobPolicy: Hashable, Sendable {
     case never
 
     /// Whether something that speaks against an eviction matters for the pod: one that ends by itself is not evicted.
-    package func minds(_ caveat: EvictionRisk, of pod: Pod) -> Bool {
-        guard case .forbidden = caveat, pod.owner?.kind == "Job" else { return true }
-        return !letsJobsEnd
+    package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
+        guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
+        return !waitsForJobs
     }
 
     /// Jobs mostly end by themselves, and no budget is asked for that.
-    package var letsJobsEnd: Bool { self != .evict }
+    package var waitsForJobs: Bool { self != .evict }
 }

@@ -6,7 +6,7 @@ extension Waiver {
 
     package static func ownCordon(of node: String, by owner: String, expires: Instant) -> Waiver {
         Waiver(
-            rule: .foreignCordon,
+            rule: .externalCordon,
             subject: node,
             reason: owner + ownCordonReason,
             expires: expires,
@@ -16,7 +16,7 @@ extension Waiver {
 
     /// The owner in a waiver that an earlier release has saved. Those releases wrote it only into the reason.
     static func cordonOwner(of rule: Finding.Rule, inReason reason: String) -> String? {
-        guard rule == .foreignCordon, reason.hasSuffix(ownCordonReason) else { return nil }
+        guard rule == .externalCordon, reason.hasSuffix(ownCordonReason) else { return nil }
         return String(reason.dropLast(ownCordonReason.count))
     }
 
@@ -41,13 +41,13 @@ extension MaintenancePolicy {
 extension Cluster {
     /// As ``namingCordons(except:)``, but an accepted cordon does not become foreign work, which would hide a hold or a lock on
     /// the same node. It stays a cordon that the run does not remove.
-    func namingCordons(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
+    func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {
             guard var node = node(waiver.subject) else { continue }
             node.cordonOwner = nil
             cluster.apply(.node(node))
         }
-        return cluster.namingCordons(except: run)
+        return cluster.markingCordonsAsExternal(except: run)
     }
 }

@@ -2,16 +2,16 @@ package import ClusterModel
 
 extension Plan {
     /// As many as tell one cluster from another.
-    private static let mostUIDs = 20
+    private static let maxUIDs = 20
 
     /// The same plan with the UIDs of its nodes; of a big one, of some nodes from its whole length.
-    package func knowingNodes(of cluster: Cluster) -> Plan {
+    package func recordingNodeUIDs(of cluster: Cluster) -> Plan {
         var plan = self
         plan.nodeUIDs = [:]
         // Nobody finds those of an anonymous snapshot in the cluster.
-        if cluster.namesReplacedAt != nil { return plan }
+        if cluster.anonymizedAt != nil { return plan }
         let known = nodes.compactMap { cluster.node($0) }.filter { !$0.uid.isEmpty }
-        let count = min(known.count, Self.mostUIDs)
+        let count = min(known.count, Self.maxUIDs)
         for part in 0..<count {
             let node = known[part * known.count / count]
             plan.nodeUIDs[node.name] = node.uid

@@ -2,14 +2,14 @@ package import ClusterModel
 
 /// A whole campaign: which nodes leave service together, in which order, and where their pods can go meanwhile.
 package struct Plan: Hashable, Sendable {
-    package var campaign: PlanRequest
+    package var request: PlanRequest
     package var policy: MaintenancePolicy
     /// What runs on each node, whole, so that a run does what was planned and nothing else.
     package var playbook: AttachedPlaybook?
     /// When the cluster was read.
     package var createdAt: Instant
     /// When the cluster's names were replaced in the snapshot that it was made from; nil where they are the cluster's own.
-    package var namesReplacedAt: Instant?
+    package var anonymizedAt: Instant?
     /// UIDs that the cluster gave some of the nodes, by their names: names such as `worker-1` are those of many clusters.
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
@@ -19,22 +19,22 @@ package struct Plan: Hashable, Sendable {
     package var estimate: TimeEstimate?
 
     package init(
-        campaign: PlanRequest,
+        request: PlanRequest,
         policy: MaintenancePolicy,
         playbook: AttachedPlaybook? = nil,
         createdAt: Instant,
-        namesReplacedAt: Instant? = nil,
+        anonymizedAt: Instant? = nil,
         nodeUIDs: [String: String] = [:],
         waves: [Wave],
         findings: [Finding],
         bounds: PlanCostLowerBounds,
         estimate: TimeEstimate? = nil
     ) {
-        self.campaign = campaign
+        self.request = request
         self.policy = policy
         self.playbook = playbook
         self.createdAt = createdAt
-        self.namesReplacedAt = namesReplacedAt
+        self.anonymizedAt = anonymizedAt
         self.nodeUIDs = nodeUIDs
         self.waves = waves
         self.findings = findings
@@ -50,9 +50,9 @@ package struct Plan: Hashable, Sendable {
 
     /// A control-plane node that the plan leaves out, though a trial of a new version needs all of them.
     package var missingServer: String? {
-        if campaign.step == nil { return nil }
+        if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
-        return campaign.nodeNames?.first { !planned.contains($0) }
+        return request.nodeNames?.first { !planned.contains($0) }
     }
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }

@@ -6,7 +6,7 @@ package struct PlanRequest: Hashable, Sendable {
         /// Bring every chosen node's kubelet (and with it the control plane) to this version.
         case upgrade(to: Version)
         /// Run a playbook on every chosen node.
-        case service
+        case maintenance
         /// Drain a machine for good; `with` names the node that takes its place, where it has joined already.
         case replace(node: String, with: String?)
     }
@@ -19,7 +19,7 @@ package struct PlanRequest: Hashable, Sendable {
     /// Nodes that are left alone though they are selected.
     package var skippedNodes: [String]
     /// In an upgrade over several minors: the patch of a minor on the way, at most one of each.
-    package var stops: [Version]
+    package var intermediateVersions: [Version]
     /// In an upgrade over several minors: workers go over minors though the makers of the distribution do not support it.
     package var skipsMinors = false
     /// Of a replacement: the Node object is deleted once the node is drained.
@@ -28,14 +28,14 @@ package struct PlanRequest: Hashable, Sendable {
     package var awaitsUncordon: Bool
 
     /// Of an upgrade with a way back: which part of it this is; nil for an upgrade in one go.
-    package var step: TrialPhase?
+    package var trialPhase: TrialPhase?
 
     package init(
         purpose: PlanKind,
         selector: LabelSelector = LabelSelector(),
         nodeNames: [String]? = nil,
         skippedNodes: [String] = [],
-        stops: [Version] = [],
+        intermediateVersions: [Version] = [],
         deletesNode: Bool = false,
         awaitsUncordon: Bool = false
     ) {
@@ -43,18 +43,18 @@ package struct PlanRequest: Hashable, Sendable {
         self.selector = selector
         self.nodeNames = nodeNames
         self.skippedNodes = skippedNodes
-        self.stops = stops
+        self.intermediateVersions = intermediateVersions
         self.deletesNode = deletesNode
         self.awaitsUncordon = awaitsUncordon
     }
 
-    package func includes(_ node: Node) -> Bool { chooses(node) && !cannotService(node) }
+    package func includes(_ node: Node) -> Bool { selects(node) && !cannotMaintain(node) }
 
     /// No playbook runs on Windows. A drain alone asks nothing of the machine.
-    package func cannotService(_ node: Node) -> Bool { returnsNodes && node.isWindows }
+    package func cannotMaintain(_ node: Node) -> Bool { returnsNodes && node.isWindows }
 
     /// Whether the node is meant, able to take part or not.
-    package func chooses(_ node: Node) -> Bool {
+    package func selects(_ node: Node) -> Bool {
         if case .replace(let name, _) = purpose { return node.name == name }
         return selector.matches(node.labels) && (nodeNames?.contains(node.name) ?? !node.isVirtual)
             && !skippedNodes.contains(node.name)
@@ -69,14 +69,14 @@ package struct PlanRequest: Hashable, Sendable {
     package var letsPodsWait: Bool { returnsNodes || awaitsUncordon }
 
     /// The node that takes the place of the one that leaves.
-    package var heir: String? {
-        if case .replace(_, let heir) = purpose { heir } else { nil }
+    package var replacementNode: String? {
+        if case .replace(_, let replacement) = purpose { replacement } else { nil }
     }
 
     /// The cluster as it is when the first pod leaves: whoever takes a node's place has what people had given that one.
-    package func foreseen(in cluster: Cluster) -> Cluster {
-        guard case .replace(let node, let heir?) = purpose else { return cluster }
-        return cluster.inheriting(from: node, by: heir)
+    package func expectedCluster(from cluster: Cluster) -> Cluster {
+        guard case .replace(let node, let replacement?) = purpose else { return cluster }
+        return cluster.copyingMetadata(from: node, to: replacement)
     }
 
     /// The version the nodes are brought to, if that is what this campaign is for.
@@ -85,7 +85,7 @@ package struct PlanRequest: Hashable, Sendable {
     }
 
     /// The version that a playbook installs; a control plane may get it while all kubelets stay as they are.
-    package var installedVersion: Version? { targetVersion ?? step?.to }
+    package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 
 /// A part of an upgrade with a way back.

@@ -7,7 +7,7 @@ struct SelectorMatchCache {
     private var last: (pod: Pod, selecting: [Int])?
 
     mutating func selecting(_ pod: Pod, _ lookUp: (Pod) -> [Int]) -> [Int] {
-        if let last, last.pod.isKnownTwin(of: pod) || Self.areAlike(last.pod, pod) { return last.selecting }
+        if let last, last.pod.sharesTemplate(with: pod) || Self.areAlike(last.pod, pod) { return last.selecting }
         let selecting = lookUp(pod)
         last = (pod, selecting)
         return selecting

@@ -36,7 +36,7 @@ extension Waiver {
     package var letsPodsWait: Bool { Self.placementRules.contains(rule) }
 
     private static let placementRules: Set<Finding.Rule> = [
-        .pinnedPod, .noRoom, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
+        .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
     ]
 }
 
@@ -62,8 +62,9 @@ extension Finding.Rule {
 
     /// In the order of their declaration.
     package static let waivable: [Finding.Rule] = [
-        .impossibleBudget, .spentBudget, .twoBudgets, .unhealthyPods, .barePod, .noRoom, .pinnedPod, .uncountedBudget,
-        .foreignCordon, .foreignWork, .nodeNotReady, .controlPlaneQuorum, .podAffinity, .podAntiAffinity,
+        .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
+        .uncountedBudget,
+        .externalCordon, .externalMaintenance, .nodeNotReady, .controlPlaneQuorum, .podAffinity, .podAntiAffinity,
         .topologySpread, .volume, .hostPort, .unknownField, .schedulingGate, .uncountedDevices, .evictionForbidden,
         .slowShutdown, .versionNote, .removedAPI, .playbookRequirement, .machineCheck, .machineUnknown,
     ]
@@ -104,7 +105,7 @@ extension Waiver {
 
     package init(rule: String, subject: String, until: String, reason: String) throws(WaiverError) {
         guard let rule = Finding.Rule(rawValue: rule), rule.isWaivable else { throw .rule(rule) }
-        guard let expires = Instant(lastOf: until) else { throw .date(until) }
+        guard let expires = Instant(deadline: until) else { throw .date(until) }
         self.init(rule: rule, subject: subject, reason: reason, expires: expires)
     }
 }

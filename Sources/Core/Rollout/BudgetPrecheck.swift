@@ -18,62 +18,71 @@ struct BudgetPrecheck {
         fileprivate var pods: Int
     }
 
-    private let view: LiveCluster
+    private let cluster: LiveCluster
     private let defaultBudget: CountOrPercent?
     /// How many healthy pods workloads had when the wave began.
-    private let before: [WorkloadID: Int]
+    private let healthyBefore: [WorkloadID: Int]
     /// Pods that have still to leave the nodes that are being emptied.
-    private var promised: [PrecheckDisruptionLimitKey: Int] = [:]
-    private var rooms: [PrecheckDisruptionLimitKey: Int]
+    private var pendingEvictions: [PrecheckDisruptionLimitKey: Int] = [:]
+    private var disruptionsAllowed: [PrecheckDisruptionLimitKey: Int]
 
     /// - Parameter draining: nodes that pods have still to leave.
-    init(_ view: LiveCluster, defaultBudget: CountOrPercent?, before: [WorkloadID: Int], draining: [String]) {
-        (self.view, self.defaultBudget, self.before) = (view, defaultBudget, before)
-        rooms = view.picture.budgets.reduce(into: [:]) { $0[.budget($1.id)] = $1.status?.disruptionsAllowed }
+    init(_ cluster: LiveCluster, defaultBudget: CountOrPercent?, healthyBefore: [WorkloadID: Int], draining: [String]) {
+        (self.cluster, self.defaultBudget, self.healthyBefore) = (cluster, defaultBudget, healthyBefore)
+        disruptionsAllowed = cluster.snapshot.budgets.reduce(into: [:]) {
+            $0[.budget($1.id)] = $1.status?.disruptionsAllowed
+        }
         for node in draining {
-            for pod in view.pods(on: node) {
-                for account in accounts(of: pod) { promised[account, default: 0] += 1 }
+            for pod in cluster.pods(on: node) {
+                for account in limitKeys(of: pod) { pendingEvictions[account, default: 0] += 1 }
             }
         }
     }
 
     /// Nil where nothing keeps the node.
-    mutating func hold(on node: String) -> BlockingDisruptionLimit? {
+    mutating func blockingLimit(on node: String) -> BlockingDisruptionLimit? {
         var needed: [PrecheckDisruptionLimitKey: Int] = [:]
-        for pod in view.pods(on: node) {
-            if pod.isEvictable, view.isBehindAnother(pod) {
+        for pod in cluster.pods(on: node) {
+            if pod.isEvictable, cluster.isBlockedByEarlierOrdinal(pod) {
                 return BlockingDisruptionLimit(account: .order(pod.id), pods: 1)
             }
-            for account in accounts(of: pod) {
+            for account in limitKeys(of: pod) {
                 needed[account, default: 0] += 1
-                let hold = BlockingDisruptionLimit(account: account, pods: needed[account, default: 1])
-                if lasts(hold) { return hold }
+                let blocker = BlockingDisruptionLimit(account: account, pods: needed[account, default: 1])
+                if stillBlocks(blocker) { return blocker }
             }
         }
         return nil
     }
 
     /// Whether it keeps its node now, if the pods there still need as much.
-    mutating func lasts(_ hold: BlockingDisruptionLimit) -> Bool {
-        if case .order(let id) = hold.account { return view.pod(id).map(view.isBehindAnother) ?? false }
-        let room = rooms[hold.account] ?? room(of: hold.account)
-        rooms[hold.account] = room
-        return room <= 0 || promised[hold.account].map { $0 + hold.pods > room } ?? false
+    mutating func stillBlocks(_ blocker: BlockingDisruptionLimit) -> Bool {
+        if case .order(let id) = blocker.account {
+            return cluster.pod(id).map(cluster.isBlockedByEarlierOrdinal) ?? false
+        }
+        let allowed = disruptionsAllowed[blocker.account] ?? defaultDisruptionsAllowed(of: blocker.account)
+        disruptionsAllowed[blocker.account] = allowed
+        return allowed <= 0 || pendingEvictions[blocker.account].map { $0 + blocker.pods > allowed } ?? false
     }
 
     /// Those whose room the pod takes when it leaves. A budget that an operator keeps may be lifted in time.
-    private func accounts(of pod: Pod) -> [PrecheckDisruptionLimitKey] {
+    private func limitKeys(of pod: Pod) -> [PrecheckDisruptionLimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []
         }
-        let budgets = view.budgets(of: pod)
-        if !budgets.isEmpty { return budgets.filter { $0.keeper == nil }.map { .budget($0.id) } }
+        let budgets = cluster.budgets(of: pod)
+        if !budgets.isEmpty { return budgets.filter { $0.managingOperator == nil }.map { .budget($0.id) } }
         guard defaultBudget != nil, pod.mayBeReplica, let id = pod.workload else { return [] }
-        return [.workload(view.picture.defaultBudgetOwner(of: id))]
+        return [.workload(cluster.snapshot.defaultBudgetOwner(of: id))]
     }
 
-    private func room(of account: PrecheckDisruptionLimitKey) -> Int {
+    private func defaultDisruptionsAllowed(of account: PrecheckDisruptionLimitKey) -> Int {
         guard case .workload(let id) = account, let defaultBudget else { return .max }
-        return view.allowed(view.defaultCount(of: id), of: id, byDefault: defaultBudget, before: before[id, default: 0])
+        return cluster.allowed(
+            cluster.defaultBudgetReplicas(of: id),
+            of: id,
+            byDefault: defaultBudget,
+            before: healthyBefore[id, default: 0]
+        )
     }
 }

@@ -5,10 +5,10 @@ struct InFlightEffects: Sendable {
 
     var isEmpty: Bool { onNodes.isEmpty && others.isEmpty }
     /// What is being done to any node.
-    var onAnyNode: some Sequence<RunEffect> { onNodes.values.joined() }
+    var nodeEffects: some Sequence<RunEffect> { onNodes.values.joined() }
 
     /// What is being done to none.
-    var onNoNode: [RunEffect] { Array(others) }
+    var globalEffects: [RunEffect] { Array(others) }
 
     func contains(_ effect: RunEffect) -> Bool {
         effect.node.map { onNodes[$0]?.contains(effect) ?? false } ?? others.contains(effect)
@@ -31,11 +31,11 @@ struct InFlightEffects: Sendable {
 
     mutating func remove(where isOver: (RunEffect) -> Bool) { others = others.filter { !isOver($0) } }
 
-    mutating func remove(answeredBy event: RunEvent) {
+    mutating func remove(completedBy event: RunEvent) {
         others.remove(.record(event))
-        if others.contains(where: { $0.isAnswered(by: event) }) { remove { $0.isAnswered(by: event) } }
+        if others.contains(where: { $0.isCompleted(by: event) }) { remove { $0.isCompleted(by: event) } }
         guard let node = event.node, let present = onNodes[node] else { return }
-        let left = present.filter { !$0.isAnswered(by: event) }
+        let left = present.filter { !$0.isCompleted(by: event) }
         onNodes[node] = left.isEmpty ? nil : left
     }
 }

@@ -13,7 +13,7 @@ extension LiveCluster {
         byDefault share: CountOrPercent,
         before: Int
     ) -> Int {
-        let isAlone = workload.hasEqualPods && picture.partners[workload] == nil
+        let isAlone = workload.hasInterchangeablePods && snapshot.serviceGroups[workload] == nil
         return count.allowed(byDefault: share, leavesBroken: isAlone && count.healthy >= before)
     }
 }

@@ -2,19 +2,19 @@ package import ClusterModel
 
 /// How far a run has come with one node.
 package struct NodeProgress: Hashable, Sendable {
-    package var phase: NodePhase = .waiting
+    package var phase: NodePhase = .pending
     /// The run took the node from the scheduler and has not given it back.
     package var isCordoned = false
     /// A cordon was asked for, and nobody knows what came of it.
     var mayBeCordoned = false
     /// How often somebody has given it back while the run had it.
-    package internal(set) var reopenings = 0
+    package internal(set) var externalUncordons = 0
     /// An earlier process began to empty it, for a reason that may no longer hold.
     var needsProof = false
     /// The node that takes its place has what people had given this one.
-    package var isInherited = false
+    package var isMetadataCopied = false
     /// Its machine is off, as somebody has proven.
-    package var isOff = false
+    package var isPoweredOff = false
     /// Playbook steps that are done.
     package var stepsDone = 0
     /// The boot id from before a reboot that the present step has begun.
@@ -27,13 +27,13 @@ package struct NodeProgress: Hashable, Sendable {
     var boot: RebootRecord?
     /// The end of its last step or undo; nil if there was none.
     var lastStep: StepEnd?
-    package internal(set) var podProof = PodStartCheck.notNeeded
+    package internal(set) var podStartCheck = PodStartCheck.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
     /// The node was uncordoned after its maintenance, and then started no pod.
     package internal(set) var hasFailedInService = false
     /// What it had ready before it left service; nil where that is not known.
-    package var fitness: NodeReadiness?
+    package var readiness: NodeReadiness?
     /// When the present phase began.
     package var since = Instant(milliseconds: 0)
     /// Pods the API server has agreed to let go and that are still there, by UID.
@@ -51,7 +51,7 @@ package struct NodeProgress: Hashable, Sendable {
     /// Why the node failed, and where.
     package var failure: Failure?
     /// Steps that changed something on the node, in their order.
-    package var changed: [Int] = []
+    package var changedSteps: [Int] = []
     /// Why an abort leaves the node cordoned, or why the campaign goes on without it.
     package var remark: String?
     /// Why the run skipped the node; nil if it did not.
@@ -90,7 +90,7 @@ package struct NodeProgress: Hashable, Sendable {
     }
 
     /// Nothing of the playbook has begun here, so the node may be given back as it is.
-    package var isUntouched: Bool { changed.isEmpty && rebootedFrom == nil && !stepBegan }
+    package var isUntouched: Bool { changedSteps.isEmpty && rebootedFrom == nil && !stepBegan }
 
     /// A step has begun, whose outcome may be unknown.
     package var stepBegan = false
@@ -98,22 +98,22 @@ package struct NodeProgress: Hashable, Sendable {
     var isStepUndone = false
 
     /// It may go back to service at any time: nothing is missed then but a drain.
-    package var needsNoReturn: Bool { isUntouched && [.admitted, .draining, .servicing].contains(phase) }
+    package var isSafeToUncordon: Bool { isUntouched && [.admitted, .draining, .inMaintenance].contains(phase) }
 
     /// It was passed by, since nothing could be done on its machine: `resume` tries again.
-    var isUnreached: Bool { phase == .skipped && skipCode == .unreachable }
+    var isUnreachable: Bool { phase == .skipped && skipCode == .unreachable }
 
     /// It has failed after its drain, so a step may have changed it.
-    package var isHarmed: Bool {
-        phase == .failed && failure.map { ![.waiting, .admitted, .draining].contains($0.phase) } ?? true
+    package var hasFailedAfterDrain: Bool {
+        phase == .failed && failure.map { ![.pending, .admitted, .draining].contains($0.phase) } ?? true
     }
 
     /// The run has it, or may have it without knowing.
-    package var mayBeOut: Bool { isCordoned || mayBeCordoned }
+    package var needsUncordon: Bool { isCordoned || mayBeCordoned }
 
     /// It is empty, and no step has ended on it yet.
-    package var awaitsService: Bool {
-        phase == .servicing && stepsDone == 0 && changed.isEmpty && rebootedFrom == nil
+    package var awaitsFirstStep: Bool {
+        phase == .inMaintenance && stepsDone == 0 && changedSteps.isEmpty && rebootedFrom == nil
     }
 
     mutating func enter(_ phase: NodePhase, at instant: Instant) {
@@ -124,13 +124,13 @@ package struct NodeProgress: Hashable, Sendable {
     /// The part of the fold that concerns nothing but this node.
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
-        case .measured(_, let fitness): self.fitness = fitness
+        case .measured(_, let fitness): self.readiness = fitness
         case .evictionAdmitted(_, let pod, let uid), .deletionAdmitted(_, let pod, let uid, _):
             leaving[uid] = pod
             leavingSince[uid] = instant
             (retryAt[uid], refusals[uid]) = (nil, nil)
             // Only a machine that reports again is asked to end pods: that it was off is no longer proven.
-            isOff = false
+            isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt
             refusals[uid] = reason
@@ -141,15 +141,15 @@ package struct NodeProgress: Hashable, Sendable {
             (retryAt[uid], refusals[uid]) = (nil, nil)
             refusedSince[uid] = nil
         case .rebooting(_, _, let bootID): (rebootedFrom, rebootOrderedAt) = (bootID, instant)
-        case .podStarted: podProof = .proven
-        case .probeUnavailable: podProof = .awaitsFirstPod
+        case .podStarted: podStartCheck = .proven
+        case .probeUnavailable: podStartCheck = .awaitsFirstPod
         case .verified:
             hasFailedVerification = false
             enter(.returning, at: instant)
-        case .foundOpen: reopenings += 1
+        case .foundOpen: externalUncordons += 1
         case .recovered: if phase == .returned { enter(.recovered, at: instant) }
-        case .inherited: isInherited = true
-        case .declaredOff: isOff = true
+        case .inherited: isMetadataCopied = true
+        case .declaredOff: isPoweredOff = true
         case .retired, .deleted: enter(.returned, at: instant)
         default: break
         }

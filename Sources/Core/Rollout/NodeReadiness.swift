@@ -25,25 +25,25 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     }
 
     /// As the cluster shows the node now.
-    init(of node: Node, in view: LiveCluster) {
-        let pods = view.pods(on: node.name).filter(\.isHealthy)
+    init(of node: Node, in cluster: LiveCluster) {
+        let pods = cluster.pods(on: node.name).filter(\.isHealthy)
         // Those of a swarm only come once the host takes tasks again.
         let agents = pods.filter { $0.isDaemon && $0.owner?.kind != WorkloadID.globalServiceKind }
         self.agents = Set(agents.compactMap(\.workload)).sorted()
         staticPods = pods.filter(\.isMirror).map(\.id)
         devices = node.allocatable.extended.filter { $0.value > 0 && !node.limits.contains($0.key) }
-        drivers = view.volumeDrivers(on: node.name).sorted()
+        drivers = cluster.volumeDrivers(on: node.name).sorted()
     }
 
     var isEmpty: Bool { self == NodeReadiness() }
 
     /// The first thing that is still missing, in words; nil where all is there.
-    func lack(on node: Node, in view: LiveCluster) -> String? {
-        let present = NodeReadiness(of: node, in: view)
-        if let taint = node.taints.first(where: \.saysNotReady) { return "it has the taint \(taint.key)" }
+    func missingComponent(on node: Node, in cluster: LiveCluster) -> String? {
+        let present = NodeReadiness(of: node, in: cluster)
+        if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
         // A DaemonSet that somebody has deleted meanwhile is not missed.
-        if let agent = agents.first(where: { !present.agents.contains($0) && view.workloads[$0] != nil }) {
+        if let agent = agents.first(where: { !present.agents.contains($0) && cluster.workloads[$0] != nil }) {
             return "\(agent) has no Ready pod there"
         }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {
@@ -56,9 +56,11 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 
 extension Taint {
     /// Whoever prepares nodes takes it away once the node can work, as `node.cilium.io/agent-not-ready`.
-    fileprivate var saysNotReady: Bool {
+    fileprivate var isNotReadyTaint: Bool {
         guard effect != .preferNoSchedule else { return false }
-        let signs = ["not-ready", "notready", "unreachable", "uninitialized", "network-unavailable", "startup-taint"]
-        return key.hasPrefix("readiness.k8s.io/") || signs.contains { key.lowercased().contains($0) }
+        let keywords = [
+            "not-ready", "notready", "unreachable", "uninitialized", "network-unavailable", "startup-taint",
+        ]
+        return key.hasPrefix("readiness.k8s.io/") || keywords.contains { key.lowercased().contains($0) }
     }
 }

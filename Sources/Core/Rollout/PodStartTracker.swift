@@ -40,9 +40,9 @@ struct PodStartTracker: Sendable {
             failedNodes.insert(node)
         default: break
         }
-        if event.isAboutPod { return }
+        if event.isEvictionEvent { return }
         // Other events can reset a node, for example for the next minor of an upgrade.
-        unprovenNodes = unprovenNodes.filter { nodes[$0]?.podProof == .awaitsFirstPod }
+        unprovenNodes = unprovenNodes.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
         failedNodes = failedNodes.filter { nodes[$0]?.hasFailedVerification == true }
         firstPods = firstPods.filter { unprovenNodes.contains($0.key) }
     }

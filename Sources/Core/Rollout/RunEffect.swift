@@ -5,9 +5,9 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// Check the wave's proof on the live cluster.
     case prove(wave: Int)
     /// See whether one of these nodes, of a wave to come, may start beside those that are out.
-    case invite(nodes: [String], wave: Int)
+    case proveEarlyStart(nodes: [String], wave: Int)
     /// Look whether the gate is open.
-    case knock(gate: String, place: GatePointInRun)
+    case checkGate(gate: String, place: GatePointInRun)
     /// Do on the node, while it is in service, what the playbook has for it then.
     case prepare(node: String)
     case cordon(node: String)
@@ -48,21 +48,21 @@ extension RunEffect {
             .undo(let node, _), .uncordon(let node), .inherit(let node, _), .evacuate(let node),
             .deleteNode(let node), .probe(let node):
             node
-        case .prove, .invite, .knock, .steer, .rebalance, .record, .wake, .conclude: nil
+        case .prove, .proveEarlyStart, .checkGate, .steer, .rebalance, .record, .wake, .conclude: nil
         }
     }
 
     /// Needs its intent written down first.
-    package var changesTheWorld: Bool { if case .steer = self { true } else { node != nil } }
+    package var isMutating: Bool { if case .steer = self { true } else { node != nil } }
 
     /// Whether the event is this effect's outcome.
-    func isAnswered(by event: RunEvent) -> Bool {
+    func isCompleted(by event: RunEvent) -> Bool {
         switch (self, event) {
         case (.prove(let wave), .waveAdmitted(let admitted, _)): wave == admitted
         case (.prove, .replanned), (.prove, .drifted): true
-        case (.invite, .joined), (.rebalance, .relocating), (.rebalance, .rebalanced): true
-        case (.knock(let gate, let place), .gateOpened(let other, let there)): gate == other && place == there
-        case (.knock(let gate, let place), .gateClosed(let other, let there, _)): gate == other && place == there
+        case (.proveEarlyStart, .joined), (.rebalance, .relocating), (.rebalance, .rebalanced): true
+        case (.checkGate(let gate, let place), .gateOpened(let other, let there)): gate == other && place == there
+        case (.checkGate(let gate, let place), .gateClosed(let other, let there, _)): gate == other && place == there
         case (.cordon(let node), .cordoned(let other)), (.prepare(let node), .prepared(let other, _)): node == other
         case (.evict(_, _, let uid), .evictionAdmitted(_, _, let other)): uid == other
         case (.evict(_, _, let uid), .evictionRefused(_, _, let other, _, _)): uid == other

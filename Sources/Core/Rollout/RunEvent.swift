@@ -143,7 +143,7 @@ extension RunEvent {
     }
 
     /// It is about one pod on the way, and brings its node no further.
-    package var isAboutPod: Bool {
+    package var isEvictionEvent: Bool {
         switch self {
         case .evictionAdmitted, .deletionAdmitted, .evictionRefused, .podGone: true
         default: false
@@ -163,7 +163,7 @@ package enum GatePointInRun: Hashable, Sendable, Codable {
 /// Who took a run up, from where, and with what.
 package struct RunSession: Hashable, Sendable, Codable {
     /// USER@HOST.
-    package var who: String
+    package var user: String
     package var process: Int
     /// The program's release.
     package var release: String
@@ -176,10 +176,10 @@ package struct RunSession: Hashable, Sendable, Codable {
     /// SHA-256 of each file that the run brings to nodes, in hexadecimal; nil where there is none, or too many.
     package var files: [String: String]?
     /// Nil in journals of older releases.
-    package var terms: RunStartConditions?
+    package var conditions: RunStartConditions?
 
     package init(
-        who: String,
+        user: String,
         process: Int,
         release: String,
         plan: String,
@@ -187,13 +187,19 @@ package struct RunSession: Hashable, Sendable, Codable {
         inputs: [String: String] = [:],
         files: [String: String]? = nil
     ) {
-        self.who = who
+        self.user = user
         self.process = process
         self.release = release
         self.plan = plan
         self.steps = steps
         self.inputs = inputs
         self.files = files
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case user = "who"
+        case process, release, plan, steps, inputs, files
+        case conditions = "terms"
     }
 }
 
@@ -288,33 +294,33 @@ package struct StepReport: Hashable, Sendable, Codable {
 }
 
 extension StepReport {
-    private static let longestLine = 300
+    private static let maxLineLength = 300
 
     /// Why it failed, in one line, with what the program it ran said of that.
-    package var trouble: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
+    package var failureMessage: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
 
     /// The same without the step's name.
     package var cause: String {
-        let end = reasons.map { ": \($0.drop(while: \.isWhitespace).prefix(Self.longestLine))" }.joined()
+        let end = errorLines.map { ": \($0.drop(while: \.isWhitespace).prefix(Self.maxLineLength))" }.joined()
         return "\(failure ?? "failed")\(end)"
     }
 
     /// The first two of its last lines that are marked as errors or else speak of a failure, and without any the very last
     /// one: many programs end with a hint.
-    private var reasons: [Substring] {
+    private var errorLines: [Substring] {
         let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
-        func last(where isTelling: (String) -> Bool) -> [Substring]? {
-            let found = lines.suffix(8).filter { isTelling($0.lowercased()) }.prefix(2)
+        func last(where matches: (String) -> Bool) -> [Substring]? {
+            let found = lines.suffix(8).filter { matches($0.lowercased()) }.prefix(2)
             return found.isEmpty ? nil : Array(found)
         }
         // As kubeadm marks what its checks have found, before the error that sums it up.
-        return last { $0.contains("[error") } ?? last { text in Self.marks.contains { text.hasPrefix($0) } }
-            ?? last { text in Self.wordsOfFailure.contains { text.contains($0) } } ?? Array(lines.suffix(1))
+        return last { $0.contains("[error") } ?? last { text in Self.errorPrefixes.contains { text.hasPrefix($0) } }
+            ?? last { text in Self.failureKeywords.contains { text.contains($0) } } ?? Array(lines.suffix(1))
     }
 
-    private static let marks = ["error:", "fatal:", "e: "]
+    private static let errorPrefixes = ["error:", "fatal:", "e: "]
 
-    private static let wordsOfFailure = [
+    private static let failureKeywords = [
         "error", "fail", "cannot", "can't", "could not", "couldn't", "unable", "denied", "no such", "not found",
         "no space", "refused", "timed out", "invalid",
     ]
@@ -322,10 +328,13 @@ extension StepReport {
 
 /// Where a node stands in its way out of service and back.
 package enum NodePhase: String, Hashable, Sendable, Codable, CaseIterable {
-    case waiting, admitted, draining, servicing, verifying, returning, returned, recovered, failed
+    case pending = "waiting"
+    case admitted, draining
+    case inMaintenance = "servicing"
+    case verifying, returning, returned, recovered, failed
     /// The campaign goes on without it: gone, or served already by somebody else.
     case skipped
 
     /// As in "failed while …": what fails on a node that waits for its wave is its preparation.
-    package var words: String { self == .waiting ? "being prepared" : rawValue }
+    package var text: String { self == .pending ? "being prepared" : rawValue }
 }

@@ -9,11 +9,11 @@ package struct RunSpec: Hashable, Sendable {
     /// Names of the playbook's steps for each node.
     package var steps: [String: [String]]
     /// Nodes on which the playbook does something before any node leaves service.
-    package var prepares: Set<String>
+    package var nodesToPrepare: Set<String>
     /// The node that brings the whole cluster to the new version: nothing goes on without it. Nil where there is none.
     package var leader: String?
     /// Of each node the steps that can be taken back, by their place among its steps.
-    package var undoable: [String: Set<Int>]
+    package var undoableSteps: [String: Set<Int>]
     /// The kubelet version each node must have afterwards, unless its wave names another; nil where it does not matter.
     package var targetVersion: Version?
     /// Holds workloads that have no budget of their own; nil sets no limit.
@@ -27,7 +27,7 @@ package struct RunSpec: Hashable, Sendable {
     /// False where the nodes leave for good: they are drained, and stay cordoned.
     package var returnsNodes: Bool
     /// The node that gets what people had given one that leaves for good, before its first pod leaves.
-    package var heir: String?
+    package var replacementNode: String?
     /// The Node objects of nodes that leave for good are deleted in the end.
     package var deletesNodes: Bool
     /// Nodes still to come ask the scheduler to prefer others.
@@ -41,7 +41,7 @@ package struct RunSpec: Hashable, Sendable {
     /// How many more may be drained meanwhile, at the eager pace; nil for none.
     package var drainAhead: CountOrPercent?
     /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
-    package var podsAtOnce: Int?
+    package var maxConcurrentEvictions: Int?
     /// The run ends after the wave of this number, whatever is still to come; nil where it carries out the whole plan.
     package var lastWave: Int?
     /// `evenkeel maintain` or the agent has started the run. It halts where another run would wait for the next window, so
@@ -63,23 +63,23 @@ package struct RunSpec: Hashable, Sendable {
     package var onWindowClose: WindowClosePolicy
     /// How long a wave of one round is expected to take, and each further round; of matter for the windows only.
     package var expected: ExpectedDurations
-    package var deadlines: RunTimeouts
+    package var timeouts: RunTimeouts
     /// Nil if the run does not check that nodes start pods after their maintenance, as in a rehearsal.
     package var podCheck: PodStartCheckOptions?
 
     package init(
         waves: [Wave],
         steps: [String: [String]],
-        prepares: Set<String> = [],
+        nodesToPrepare: Set<String> = [],
         leader: String? = nil,
-        undoable: [String: Set<Int>] = [:],
+        undoableSteps: [String: Set<Int>] = [:],
         targetVersion: Version? = nil,
         defaultBudget: CountOrPercent? = .count(1),
         soak: Duration = .zero,
         jobs: JobPolicy = .evict,
         waivers: [Waiver] = [],
         returnsNodes: Bool = true,
-        heir: String? = nil,
+        replacementNode: String? = nil,
         deletesNodes: Bool = false,
         steers: Bool = false,
         rebalances: Bool = false,
@@ -94,20 +94,20 @@ package struct RunSpec: Hashable, Sendable {
         windows: WindowSchedule = WindowSchedule(),
         onWindowClose: WindowClosePolicy = .finish,
         expected: ExpectedDurations = ExpectedDurations(),
-        deadlines: RunTimeouts = RunTimeouts()
+        timeouts: RunTimeouts = RunTimeouts()
     ) {
         self.waves = waves
         self.steps = steps
-        self.prepares = prepares
+        self.nodesToPrepare = nodesToPrepare
         self.leader = leader
-        self.undoable = undoable
+        self.undoableSteps = undoableSteps
         self.targetVersion = targetVersion
         self.defaultBudget = defaultBudget
         self.soak = soak
         self.jobs = jobs
         self.waivers = waivers
         self.returnsNodes = returnsNodes
-        self.heir = heir
+        self.replacementNode = replacementNode
         self.deletesNodes = deletesNodes
         self.steers = steers
         self.rebalances = rebalances
@@ -122,7 +122,7 @@ package struct RunSpec: Hashable, Sendable {
         self.windows = windows
         self.onWindowClose = onWindowClose
         self.expected = expected
-        self.deadlines = deadlines
+        self.timeouts = timeouts
     }
 }
 
@@ -145,10 +145,10 @@ package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseItera
 extension RunSpec {
     /// The same for a run whose time is ahead of the clock by so much: windows, waivers and what the cluster dates mean the clock.
     package func ahead(by lead: Duration) -> RunSpec {
-        var outline = self
-        outline.windows.lead = lead
-        for index in outline.waivers.indices { outline.waivers[index].expires = outline.waivers[index].expires + lead }
-        return outline
+        var spec = self
+        spec.windows.clockOffset = lead
+        for index in spec.waivers.indices { spec.waivers[index].expires = spec.waivers[index].expires + lead }
+        return spec
     }
 }
 
@@ -163,15 +163,15 @@ package enum WindowClosePolicy: String, Hashable, Sendable, Codable, CaseIterabl
 /// What a wave is expected to take at most.
 package struct ExpectedDurations: Hashable, Sendable {
     /// What is done to a node, and the recovery of its workloads afterwards.
-    package var service: Duration
+    package var maintenance: Duration
     package var round: Duration
     /// The same as `service` for nodes that were measured by themselves.
-    package var serviceByNode: [String: Duration]
+    package var maintenanceByNode: [String: Duration]
 
-    package init(service: Duration = .zero, round: Duration = .zero, serviceByNode: [String: Duration] = [:]) {
-        self.service = service
+    package init(maintenance: Duration = .zero, round: Duration = .zero, maintenanceByNode: [String: Duration] = [:]) {
+        self.maintenance = maintenance
         self.round = round
-        self.serviceByNode = serviceByNode
+        self.maintenanceByNode = maintenanceByNode
     }
 }
 

@@ -9,7 +9,7 @@ package struct SkipReason: Hashable, Sendable {
 
     package static let notNeeded = SkipReason(code: .notNeeded, text: "has nothing to be done, as the playbook says")
 
-    package static func isThere(at version: Version) -> SkipReason {
+    package static func alreadyAt(version: Version) -> SkipReason {
         SkipReason(code: .atVersion, text: "is at \(version) already")
     }
 
@@ -20,7 +20,7 @@ package struct SkipReason: Hashable, Sendable {
     /// With how many of its steps done.
     ///
     /// - Parameter owner: who has cordoned it since, empty if the cordon has no name; nil if the node is in service.
-    static func taken(by owner: String?, _ done: Int, of steps: Int) -> SkipReason {
+    static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> SkipReason {
         let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
         let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
         let text =
@@ -29,7 +29,7 @@ package struct SkipReason: Hashable, Sendable {
         return SkipReason(code: .other, text: text)
     }
 
-    package static func wanted(by who: String) -> SkipReason {
+    package static func requested(by who: String) -> SkipReason {
         SkipReason(code: .other, text: "was left out by \(who)")
     }
 

@@ -5,9 +5,9 @@ enum UncordonBlocker {
     case gone
     case notReady(message: String?)
     /// The cluster shows what the kubelet said before the reboot.
-    case silent
+    case noReportSinceReboot
     /// Ready, but without its agents, devices or drivers.
-    case unfit(String)
+    case missingComponent(String)
     /// Only the node's API server is still at the old version.
     case oldServer(Version)
     case oldKubelet(Version?, wanted: Version)
@@ -28,9 +28,10 @@ enum UncordonBlocker {
             return (time.map { "no pod has started there \($0) after its service" } ?? "no pod has started there yet")
                 + (reason.map { ": \($0)" } ?? "")
         case .staleReady: return "it has to stay Ready for a while after its last step"
-        case .silent: return "its kubelet has not reported since the reboot" + (time.map { ", \($0) ago" } ?? "")
-        case .unfit(let lack):
-            return "Ready, but not fit for work \(time.map { "\($0) after its service" } ?? "yet"): \(lack)"
+        case .noReportSinceReboot:
+            return "its kubelet has not reported since the reboot" + (time.map { ", \($0) ago" } ?? "")
+        case .missingComponent(let missing):
+            return "Ready, but not fit for work \(time.map { "\($0) after its service" } ?? "yet"): \(missing)"
         case .oldServer(let wanted):
             return "its kubelet is at \(wanted), but its API server still runs an older version"
         case .oldKubelet(let version, let wanted):
@@ -41,47 +42,49 @@ enum UncordonBlocker {
 
 extension RunStateMachine {
     /// Nil where the node may go back.
-    func returnGap(of node: String, _ view: LiveCluster) -> UncordonBlocker? {
-        guard let seen = view.node(node), let progress = nodes[node] else { return .gone }
-        if !seen.ready { return .notReady(message: seen.notReadyMessage) }
-        if let boot = progress.boot, !hasReported(seen, since: boot) { return .silent }
-        if let lack = fitness(of: node).lack(on: seen, in: view) { return .unfit(lack) }
+    func uncordonBlocker(of node: String, _ cluster: LiveCluster) -> UncordonBlocker? {
+        guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
+        if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
+        if let boot = progress.boot, !hasReported(liveNode, since: boot) { return .noReportSinceReboot }
+        if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
+            return .missingComponent(missing)
+        }
         // A node that failed in service had its version, and may have moved to a wave of the next minor.
-        if let wantedVersion, !progress.hasFailedInService, !view.picture.satisfies(wantedVersion, on: seen) {
-            if seen.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
-            return .oldKubelet(seen.kubeletVersion, wanted: wantedVersion)
+        if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
+            if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
+            return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
         }
         if needsProbe(progress) { return .probePod(reason: podChecks.probes[node]?.reason) }
-        return endOfStaleReady(seen, progress).map { .staleReady(until: $0) }
+        return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
     }
 
     /// Until the kubelet reports after a reboot, the cluster shows the status from before it.
-    private func hasReported(_ seen: Node, since boot: NodeProgress.RebootRecord) -> Bool {
-        if seen.bootID == boot.id { return true }
+    private func hasReported(_ liveNode: Node, since boot: NodeProgress.RebootRecord) -> Bool {
+        if liveNode.bootID == boot.id { return true }
         // Not every agent tells the boot id.
-        if seen.heartbeat == nil { return seen.bootID.isEmpty }
-        return hasHeartbeat(seen, after: boot.at, otherThan: boot.heartbeat)
+        if liveNode.heartbeat == nil { return liveNode.bootID.isEmpty }
+        return hasHeartbeat(liveNode, after: boot.at, otherThan: boot.heartbeat)
     }
 
     /// The heartbeat must also have changed, because the node's clock may be ahead of ours.
-    private func hasHeartbeat(_ seen: Node, after moment: Instant, otherThan last: Instant?) -> Bool {
-        guard let heartbeat = seen.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
-        return heartbeat + outline.windows.lead > moment
+    private func hasHeartbeat(_ liveNode: Node, after moment: Instant, otherThan last: Instant?) -> Bool {
+        guard let heartbeat = liveNode.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
+        return heartbeat + spec.windows.clockOffset > moment
     }
 
     /// A healthy kubelet writes its status only every five minutes. But a node that is still Ready after the
     /// orchestrator's delay has renewed its Lease since the last step.
     ///
     /// - Returns: nil if the Ready condition is known to be newer than the last step.
-    func endOfStaleReady(_ seen: Node, _ progress: NodeProgress) -> Instant? {
-        guard let check = outline.podCheck, progress.podProof == .awaitsFirstPod, let step = progress.lastStep else {
+    func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
+        guard let check = spec.podCheck, progress.podStartCheck == .awaitsFirstPod, let step = progress.lastStep else {
             return nil
         }
-        let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == seen.bootID } ?? false
-        let isFresh = isFromReboot || hasHeartbeat(seen, after: step.at, otherThan: step.heartbeat)
+        let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == liveNode.bootID } ?? false
+        let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, otherThan: step.heartbeat)
         // A kubelet that has lost its runtime reports this version at once, but NotReady only 30 seconds later.
-        if isFresh, !seen.containerRuntime.hasSuffix("://Unknown") { return nil }
-        let end = gaps.end(of: check.notReadyDelay, since: step.at)
+        if isFresh, !liveNode.containerRuntime.hasSuffix("://Unknown") { return nil }
+        let end = watchGaps.deadline(for: check.notReadyDelay, since: step.at)
         return now < end ? end : nil
     }
 }

@@ -6,7 +6,7 @@ struct WatchGaps: Sendable {
     private var began: Instant?
 
     /// Only the latest matter: whatever waits now has begun a short time ago.
-    private static let most = 100
+    private static let maxCount = 100
 
     mutating func begin(at now: Instant) { began = began ?? now }
 
@@ -14,12 +14,12 @@ struct WatchGaps: Sendable {
     mutating func end(at now: Instant) -> Duration {
         guard let start = began else { return .zero }
         began = nil
-        past = Array((past + [(start: start, end: now)]).suffix(Self.most))
+        past = Array((past + [(start: start, end: now)]).suffix(Self.maxCount))
         return now.since(start)
     }
 
     /// When the limit is over for what has waited since `start`.
-    func end(of limit: Duration, since start: Instant) -> Instant {
+    func deadline(for limit: Duration, since start: Instant) -> Instant {
         past.reduce(start + limit) { end, gap in
             gap.end > start && gap.start <= end ? end + gap.end.since(max(gap.start, start)) : end
         }

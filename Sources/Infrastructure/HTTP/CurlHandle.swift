@@ -6,8 +6,8 @@ final class CurlHandle {
     let curl = curl_easy_init()
     private let transfer: HTTPTransfer
     private var headers: UnsafeMutablePointer<curl_slist>?
-    private var places: UnsafeMutablePointer<curl_slist>?
-    private let words = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
+    private var connectToList: UnsafeMutablePointer<curl_slist>?
+    private let errorBuffer = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private let upload: Upload
 
     /// The request's body, of which so much has left.
@@ -21,21 +21,21 @@ final class CurlHandle {
     init(_ transfer: HTTPTransfer) {
         self.transfer = transfer
         upload = Upload(transfer.request.body ?? [])
-        words.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
-        describe(transfer.request)
-        describe(transfer.way)
-        secure(transfer.way)
-        listen()
+        errorBuffer.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
+        configure(transfer.request)
+        configure(transfer.options)
+        configureTLS(transfer.options)
+        installCallbacks()
     }
 
     deinit {
         curl_easy_cleanup(curl)
         curl_slist_free_all(headers)
-        curl_slist_free_all(places)
-        words.deallocate()
+        curl_slist_free_all(connectToList)
+        errorBuffer.deallocate()
     }
 
-    func goOn() { curl_easy_pause(curl, CURLPAUSE_CONT) }
+    func resume() { curl_easy_pause(curl, CURLPAUSE_CONT) }
 
     // MARK: Options
 
@@ -45,11 +45,11 @@ final class CurlHandle {
         evenkeel_curl_set_bytes(curl, option, pem, pem.utf8.count)
     }
 
-    private func describe(_ request: HTTPRequest) {
+    private func configure(_ request: HTTPRequest) {
         set(CURLOPT_URL, request.url)
         set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
-        set(CURLOPT_TIMEOUT_MS, request.limit.wholeMilliseconds)
-        if request.takesGzip { set(CURLOPT_ACCEPT_ENCODING, "gzip") }
+        set(CURLOPT_TIMEOUT_MS, request.timeout.wholeMilliseconds)
+        if request.acceptsGzip { set(CURLOPT_ACCEPT_ENCODING, "gzip") }
         for (name, value) in request.headers { headers = curl_slist_append(headers, "\(name): \(value)") }
         // Otherwise a long body waits a second for a server that does not answer to "Expect: 100-continue".
         headers = curl_slist_append(headers, "Expect:")
@@ -61,70 +61,70 @@ final class CurlHandle {
         if request.method != .GET || request.body != nil { set(CURLOPT_CUSTOMREQUEST, request.method.rawValue) }
     }
 
-    private func describe(_ way: HTTPOptions) {
+    private func configure(_ options: HTTPOptions) {
         set(CURLOPT_NOSIGNAL, 1)
         set(CURLOPT_TCP_KEEPALIVE, 1)
-        set(CURLOPT_CONNECTTIMEOUT_MS, way.patience.wholeMilliseconds)
-        if let silence = way.silence {
+        set(CURLOPT_CONNECTTIMEOUT_MS, options.connectTimeout.wholeMilliseconds)
+        if let idleTimeout = options.idleTimeout {
             set(CURLOPT_LOW_SPEED_LIMIT, 1)
-            set(CURLOPT_LOW_SPEED_TIME, max(1, (silence.wholeMilliseconds + 999) / 1000))
+            set(CURLOPT_LOW_SPEED_TIME, max(1, (idleTimeout.wholeMilliseconds + 999) / 1000))
         }
-        if way.followsRedirects {
+        if options.followsRedirects {
             set(CURLOPT_FOLLOWLOCATION, 1)
             set(CURLOPT_MAXREDIRS, 5)
         }
-        if way.isAlwaysNew {
+        if options.usesFreshConnections {
             set(CURLOPT_FRESH_CONNECT, 1)
             set(CURLOPT_FORBID_REUSE, 1)
             set(CURLOPT_DNS_CACHE_TIMEOUT, 0)
         }
         // An empty text keeps libcurl from asking the environment.
-        set(CURLOPT_PROXY, way.proxy.map(Self.resolvingThere) ?? "")
+        set(CURLOPT_PROXY, options.proxy.map(Self.withRemoteDNS) ?? "")
         set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
-        if let socket = way.socket { set(CURLOPT_UNIX_SOCKET_PATH, socket) }
-        if let (host, port) = way.dialled {
-            places = curl_slist_append(nil, "::\(host.contains(":") ? "[\(host)]" : host):\(port)")
-            evenkeel_curl_set_list(curl, CURLOPT_CONNECT_TO, places)
+        if let socket = options.socket { set(CURLOPT_UNIX_SOCKET_PATH, socket) }
+        if let (host, port) = options.connectTo {
+            connectToList = curl_slist_append(nil, "::\(host.contains(":") ? "[\(host)]" : host):\(port)")
+            evenkeel_curl_set_list(curl, CURLOPT_CONNECT_TO, connectToList)
         }
     }
 
     /// Names are the business of a SOCKS proxy, as kubectl has it: this machine may not know them.
-    private static func resolvingThere(_ proxy: String) -> String {
+    private static func withRemoteDNS(_ proxy: String) -> String {
         proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
     }
 
-    private func secure(_ way: HTTPOptions) {
+    private func configureTLS(_ options: HTTPOptions) {
         // libcurl has folders of its own, which would count besides what is said here.
         evenkeel_curl_set_text(curl, CURLOPT_CAPATH, nil)
-        switch way.trust {
-        case .machine(nil): evenkeel_curl_set_text(curl, CURLOPT_CAINFO, SystemCABundle.file)
-        case .machine(let file?): set(CURLOPT_CAINFO_BLOB, pem: SystemCABundle.joined(with: file))
+        switch options.trust {
+        case .system(nil): evenkeel_curl_set_text(curl, CURLOPT_CAINFO, SystemCABundle.file)
+        case .system(let file?): set(CURLOPT_CAINFO_BLOB, pem: SystemCABundle.joined(with: file))
         case .only(let authorities): set(CURLOPT_CAINFO_BLOB, pem: authorities)
-        case .anybody:
+        case .insecure:
             set(CURLOPT_SSL_VERIFYPEER, 0)
             set(CURLOPT_SSL_VERIFYHOST, 0)
         }
-        if let identity = way.identity {
+        if let identity = options.identity {
             set(CURLOPT_SSLCERT_BLOB, pem: identity.certificate)
             set(CURLOPT_SSLKEY_BLOB, pem: identity.key)
         }
-        switch transfer.want {
-        case .certificate:
+        switch transfer.mode {
+        case .serverCertificate:
             set(CURLOPT_CONNECT_ONLY, 1)
             set(CURLOPT_CERTINFO, 1)
-        case .approval:
+        case .handshakeOnly:
             set(CURLOPT_CONNECT_ONLY, 1)
             set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_MAX_TLSv1_2))
-        case .whole, .pieces: break
+        case .buffered, .streaming: break
         }
     }
 
     // MARK: Bytes
 
-    private func listen() {
+    private func installCallbacks() {
         evenkeel_curl_keep_sockets(curl)
         evenkeel_curl_forget_resolver(curl)
-        evenkeel_curl_set_context(curl, CURLOPT_ERRORBUFFER, words)
+        evenkeel_curl_set_context(curl, CURLOPT_ERRORBUFFER, errorBuffer)
         let context = Unmanaged.passUnretained(transfer).toOpaque()
         for option in [CURLOPT_PRIVATE, CURLOPT_WRITEDATA, CURLOPT_HEADERDATA] {
             evenkeel_curl_set_context(curl, option, context)
@@ -132,24 +132,24 @@ final class CurlHandle {
         evenkeel_curl_set_callback(curl, CURLOPT_HEADERFUNCTION) { bytes, size, count, context in
             let line = UnsafeRawBufferPointer(start: bytes, count: size * count)
             let text = String(decoding: line, as: UTF8.self).trimmingCharacters(in: .newlines)
-            HTTPTransfer.behind(context)?.take(header: text)
+            HTTPTransfer.fromContext(context)?.take(header: text)
             return size * count
         }
         evenkeel_curl_set_callback(curl, CURLOPT_WRITEFUNCTION) { bytes, size, count, context in
-            let transfer = HTTPTransfer.behind(context)
+            let transfer = HTTPTransfer.fromContext(context)
             switch transfer?.take(UnsafeRawBufferPointer(start: bytes, count: size * count)) {
-            case .taken: return size * count
-            case .later: return Int(CURL_WRITEFUNC_PAUSE)
-            case .refused, nil: return 0
+            case .accepted: return size * count
+            case .paused: return Int(CURL_WRITEFUNC_PAUSE)
+            case .tooLarge, nil: return 0
             }
         }
         guard !upload.bytes.isEmpty else { return }
         evenkeel_curl_set_context(curl, CURLOPT_READDATA, Unmanaged.passUnretained(upload).toOpaque())
-        evenkeel_curl_set_callback(curl, CURLOPT_READFUNCTION) { room, size, count, context in
-            guard let room, let context else { return 0 }
+        evenkeel_curl_set_callback(curl, CURLOPT_READFUNCTION) { buffer, size, count, context in
+            guard let buffer, let context else { return 0 }
             let upload = Unmanaged<Upload>.fromOpaque(context).takeUnretainedValue()
             let part = upload.bytes[upload.sent...].prefix(size * count)
-            UnsafeMutableRawBufferPointer(start: room, count: part.count).copyBytes(from: part)
+            UnsafeMutableRawBufferPointer(start: buffer, count: part.count).copyBytes(from: part)
             upload.sent += part.count
             return part.count
         }
@@ -159,12 +159,12 @@ final class CurlHandle {
     // MARK: The end
 
     /// What libcurl's result means.
-    func end(_ result: CURLcode) -> Result<Void, any Error> {
-        if transfer.want == .certificate { tellCertificate() }
-        return result == CURLE_OK ? .success(()) : .failure(trouble(result))
+    func finish(_ result: CURLcode) -> Result<Void, any Error> {
+        if transfer.mode == .serverCertificate { storeCertificate() }
+        return result == CURLE_OK ? .success(()) : .failure(httpError(result))
     }
 
-    private func tellCertificate() {
+    private func storeCertificate() {
         var entry = evenkeel_curl_peer(curl)?.pointee
         while let line = entry {
             let text = String(cString: line.data)
@@ -173,30 +173,30 @@ final class CurlHandle {
         }
     }
 
-    private func trouble(_ result: CURLcode) -> HTTPError {
+    private func httpError(_ result: CURLcode) -> HTTPError {
         let code = Int32(evenkeel_curl_number(curl, CURLINFO_OS_ERRNO))
-        let hasProxy = transfer.way.proxy != nil
+        let hasProxy = transfer.options.proxy != nil
         switch result {
         case CURLE_URL_MALFORMAT, CURLE_UNSUPPORTED_PROTOCOL: return .badURL(transfer.request.url)
-        case CURLE_SSL_CERTPROBLEM: return .unusable("the client certificate or its key: \(reason)")
-        case CURLE_SSL_CACERT_BADFILE: return .unusable("the authorities: \(reason)")
+        case CURLE_SSL_CERTPROBLEM: return .invalidTLSSettings("the client certificate or its key: \(reason)")
+        case CURLE_SSL_CACERT_BADFILE: return .invalidTLSSettings("the authorities: \(reason)")
         case CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_RESOLVE_PROXY: return .unknownHost
         case CURLE_COULDNT_CONNECT: return .notConnected(code: code)
         case CURLE_OPERATION_TIMEDOUT:
-            return .silence(isSent: evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) > 0)
-        case CURLE_PEER_FAILED_VERIFICATION: return .tls(distrust)
-        case CURLE_SSL_CONNECT_ERROR: return .tls(brokenHandshake)
-        case CURLE_WRITE_ERROR: return .tooLong
-        case CURLE_PROXY: return .notLed(status: 0)
-        case CURLE_RECV_ERROR where refusesIdentity: return .tls(.identityRefused)
+            return .timeout(isSent: evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) > 0)
+        case CURLE_PEER_FAILED_VERIFICATION: return .tls(verificationError)
+        case CURLE_SSL_CONNECT_ERROR: return .tls(handshakeError)
+        case CURLE_WRITE_ERROR: return .responseTooLarge
+        case CURLE_PROXY: return .proxyFailed(status: 0)
+        case CURLE_RECV_ERROR where isClientCertificateRejected: return .tls(.clientCertificateRejected)
         case _ where hasProxy && isOnlyAtProxy:
-            return .notLed(status: evenkeel_curl_number(curl, CURLINFO_HTTP_CONNECTCODE))
-        default: return .lost(code: code, isFirst: isFirst)
+            return .proxyFailed(status: evenkeel_curl_number(curl, CURLINFO_HTTP_CONNECTCODE))
+        default: return .connectionLost(code: code, isFirst: isFirstUseOfConnection)
         }
     }
 
     /// No answer has come over the connection, neither now nor before.
-    private var isFirst: Bool {
+    private var isFirstUseOfConnection: Bool {
         evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
     }
 
@@ -204,13 +204,13 @@ final class CurlHandle {
     private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
 
     /// In libcurl's words, or OpenSSL's.
-    private var reason: String { String(cString: words) }
+    private var reason: String { String(cString: errorBuffer) }
 
     /// By OpenSSL's result of the verification (`x509_vfy.h`); where libcurl's first value of 1 still stands, or there is no
     /// complaint, it is the name.
-    private var distrust: HTTPError.TLSError {
+    private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
-        case 0, 1, 62, 64: .otherName
+        case 0, 1, 62, 64: .hostNameMismatch
         case 9: .notYetValid
         case 10: .expired
         case 2, 18, 19, 20, 21, 24, 27: .unknownAuthority
@@ -218,18 +218,18 @@ final class CurlHandle {
         }
     }
 
-    private var brokenHandshake: HTTPError.TLSError {
-        if refusesIdentity { return .identityRefused }
+    private var handshakeError: HTTPError.TLSError {
+        if isClientCertificateRejected { return .clientCertificateRejected }
         let other = [
             "wrong version number", "packet length too long", "http request", "unknown protocol", "record layer",
         ]
-        if other.contains(where: reason.contains) { return .otherProtocol }
+        if other.contains(where: reason.contains) { return .notTLS }
         let ends = ["SSL_ERROR_SYSCALL", "unexpected eof", "SSL_ERROR_ZERO_RETURN", "reset by peer"]
-        return ends.contains(where: reason.contains) ? .brokenOff : .other(reason)
+        return ends.contains(where: reason.contains) ? .handshakeAborted : .other(reason)
     }
 
     /// The alerts by which a server turns a client away (RFC 8446, 6.2).
-    private var refusesIdentity: Bool {
+    private var isClientCertificateRejected: Bool {
         let reasons = ["certificate", "unknown ca", "handshake failure", "access denied", "decrypt error"]
         return reason.contains("alert") && reasons.contains(where: reason.contains)
     }
@@ -237,7 +237,7 @@ final class CurlHandle {
 
 extension HTTPTransfer {
     /// The one whose context libcurl gives back; it lives as long as its handle.
-    fileprivate static func behind(_ context: UnsafeMutableRawPointer?) -> HTTPTransfer? {
+    fileprivate static func fromContext(_ context: UnsafeMutableRawPointer?) -> HTTPTransfer? {
         context.map { Unmanaged<HTTPTransfer>.fromOpaque($0).takeUnretainedValue() }
     }
 }

@@ -2,16 +2,16 @@ import Foundation
 
 /// Asks servers over HTTP/1.1, by libcurl. Connections are kept for the next request that goes the same way.
 package struct HTTPClient: Sendable {
-    package var way: HTTPOptions
+    package var options: HTTPOptions
 
-    package init(_ way: HTTPOptions = HTTPOptions()) { self.way = way }
+    package init(_ options: HTTPOptions = HTTPOptions()) { self.options = options }
 
     /// Sends a request and reads the whole answer.
     ///
     /// - Parameter size: how many bytes the answer may have.
     /// - Throws: ``HTTPTrouble``.
     package func exchange(_ request: HTTPRequest, upTo size: Int = 512 << 20) async throws -> HTTPResponse {
-        try await transfer(request, .whole(limit: size)) { transfer in
+        try await transfer(request, .buffered(limit: size)) { transfer in
             let head = try await transfer.head()
             return HTTPResponse(head: head, bytes: try await transfer.rest())
         }
@@ -25,7 +25,7 @@ package struct HTTPClient: Sendable {
         _ body: (HTTPStatusAndHeaders, HTTPBodyStream) async throws -> Value
     ) async throws -> Value {
         let start = ContinuousClock.now
-        return try await transfer(request, .pieces) { transfer in
+        return try await transfer(request, .streaming) { transfer in
             let head = try await transfer.head()
             if request.logLabel.isWatch {
                 request.logLabel.log(
@@ -42,10 +42,10 @@ package struct HTTPClient: Sendable {
     /// The certificate that a server shows, in PEM, trusted or not.
     ///
     /// - Throws: ``HTTPTrouble``.
-    package func certificate(of url: String, within limit: Duration) async throws -> String? {
-        var curious = self
-        curious.way.trust = .anybody
-        return try await curious.transfer(HTTPRequest(.GET, url, limit: limit), .certificate) { transfer in
+    package func certificate(of url: String, within timeout: Duration) async throws -> String? {
+        var unverified = self
+        unverified.options.trust = .insecure
+        return try await unverified.transfer(HTTPRequest(.GET, url, timeout: timeout), .serverCertificate) { transfer in
             try await transfer.end()
             return transfer.certificate
         }
@@ -53,29 +53,29 @@ package struct HTTPClient: Sendable {
 
     /// Whether a server turns us away for our certificate, or for the lack of one. With TLS 1.3 it says so only once the
     /// request is on its way, and the words are lost where the connection breaks under that.
-    package func isTurnedAway(by url: String, within limit: Duration) async throws -> Bool {
+    package func isClientCertificateRejected(by url: String, within timeout: Duration) async throws -> Bool {
         do {
-            try await transfer(HTTPRequest(.GET, url, limit: limit), .approval) { try await $0.end() }
+            try await transfer(HTTPRequest(.GET, url, timeout: timeout), .handshakeOnly) { try await $0.end() }
             return false
-        } catch let trouble as HTTPError {
-            return trouble == .tls(.identityRefused)
+        } catch let error as HTTPError {
+            return error == .tls(.clientCertificateRejected)
         }
     }
 
     private func transfer<Value>(
         _ request: HTTPRequest,
-        _ want: HTTPTransfer.Mode,
+        _ mode: HTTPTransfer.Mode,
         _ body: (HTTPTransfer) async throws -> Value
     ) async throws -> Value {
         guard ["http://", "https://"].contains(where: { request.url.lowercased().hasPrefix($0) }) else {
             throw HTTPError.badURL(request.url)
         }
-        if case .machine(let file?) = way.trust, !FileManager.default.isReadableFile(atPath: file) {
-            throw HTTPError.unusable("\(file) cannot be read")
+        if case .system(let file?) = options.trust, !FileManager.default.isReadableFile(atPath: file) {
+            throw HTTPError.invalidTLSSettings("\(file) cannot be read")
         }
-        let transfer = HTTPTransfer(request, way, want)
-        CurlThread.shared.order(.begin(transfer))
-        defer { CurlThread.shared.order(.drop(transfer)) }
+        let transfer = HTTPTransfer(request, options, mode)
+        CurlThread.shared.submit(.start(transfer))
+        defer { CurlThread.shared.submit(.remove(transfer)) }
         let start = ContinuousClock.now
         func log(_ error: (any Error)?) {
             let event = request.logLabel.isWatch ? "watch-ended" : "request"
@@ -121,16 +121,16 @@ package struct HTTPBodyStream: Sendable {
     ///
     /// - Throws: ``HTTPTrouble``, and what `take` throws.
     package func eachLine(_ take: ([UInt8]) async throws -> Bool) async throws {
-        var begun: [UInt8] = []
+        var partialLine: [UInt8] = []
         while let bytes = try await next() {
             var start = bytes.startIndex
             while let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) {
-                let line = begun + bytes[start..<end]
-                begun = []
+                let line = partialLine + bytes[start..<end]
+                partialLine = []
                 start = end + 1
                 if !line.isEmpty, try await !take(line) { return }
             }
-            begun += bytes[start...]
+            partialLine += bytes[start...]
         }
     }
 }

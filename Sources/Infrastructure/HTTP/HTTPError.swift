@@ -3,7 +3,7 @@ package enum HTTPError: Error, Hashable {
     /// Not a URL that begins with http: or https:.
     case badURL(String)
     /// The machine's own settings do not do: a certificate, a key or a file of authorities.
-    case unusable(String)
+    case invalidTLSSettings(String)
     /// No address belongs to the name: the proxy's where there is one.
     case unknownHost
     /// There is no connection, to the proxy where there is one.
@@ -13,20 +13,20 @@ package enum HTTPError: Error, Hashable {
     /// The proxy made no connection.
     ///
     /// - Parameter status: what it answered; 0 where it did not say, 407 where it wants a login.
-    case notLed(status: Int)
+    case proxyFailed(status: Int)
     case tls(TLSError)
     /// Time was up.
     ///
     /// - Parameter isSent: whether there was a connection, so that the request may have arrived.
-    case silence(isSent: Bool)
+    case timeout(isSent: Bool)
     /// The connection ended before the answer did.
     ///
     /// - Parameters:
     ///   - code: an `errno`; 0 where the system gave none.
     ///   - isFirst: nothing had ever come over this connection, so that the server may not have liked us at all.
-    case lost(code: Int32, isFirst: Bool)
+    case connectionLost(code: Int32, isFirst: Bool)
     /// The answer is longer than the request allows.
-    case tooLong
+    case responseTooLarge
 
     /// Why a handshake failed.
     package enum TLSError: Hashable, Sendable {
@@ -37,13 +37,13 @@ package enum HTTPError: Error, Hashable {
         /// No known authority vouches for it.
         case unknownAuthority
         /// It is made out to others.
-        case otherName
+        case hostNameMismatch
         /// The server did not take our certificate, or wants one.
-        case identityRefused
+        case clientCertificateRejected
         /// What answers speaks something else.
-        case otherProtocol
+        case notTLS
         /// The server ended the connection amid the handshake.
-        case brokenOff
+        case handshakeAborted
         /// In OpenSSL's words.
         case other(String)
     }

@@ -4,12 +4,12 @@ extension HTTPOptions {
     /// - Parameters:
     ///   - authorities: a file of certificate authorities that are trusted besides the machine's; nil for none.
     ///   - proxy: its URL; nil for the straight way.
-    package static func asking(trusting authorities: String?, by proxy: String? = nil) -> HTTPOptions {
-        HTTPOptions(trust: .machine(and: authorities), proxy: proxy, followsRedirects: true)
+    package static func forQueries(trusting authorities: String?, proxy: String? = nil) -> HTTPOptions {
+        HTTPOptions(trust: .system(and: authorities), proxy: proxy, followsRedirects: true)
     }
 
     /// For probes, whose looks are good or bad at the moment at which they are begun, as for somebody who is new.
-    package static func probing(trusting authorities: String?) -> HTTPOptions {
-        HTTPOptions(trust: .machine(and: authorities), isAlwaysNew: true)
+    package static func forProbes(trusting authorities: String?) -> HTTPOptions {
+        HTTPOptions(trust: .system(and: authorities), usesFreshConnections: true)
     }
 }

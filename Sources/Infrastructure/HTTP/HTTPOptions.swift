@@ -5,11 +5,11 @@ package struct HTTPOptions: Hashable, Sendable {
     /// Who vouches for a server's certificate.
     package enum TLSTrust: Hashable, Sendable {
         /// The machine's authorities, and those in a file of certificates.
-        case machine(and: String?)
+        case system(and: String?)
         /// These authorities alone, in PEM.
         case only(String)
         /// Nobody is asked.
-        case anybody
+        case insecure
     }
 
     /// A client certificate and its key, in PEM.
@@ -25,55 +25,55 @@ package struct HTTPOptions: Hashable, Sendable {
     /// The URL of an HTTP or SOCKS5 proxy; nil for the straight way, whatever the environment says.
     package var proxy: String?
     /// Where to dial instead of the URL's host and port, to which the certificate is held all the same.
-    package var dialled: (host: String, port: Int)? {
-        get { place.map { ($0.host, $0.port) } }
-        set { place = newValue.map { HostAndPort(host: $0.host, port: $0.port) } }
+    package var connectTo: (host: String, port: Int)? {
+        get { connectAddress.map { ($0.host, $0.port) } }
+        set { connectAddress = newValue.map { HostAndPort(host: $0.host, port: $0.port) } }
     }
     /// The path of a Unix socket to dial instead.
     package var socket: String?
     /// For a connection, with its handshake.
-    package var patience: Duration
+    package var connectTimeout: Duration
     /// So long nothing may arrive or leave, in whole seconds; nil for any time.
-    package var silence: Duration?
+    package var idleTimeout: Duration?
     package var followsRedirects: Bool
     /// Whether each request has a connection of its own, as somebody new would.
-    package var isAlwaysNew: Bool
+    package var usesFreshConnections: Bool
     /// How many requests are under way at once; the others wait.
-    package var width: Int?
+    package var maxConcurrentRequests: Int?
 
     private struct HostAndPort: Hashable {
         var host: String
         var port: Int
     }
-    private var place: HostAndPort?
+    private var connectAddress: HostAndPort?
 
     package init(
-        trust: TLSTrust = .machine(and: nil),
+        trust: TLSTrust = .system(and: nil),
         identity: ClientCertificate? = nil,
         proxy: String? = nil,
         socket: String? = nil,
-        patience: Duration = .seconds(10),
-        silence: Duration? = nil,
+        connectTimeout: Duration = .seconds(10),
+        idleTimeout: Duration? = nil,
         followsRedirects: Bool = false,
-        isAlwaysNew: Bool = false,
-        width: Int? = nil
+        usesFreshConnections: Bool = false,
+        maxConcurrentRequests: Int? = nil
     ) {
         self.trust = trust
         self.identity = identity
         self.proxy = proxy
         self.socket = socket
-        self.patience = patience
-        self.silence = silence
+        self.connectTimeout = connectTimeout
+        self.idleTimeout = idleTimeout
         self.followsRedirects = followsRedirects
-        self.isAlwaysNew = isAlwaysNew
-        self.width = width
+        self.usesFreshConnections = usesFreshConnections
+        self.maxConcurrentRequests = maxConcurrentRequests
     }
 }
 
 /// The authorities that this machine trusts.
 enum SystemCABundle {
     /// Where Debian, Fedora and its relatives, SUSE, and Alpine keep them in one file.
-    private static let places = [
+    private static let knownPaths = [
         "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
         "/etc/ssl/cert.pem",
     ]
@@ -81,7 +81,7 @@ enum SystemCABundle {
     /// Nil where there are none. `SSL_CERT_FILE` names another one, as for every program that uses OpenSSL.
     static let file: String? = {
         let own = ProcessInfo.processInfo.environment["SSL_CERT_FILE"].flatMap { $0.isEmpty ? nil : $0 }
-        return own ?? places.first(where: FileManager.default.fileExists)
+        return own ?? knownPaths.first(where: FileManager.default.fileExists)
     }()
 
     /// With those of another file, in one text.

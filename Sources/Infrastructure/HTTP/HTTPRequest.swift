@@ -10,9 +10,9 @@ package struct HTTPRequest: Sendable {
     /// Nil for none.
     package var body: [UInt8]?
     /// For the whole exchange, from the search for the server to the last byte of its answer.
-    package var limit: Duration
+    package var timeout: Duration
     /// Whether the answer may come packed; it is unpacked on its way.
-    package var takesGzip: Bool
+    package var acceptsGzip: Bool
     package var logLabel: HTTPLogLabel
 
     package init(
@@ -20,16 +20,16 @@ package struct HTTPRequest: Sendable {
         _ url: String,
         headers: [(name: String, value: String)] = [],
         body: [UInt8]? = nil,
-        limit: Duration,
-        takesGzip: Bool = false,
+        timeout: Duration,
+        acceptsGzip: Bool = false,
         logLabel: HTTPLogLabel = HTTPLogLabel("http")
     ) {
         self.method = method
         self.url = url
         self.headers = headers
         self.body = body
-        self.limit = limit
-        self.takesGzip = takesGzip
+        self.timeout = timeout
+        self.acceptsGzip = acceptsGzip
         self.logLabel = logLabel
     }
 }

@@ -4,22 +4,22 @@ import Synchronization
 final class HTTPTransfer: Sendable {
     enum Mode: Hashable {
         /// The answer at once, if it has no more bytes than this.
-        case whole(limit: Int)
+        case buffered(limit: Int)
         /// Whatever has arrived.
-        case pieces
+        case streaming
         /// No answer, but the server's certificate.
-        case certificate
+        case serverCertificate
         /// No answer, but the end of a handshake in which the server looks at our certificate first: not TLS 1.3.
-        case approval
+        case handshakeOnly
     }
 
     /// What became of bytes that have arrived.
     enum DeliveryResult {
-        case taken
+        case accepted
         /// The task has enough to do: they must come again.
-        case later
+        case paused
         /// There are too many.
-        case refused
+        case tooLarge
     }
 
     /// What the task waits for.
@@ -31,13 +31,13 @@ final class HTTPTransfer: Sendable {
         var head = HTTPStatusAndHeaders()
         var hasHead = false
         var bytes: [UInt8] = []
-        var isHeldBack = false
+        var isPaused = false
         var certificate: String?
         var end: Result<Void, any Error>?
         var waiter: (mark: AwaitedEvent, continuation: CheckedContinuation<Void, Never>)?
 
-        func has(_ mark: AwaitedEvent) -> Bool {
-            switch mark {
+        func has(_ event: AwaitedEvent) -> Bool {
+            switch event {
             case _ where end != nil: true
             case .head: hasHead
             case .bytes: !bytes.isEmpty
@@ -54,15 +54,15 @@ final class HTTPTransfer: Sendable {
     }
 
     /// So much is kept for a task that has not come for it.
-    private static let store = 4 << 20
+    private static let maxBufferedBytes = 4 << 20
 
     let request: HTTPRequest
-    let way: HTTPOptions
-    let want: Mode
+    let options: HTTPOptions
+    let mode: Mode
     private let state = Mutex(State())
 
-    init(_ request: HTTPRequest, _ way: HTTPOptions, _ want: Mode) {
-        (self.request, self.way, self.want) = (request, way, want)
+    init(_ request: HTTPRequest, _ options: HTTPOptions, _ mode: Mode) {
+        (self.request, self.options, self.mode) = (request, options, mode)
     }
 
     // MARK: On libcurl's thread
@@ -87,24 +87,24 @@ final class HTTPTransfer: Sendable {
                 let value = line[line.index(after: colon)...].drop { $0 == " " }
                 state.head.headers[line[..<colon].lowercased()] = String(value)
             } else if line.isEmpty {
-                let isOnItsWay = way.followsRedirects && state.head.leadsOn
-                state.hasHead = state.head.status >= 200 && !isOnItsWay
+                let isFollowingRedirect = options.followsRedirects && state.head.isRedirect
+                state.hasHead = state.head.status >= 200 && !isFollowingRedirect
             }
         }
     }
 
     func take(_ bytes: UnsafeRawBufferPointer) -> DeliveryResult {
         change { state in
-            guard state.hasHead else { return .taken }
-            switch want {
-            case .whole(let limit) where state.bytes.count + bytes.count > limit: return .refused
-            case .pieces where state.bytes.count >= Self.store:
-                state.isHeldBack = true
-                return .later
+            guard state.hasHead else { return .accepted }
+            switch mode {
+            case .buffered(let limit) where state.bytes.count + bytes.count > limit: return .tooLarge
+            case .streaming where state.bytes.count >= Self.maxBufferedBytes:
+                state.isPaused = true
+                return .paused
             default: break
             }
             state.bytes.append(contentsOf: bytes)
-            return .taken
+            return .accepted
         }
     }
 
@@ -149,23 +149,23 @@ final class HTTPTransfer: Sendable {
     /// What has arrived since the last time; nil after the last byte.
     func next() async throws -> [UInt8]? {
         await wait(for: .bytes)
-        let (bytes, wasHeldBack) = try state.withLock { state in
+        let (bytes, wasPaused) = try state.withLock { state in
             if state.bytes.isEmpty { try state.end?.get() }
-            defer { (state.bytes, state.isHeldBack) = ([], false) }
-            return (state.bytes, state.isHeldBack)
+            defer { (state.bytes, state.isPaused) = ([], false) }
+            return (state.bytes, state.isPaused)
         }
-        if wasHeldBack { CurlThread.shared.order(.goOn(self)) }
+        if wasPaused { CurlThread.shared.submit(.resume(self)) }
         return bytes.isEmpty ? nil : bytes
     }
 
-    private func wait(for mark: AwaitedEvent) async {
+    private func wait(for event: AwaitedEvent) async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let isThere = state.withLock { state in
-                    if !state.has(mark) { state.waiter = (mark, continuation) }
-                    return state.has(mark)
+                let isReady = state.withLock { state in
+                    if !state.has(event) { state.waiter = (event, continuation) }
+                    return state.has(event)
                 }
-                if isThere { continuation.resume() }
+                if isReady { continuation.resume() }
             }
         } onCancel: {
             end(.failure(CancellationError()))
@@ -175,5 +175,5 @@ final class HTTPTransfer: Sendable {
 
 extension HTTPStatusAndHeaders {
     /// Whether it only names another place to ask.
-    fileprivate var leadsOn: Bool { [301, 302, 303, 307, 308].contains(status) && headers["location"] != nil }
+    fileprivate var isRedirect: Bool { [301, 302, 303, 307, 308].contains(status) && headers["location"] != nil }
 }

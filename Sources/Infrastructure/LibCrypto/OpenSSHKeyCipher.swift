@@ -20,12 +20,12 @@ package enum OpenSSHKeyCipher {
             return nil
         }
         defer { EVP_CIPHER_CTX_free(context) }
-        let (keyLength, startLength) = (Int(EVP_CIPHER_get_key_length(kind)), Int(EVP_CIPHER_get_iv_length(kind)))
+        let (keyLength, ivLength) = (Int(EVP_CIPHER_get_key_length(kind)), Int(EVP_CIPHER_get_iv_length(kind)))
         let secret = BcryptKeyDerivation.key(
             from: Array(passphrase.utf8),
             salt: salt,
             rounds: rounds,
-            count: keyLength + startLength
+            count: keyLength + ivLength
         )
         var length: CInt = 0
         var plain = [UInt8](repeating: 0, count: section.count + Int(EVP_MAX_BLOCK_LENGTH))

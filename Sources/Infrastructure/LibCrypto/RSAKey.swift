@@ -30,7 +30,12 @@ package struct RSAKey: Sendable {
         let parts = numbers.map { BN_bin2bn($0, CInt($0.count), nil) }
         // From here on, the key owns its numbers.
         guard RSA_set0_key(rsa, parts[0], parts[1], parts[2]) == 1, RSA_set0_factors(rsa, parts[4], parts[5]) == 1,
-            RSA_set0_crt_params(rsa, Self.rest(parts[2], parts[4]), Self.rest(parts[2], parts[5]), parts[3]) == 1,
+            RSA_set0_crt_params(
+                rsa,
+                Self.crtExponent(parts[2], parts[4]),
+                Self.crtExponent(parts[2], parts[5]),
+                parts[3]
+            ) == 1,
             let key = EVP_PKEY_new()
         else { return nil }
         defer { EVP_PKEY_free(key) }
@@ -39,7 +44,7 @@ package struct RSAKey: Sendable {
     }
 
     /// The private exponent modulo a prime less one.
-    private static func rest(_ exponent: OpaquePointer?, _ prime: OpaquePointer?) -> OpaquePointer? {
+    private static func crtExponent(_ exponent: OpaquePointer?, _ prime: OpaquePointer?) -> OpaquePointer? {
         let (context, result, less) = (BN_CTX_new(), BN_new(), BN_dup(prime))
         defer {
             BN_CTX_free(context)

@@ -3,7 +3,7 @@ import CLibCrypto
 /// A certificate (RFC 5280), as far as it is looked at here.
 package struct X509Certificate: Hashable, Sendable {
     /// The last second at which it is valid, since 1970.
-    package let end: Int64
+    package let notAfter: Int64
 
     /// All certificates of a text in PEM format, the first one foremost; none where one of them cannot be read.
     package static func all(pem: String) -> [X509Certificate] {
@@ -18,15 +18,15 @@ package struct X509Certificate: Hashable, Sendable {
         var all: [X509Certificate] = []
         while let certificate = PEM_read_bio_X509(memory, nil, nil, nil) {
             defer { X509_free(certificate) }
-            guard let end = end(of: certificate) else { return [] }
-            all.append(X509Certificate(end: end))
+            guard let end = notAfter(of: certificate) else { return [] }
+            all.append(X509Certificate(notAfter: end))
         }
         let isAtEnd = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE
         ERR_clear_error()
         return isAtEnd ? all : []
     }
 
-    private static func end(of certificate: OpaquePointer) -> Int64? {
+    private static func notAfter(of certificate: OpaquePointer) -> Int64? {
         let epoch = ASN1_TIME_set(nil, 0)
         defer { ASN1_TIME_free(epoch) }
         var (days, seconds): (CInt, CInt) = (0, 0)
@@ -35,7 +35,7 @@ package struct X509Certificate: Hashable, Sendable {
     }
 
     /// Whether a text holds a private key in PEM format that needs no passphrase.
-    package static func isKey(pem: String) -> Bool {
+    package static func isPrivateKey(pem: String) -> Bool {
         pem.withCString { text in
             let memory = BIO_new_mem_buf(text, -1)
             defer { BIO_free(memory) }

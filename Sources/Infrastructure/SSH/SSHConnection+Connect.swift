@@ -41,7 +41,7 @@ extension SSHConnection {
                 }
                 connection.node.withLock { $0 = node }
                 return connection
-            } catch let error as SSHError where error.isRetryable && attempt < retry.attempts {
+            } catch let error as SSHError where error.isRetryable && attempt < retry.maxAttempts {
                 let delay = retry.pause(afterAttempt: attempt)
                 log.retry(attempt: attempt, delay: delay, error: error)
                 try await retry.clock.sleep(for: delay)
@@ -57,9 +57,9 @@ extension SSHConnection {
         program: OpenSSHProgram?
     ) async throws -> SSHConnection {
         do {
-            return try await dial(route, login: login, hostKeys: hostKeys, isAlone: program == nil)
-        } catch SSHError.noCommonAlgorithm(let endpoint, let gap) {
-            guard let program else { throw SSHError.noCommonAlgorithm(endpoint, gap) }
+            return try await dial(route, login: login, hostKeys: hostKeys, hasNoFallback: program == nil)
+        } catch SSHError.noCommonAlgorithm(let endpoint, let mismatch) {
+            guard let program else { throw SSHError.noCommonAlgorithm(endpoint, mismatch) }
             return try await connect(by: program, route, login: login, hostKeys: hostKeys)
         }
     }
@@ -71,17 +71,21 @@ extension SSHConnection {
         _ route: SSHConnectionRoute,
         login: LoadedSSHCredentials,
         hostKeys: HostKeyPolicy,
-        isAlone: Bool
+        hasNoFallback: Bool
     ) async throws -> SSHConnection {
         let endpoint = route.endpoint
-        let known = hostKeys.knownHosts.server(host: endpoint.listedHost, port: endpoint.listedPort)
+        let known = hostKeys.knownHosts.keyTypes(host: endpoint.listedHost, port: endpoint.listedPort)
         let engine = try await route.open { loop in
-            SSHSessionDriver(endpoint: endpoint, session: try LibSSH2Session(known, isAlone: isAlone), loop: loop)
+            SSHSessionDriver(
+                endpoint: endpoint,
+                session: try LibSSH2Session(known, hasNoFallback: hasNoFallback),
+                loop: loop
+            )
         }
         let connection = try await route.loop.submit { SSHConnection(engine.value) }.get()
         do {
             let key = try await connection.handshake(limit: route.timeouts.handshake)
-            try hostKeys.admit(key, of: endpoint)
+            try hostKeys.verify(key, of: endpoint)
             try await connection.logIn(with: login, limit: route.timeouts.authenticate)
             // Behind a jump host, TCP cannot tell whether the server is still there.
             if route.jump != nil { route.loop.execute { engine.value.probe(every: route.timeouts.keepalive) } }
@@ -95,9 +99,11 @@ extension SSHConnection {
     private func handshake(limit: Duration) async throws -> SSHPublicKey {
         try await perform { [endpoint] engine, promise in
             let operation = SSHSetupOperation(promise) { session in
-                if let gap = session.findGap() { return .done(.failure(.noCommonAlgorithm(endpoint, gap))) }
+                if let mismatch = session.findAlgorithmMismatch() {
+                    return .done(.failure(.noCommonAlgorithm(endpoint, mismatch)))
+                }
                 return session.handshake().map { .success($0) }
-            } explain: { failure, _ in
+            } mapError: { failure, _ in
                 .handshakeFailed(endpoint, reason: failure.message)
             }
             engine.start(operation, limit: limit) { session in
@@ -113,7 +119,7 @@ extension NonBlockingResult {
     func map<Other>(_ transform: (Value) -> Other) -> NonBlockingResult<Other> {
         switch self {
         case .done(let value): .done(transform(value))
-        case .later: .later
+        case .wouldBlock: .wouldBlock
         case .failed(let failure): .failed(failure)
         }
     }

@@ -25,7 +25,7 @@ package final class SSHConnection: Sendable {
         self.engine = NIOLoopBound(engine, eventLoop: engine.loop)
         self.closed = closed ?? engine.closed.futureResult
         // A busy server may have ended it by now.
-        if engine.end != nil { isClosed.store(true, ordering: .releasing) }
+        if engine.endError != nil { isClosed.store(true, ordering: .releasing) }
         engine.onEnd = { self.isClosed.store(true, ordering: .releasing) }
     }
 
@@ -95,13 +95,13 @@ package final class SSHConnection: Sendable {
     package func close() async {
         if isOpen { log.record("disconnect") }
         let engine = engine
-        loop.execute { engine.value.leave() }
+        loop.execute { engine.value.disconnect() }
         // This future never fails.
         try? await closed.get()
     }
 
     /// Fulfilled when the connection is closed, whoever closed it.
-    var closing: EventLoopFuture<Void> { closed }
+    var closeFuture: EventLoopFuture<Void> { closed }
 
     func nextID() -> UInt64 { lastID.add(1, ordering: .relaxed).newValue }
 

@@ -3,7 +3,8 @@
 extension SSHError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .connectionRefused, .unreachable, .notDialled, .timedOut, .noBanner, .handshakeFailed, .noCommonAlgorithm,
+        case .connectionRefused, .unreachable, .localSetupFailed, .timedOut, .noBanner, .handshakeFailed,
+            .noCommonAlgorithm,
             .connectionLost, .connectionClosed, .libraryUnavailable:
             connectionText
         case .hostKeyUnknown, .hostKeyMismatch, .hostKeyRevoked, .hostCertificateUnsupported, .hostKeyNotRecorded:
@@ -23,7 +24,7 @@ extension SSHError: CustomStringConvertible {
             "\(endpoint): connection refused; check that sshd runs and listens on port \(endpoint.port)"
         case .unreachable(let endpoint, let reason):
             "\(endpoint): cannot connect (\(reason)); check the host name, the network and the firewall"
-        case .notDialled(let endpoint, let reason):
+        case .localSetupFailed(let endpoint, let reason):
             "\(endpoint): not dialled: \(reason); correct it in the ssh configuration"
         case .timedOut(let endpoint, let phase, let limit):
             "\(endpoint): \(phase.rawValue) took longer than \(limit); check the host and the network, or raise the limit"
@@ -32,10 +33,10 @@ extension SSHError: CustomStringConvertible {
                 + " sshd_config) or refuses this address: try again, with fewer connections at once"
         case .handshakeFailed(let endpoint, let reason):
             "\(endpoint): no SSH handshake (\(reason)); check that the port is sshd's and that its algorithms are current"
-        case .noCommonAlgorithm(let endpoint, let gap):
-            "\(endpoint): the server accepts only \(gap.kind)s that libssh2 \(LibSSH2.version) lacks"
-                + " (\(gap.offered.joined(separator: ", "))); install OpenSSH's client, which Evenkeel then uses, or add"
-                + " \(gap.supported.first ?? "another") to \(gap.keyword) in the server's sshd_config"
+        case .noCommonAlgorithm(let endpoint, let mismatch):
+            "\(endpoint): the server accepts only \(mismatch.kind)s that libssh2 \(LibSSH2.version) lacks"
+                + " (\(mismatch.offered.joined(separator: ", "))); install OpenSSH's client, which Evenkeel then uses, or add"
+                + " \(mismatch.supported.first ?? "another") to \(mismatch.keyword) in the server's sshd_config"
         case .connectionLost(let endpoint, let reason):
             "\(endpoint): connection lost (\(reason)); see whether the host is up, then run again"
         case .connectionClosed(let endpoint):
@@ -58,11 +59,11 @@ extension SSHError: CustomStringConvertible {
             "\(endpoint): HOST KEY CHANGED: the server shows \(type) \(fingerprint), expected"
                 + " \(expected.map { "\($0.fingerprint) (\($0.location))" }.joined(separator: " or "));"
                 + " stop unless the server was reinstalled, then replace that line"
-        case .hostKeyRevoked(let endpoint, let pin):
-            "\(endpoint): the server shows the revoked key \(pin.type) \(pin.fingerprint) (\(pin.location));"
+        case .hostKeyRevoked(let endpoint, let listedKey):
+            "\(endpoint): the server shows the revoked key \(listedKey.type) \(listedKey.fingerprint) (\(listedKey.location));"
                 + " do not log in, give the server a new key"
-        case .hostCertificateUnsupported(let endpoint, let pin):
-            "\(endpoint): known only through a certificate authority (\(pin.location)), which libssh2 cannot check;"
+        case .hostCertificateUnsupported(let endpoint, let listedKey):
+            "\(endpoint): known only through a certificate authority (\(listedKey.location)), which libssh2 cannot check;"
                 + " add the server's own key"
         case .hostKeyNotRecorded(let endpoint, let fingerprint, let reason):
             "\(endpoint): the new host key \(fingerprint) could not be recorded (\(reason)); make known_hosts writable"
@@ -142,7 +143,7 @@ extension SSHTransferError {
         case .notAFile: "something that is no file stands there; choose another path"
         case .digestMismatch(let expected, let found):
             "the content arrived with SHA-256 \(found), expected \(expected); see whether the file changed meanwhile"
-        case .server(let words): "the server says \"\(words)\"; see its log"
+        case .server(let message): "the server says \"\(message)\"; see its log"
         }
     }
 }

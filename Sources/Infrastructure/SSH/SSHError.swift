@@ -16,7 +16,7 @@ package enum SSHError: Error, Equatable, Sendable {
     /// No connection for another reason, such as an unknown host name.
     case unreachable(SSHEndpoint, reason: String)
     /// The way out of this machine failed, such as a ProxyCommand, which says nothing of the server.
-    case notDialled(SSHEndpoint, reason: String)
+    case localSetupFailed(SSHEndpoint, reason: String)
     /// A phase took longer than its limit.
     case timedOut(SSHEndpoint, SSHConnectionPhase, after: Duration)
     /// The server accepted the connection and dropped it before its banner, as a busy sshd does.

@@ -30,26 +30,26 @@ package struct SSHTimeouts: Sendable, Equatable {
 /// OpenSSH does that on purpose beyond `MaxStartups` logins at once (sshd_config(5)).
 package struct SSHRetryPolicy: Sendable {
     /// Attempts in all, the first included.
-    package var attempts: Int
+    package var maxAttempts: Int
     /// Upper bound of the pause after the first attempt; it doubles with each further one.
     package var firstPause: Duration
     /// No pause is longer than this.
-    package var longestPause: Duration
+    package var maxPause: Duration
     /// The clock that measures the pauses.
     package var clock: any Clock<Duration>
     /// A number in 0..<1 for each pause; spreads the clients of one burst.
     package var jitter: @Sendable () -> Double
 
     package init(
-        attempts: Int = 8,
+        maxAttempts: Int = 8,
         firstPause: Duration = .milliseconds(200),
-        longestPause: Duration = .seconds(5),
+        maxPause: Duration = .seconds(5),
         clock: any Clock<Duration> = ContinuousClock(),
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0..<1) }
     ) {
-        self.attempts = attempts
+        self.maxAttempts = maxAttempts
         self.firstPause = firstPause
-        self.longestPause = longestPause
+        self.maxPause = maxPause
         self.clock = clock
         self.jitter = jitter
     }
@@ -57,7 +57,7 @@ package struct SSHRetryPolicy: Sendable {
     /// The pause after the given attempt (1 for the first): between half and all of the doubled bound.
     package func pause(afterAttempt attempt: Int) -> Duration {
         var bound = firstPause
-        for _ in 1..<max(attempt, 1) where bound < longestPause { bound *= 2 }
-        return min(bound, longestPause) * (0.5 + jitter() / 2)
+        for _ in 1..<max(attempt, 1) where bound < maxPause { bound *= 2 }
+        return min(bound, maxPause) * (0.5 + jitter() / 2)
     }
 }

@@ -7,21 +7,21 @@ package enum JSONErrorMessage {
     package static func text(of error: any Error, in document: String) -> String? {
         switch error {
         case DecodingError.keyNotFound(let key, let context):
-            "\(place(context.codingPath + [key])) is missing"
+            "\(keyPath(context.codingPath + [key])) is missing"
         case DecodingError.valueNotFound(_, let context):
-            "\(place(context.codingPath)) is null: give it a value, or remove it"
+            "\(keyPath(context.codingPath)) is null: give it a value, or remove it"
         case DecodingError.typeMismatch(let type, let context):
-            "\(place(context.codingPath)) must be \(form(of: type))"
+            "\(keyPath(context.codingPath)) must be \(typeDescription(of: type))"
         case DecodingError.dataCorrupted(let context) where context.codingPath.isEmpty:
-            syntax(document)
+            syntaxError(document)
         case DecodingError.dataCorrupted(let context):
-            "\(place(context.codingPath)) has a value that cannot be read"
+            "\(keyPath(context.codingPath)) has a value that cannot be read"
         default: nil
         }
     }
 
     /// `waves[0].reason`
-    private static func place(_ path: [any CodingKey]) -> String {
+    private static func keyPath(_ path: [any CodingKey]) -> String {
         path.reduce(into: "") { text, key in
             if let index = key.intValue {
                 text += "[\(index)]"
@@ -31,7 +31,7 @@ package enum JSONErrorMessage {
         }
     }
 
-    private static func form(of type: any Any.Type) -> String {
+    private static func typeDescription(of type: any Any.Type) -> String {
         switch type {
         case is String.Type: "a text in quotes"
         case is Bool.Type: "true or false"
@@ -43,7 +43,7 @@ package enum JSONErrorMessage {
     }
 
     /// The decoder does not say where; the older reader names the character.
-    private static func syntax(_ document: String) -> String {
+    private static func syntaxError(_ document: String) -> String {
         do { _ = try JSONSerialization.jsonObject(with: Data(document.utf8)) } catch {
             let reason = (error as NSError).userInfo["NSDebugDescription"] as? String ?? ""
             let position = reason.firstMatch(of: /character (\d+)/).flatMap { Int($0.1) }

@@ -8,13 +8,13 @@ package enum TerminalSafeText {
         // As scalars, since a carriage return and a line feed are one character.
         var previous: Unicode.Scalar?
         for scalar in text.unicodeScalars {
-            if previous == "\r", scalar != "\n" { result.append(contentsOf: sign(for: "\r").unicodeScalars) }
+            if previous == "\r", scalar != "\n" { result.append(contentsOf: symbol(for: "\r").unicodeScalars) }
             previous = scalar
             if scalar == "\r" { continue }
-            let isSound = scalar == "\n" || scalar == "\t" || !isControl(scalar)
-            if isSound { result.append(scalar) } else { result.append(contentsOf: sign(for: scalar).unicodeScalars) }
+            let isSafe = scalar == "\n" || scalar == "\t" || !isControl(scalar)
+            if isSafe { result.append(scalar) } else { result.append(contentsOf: symbol(for: scalar).unicodeScalars) }
         }
-        if previous == "\r" { result.append(contentsOf: sign(for: "\r").unicodeScalars) }
+        if previous == "\r" { result.append(contentsOf: symbol(for: "\r").unicodeScalars) }
         return String(result)
     }
 
@@ -30,7 +30,7 @@ package enum TerminalSafeText {
     }
 
     /// Unicode has pictures for the characters of ASCII.
-    private static func sign(for scalar: Unicode.Scalar) -> String {
+    private static func symbol(for scalar: Unicode.Scalar) -> String {
         switch scalar.value {
         case 0..<0x20: String(Unicode.Scalar(0x2400 + scalar.value) ?? "?")
         case 0x7F: "\u{2421}"

@@ -5,9 +5,9 @@ import Synchronization
 /// no secret has to lie on the disk.
 package enum UserInputFile {
     /// What a file that people write may have, in bytes: far more than any of them needs.
-    package static let usualLimit = 64 << 20
+    package static let defaultMaxBytes = 64 << 20
     /// Plans and histories.
-    package static let largeLimit = 4 << 30
+    package static let largeMaxBytes = 4 << 30
 
     /// A pipe tells its content once; a command may ask for it again.
     private static let pipes = Mutex<[String: Data]>([:])
@@ -21,7 +21,7 @@ package enum UserInputFile {
     package static func contents(
         of path: String,
         takesInput: Bool = false,
-        limit: Int = usualLimit
+        limit: Int = defaultMaxBytes
     ) throws(UserError) -> Data? {
         if let known = pipes.withLock({ $0[path] }) { return known }
         let isInput = takesInput && path == "-"

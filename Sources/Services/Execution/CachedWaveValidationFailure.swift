@@ -10,7 +10,7 @@ struct CachedWaveValidationFailure: Sendable {
         var cluster: Cluster
     }
 
-    var question: ValidationInput
+    var input: ValidationInput
     var reason: String
     /// What the plan says about the obstacle.
     var fix: String?
@@ -19,5 +19,5 @@ struct CachedWaveValidationFailure: Sendable {
     /// Waivers and holds end by the hour.
     private static let validity: Duration = .seconds(60)
 
-    func answers(_ other: ValidationInput, at now: Instant) -> Bool { now < at + Self.validity && question == other }
+    func isValid(_ other: ValidationInput, at now: Instant) -> Bool { now < at + Self.validity && input == other }
 }

@@ -14,24 +14,24 @@ package struct DeadNodeEvacuation: Sendable {
 
     /// - Parameter goesOn: asked every second; false gives up.
     /// - Returns: the pods that are gone; nil where it was given up.
-    package func run(while goesOn: () async throws -> Bool) async throws -> [Pod]? {
-        let pods = try await control.remains(on: node).pods
-        try await control.markOff(node, owner: owner)
+    package func run(while shouldContinue: () async throws -> Bool) async throws -> [Pod]? {
+        let pods = try await control.remainingResources(on: node).pods
+        try await control.markOutOfService(node, owner: owner)
         let isEmpty: Bool
         do {
-            isEmpty = try await becomesEmpty(while: goesOn)
+            isEmpty = try await becomesEmpty(while: shouldContinue)
         } catch {
-            await tryOrLog { try await control.unmarkOff(node, owner: owner) }
+            await tryOrLog { try await control.unmarkOutOfService(node, owner: owner) }
             throw error
         }
         // The machine may come back: what is said of it here would keep it empty for ever.
-        try await control.unmarkOff(node, owner: owner)
+        try await control.unmarkOutOfService(node, owner: owner)
         return isEmpty ? pods : nil
     }
 
-    private func becomesEmpty(while goesOn: () async throws -> Bool) async throws -> Bool {
-        while try await goesOn() {
-            let remains = try await control.remains(on: node)
+    private func becomesEmpty(while shouldContinue: () async throws -> Bool) async throws -> Bool {
+        while try await shouldContinue() {
+            let remains = try await control.remainingResources(on: node)
             if remains.pods.isEmpty, remains.volumes == 0 { return true }
             try await time.sleep(until: time.now + .seconds(1))
         }

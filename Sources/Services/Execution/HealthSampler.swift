@@ -7,7 +7,7 @@ struct HealthSampler {
     private var counts: HealthCounts?
     private var last: [RunHealthSample.Subject: RunHealthSample] = [:]
     /// The workloads that each budget selected when it was last seen.
-    private var guarded: [BudgetID: [WorkloadID]] = [:]
+    private var selectedWorkloads: [BudgetID: [WorkloadID]] = [:]
 
     /// - Parameter earlier: what the run had seen before it was taken up again.
     init(after earlier: [RunHealthSample] = []) {
@@ -16,7 +16,7 @@ struct HealthSampler {
 
     /// What differs from what was known before.
     mutating func samples(of cluster: Cluster, at instant: Instant) -> [RunHealthSample] {
-        var fresh = HealthCounts(cluster, guarded: guarded)
+        var fresh = HealthCounts(cluster, guarded: selectedWorkloads)
         _ = fresh.changes()
         counts = fresh
         let present = fresh.readings.compactMap { RunHealthSample($0, at: instant) }
@@ -24,20 +24,20 @@ struct HealthSampler {
         let gone = last.values.filter { $0.wanted != 0 && !subjects.contains($0.subject) }.map {
             RunHealthSample(at: instant, subject: $0.subject, healthy: 0, wanted: 0)
         }
-        return news(in: present + gone) { _ in true }
+        return changedSamples(in: present + gone) { _ in true }
     }
 
     /// What the changes make different together; nothing before the first look.
     mutating func samples(after changes: [ClusterChange], at instant: Instant) -> [RunHealthSample] {
         for change in changes { counts?.apply(change) }
-        return news(in: (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: instant) }) {
+        return changedSamples(in: (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: instant) }) {
             // What is not there, and was not, is no news.
             $0.wanted != 0 || $0.healthy != 0 || !$0.workloads.isEmpty
         }
     }
 
     /// From this moment on nobody can look; what was seen after it was seen.
-    mutating func blind(at instant: Instant) -> [RunHealthSample] {
+    mutating func beginGap(at instant: Instant) -> [RunHealthSample] {
         counts = nil
         let gaps = last.values.filter(\.observed).map { sample in
             var gap = sample
@@ -49,23 +49,23 @@ struct HealthSampler {
         return gaps
     }
 
-    private mutating func news(
+    private mutating func changedSamples(
         in samples: [RunHealthSample],
-        where isWorthABegin: (RunHealthSample) -> Bool
+        where shouldRecordFirst: (RunHealthSample) -> Bool
     ) -> [RunHealthSample] {
-        let news = samples.filter { sample in
-            guard let known = last[sample.subject] else { return isWorthABegin(sample) }
-            return !known.saysTheSame(as: sample)
+        let changed = samples.filter { sample in
+            guard let known = last[sample.subject] else { return shouldRecordFirst(sample) }
+            return !known.hasSameValues(as: sample)
         }
-        for sample in news {
+        for sample in changed {
             last[sample.subject] = sample
             remember(sample)
         }
-        return news
+        return changed
     }
 
     private mutating func remember(_ sample: RunHealthSample) {
-        if case .budget(let id) = sample.subject { guarded[id] = sample.workloads }
+        if case .budget(let id) = sample.subject { selectedWorkloads[id] = sample.workloads }
     }
 }
 
@@ -87,7 +87,7 @@ extension RunHealthSample {
         )
     }
 
-    fileprivate func saysTheSame(as other: RunHealthSample) -> Bool {
+    fileprivate func hasSameValues(as other: RunHealthSample) -> Bool {
         observed == other.observed && healthy == other.healthy && wanted == other.wanted && workloads == other.workloads
     }
 }

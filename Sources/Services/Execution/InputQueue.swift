@@ -7,11 +7,11 @@ enum RunInput: Sendable {
     /// The node's probe pod has not started yet, for this reason.
     case probeWaits(node: String, reason: String)
     case tick
-    case seen(Cluster)
+    case snapshot(Cluster)
     case changed(ClusterChange)
-    case blind(reason: String, since: Instant)
+    case watchLost(reason: String, since: Instant)
     /// The cluster has been there all the while.
-    case answered
+    case upToDate
     case outcome([RunEvent], of: RunEffect?)
     case failed(any Error)
 }
@@ -19,23 +19,23 @@ enum RunInput: Sendable {
 /// Keeps letters in their order, and hands all that there are over at once: a run that is slow to decide has more to go
 /// by the next time, and does not fall behind.
 final class InputQueue: Sendable {
-    private let letters = Mutex<[RunInput]>([])
-    private let bell = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let inputs = Mutex<[RunInput]>([])
+    private let wakeSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
-    func put(_ letter: RunInput) {
-        letters.withLock { $0.append(letter) }
-        bell.continuation.yield()
+    func put(_ input: RunInput) {
+        inputs.withLock { $0.append(input) }
+        wakeSignal.continuation.yield()
     }
 
     /// Waits where there is none; nil once the task is cancelled.
     ///
     /// - Parameter settle: called once the first has arrived.
     func takeAll(after settle: () async -> Void) async -> [RunInput]? {
-        for await _ in bell.stream {
+        for await _ in wakeSignal.stream {
             await settle()
-            let all = letters.withLock { letters in
-                defer { letters = [] }
-                return letters
+            let all = inputs.withLock { inputs in
+                defer { inputs = [] }
+                return inputs
             }
             if !all.isEmpty { return all }
         }

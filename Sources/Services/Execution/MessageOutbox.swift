@@ -7,7 +7,7 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     private let time: any WallClock
     private let deliver: @Sendable (Message) async -> Void
     private let waiting = UndeliveredMessageQueue<Message>()
-    private let bell = AsyncStream<Void>.makeStream()
+    private let wakeSignal = AsyncStream<Void>.makeStream()
 
     /// - Parameter deliver: brings one message where it belongs; the next one waits for that.
     package init(time: any WallClock, deliver: @escaping @Sendable (Message) async -> Void) {
@@ -15,14 +15,14 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     }
 
     /// Takes a message from anywhere and returns at once.
-    package func put(_ message: Message) { if waiting.add(message) { bell.continuation.yield() } }
+    package func put(_ message: Message) { if waiting.add(message) { wakeSignal.continuation.yield() } }
 
     /// What was not delivered, in its order. Only once ``during(_:)`` is over.
-    package var left: [Message] { waiting.all }
+    package var undelivered: [Message] { waiting.all }
 
     /// Delivers while `body` runs, and for some seconds afterwards what is still to be told.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
-        try await Self.during([self], time: time, limit: .seconds(15), patience: nil, body)
+        try await Self.during([self], time: time, limit: .seconds(15), waitForStop: nil, body)
     }
 
     /// Delivers while `body` runs, and afterwards what is still to be told. No box waits for another one.
@@ -34,16 +34,16 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
         _ boxes: [MessageOutbox],
         time: any WallClock,
         limit: Duration,
-        patience: (@Sendable () async -> Void)?,
+        waitForStop: (@Sendable () async -> Void)?,
         _ body: () async throws -> Value
     ) async throws -> Value {
         try await withTaskGroup(of: Void.self) { group in
             group.addTask { await deliverAll(boxes) }
             let outcome: Result<Value, any Error>
             do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
-            for box in boxes { box.bell.continuation.finish() }
+            for box in boxes { box.wakeSignal.continuation.finish() }
             group.addTask { try? await time.sleep(until: time.now + limit) }
-            if let patience { group.addTask { await patience() } }
+            if let waitForStop { group.addTask { await waitForStop() } }
             await group.next()
             group.cancelAll()
             return outcome
@@ -57,7 +57,7 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     }
 
     private func deliverMessages() async {
-        for await _ in bell.stream {
+        for await _ in wakeSignal.stream {
             guard let message = waiting.first else { continue }
             await deliver(message)
             if Task.isCancelled { return }
@@ -68,7 +68,7 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
 
 /// What is still to be told, with the message that is on its way.
 private final class UndeliveredMessageQueue<Message: Sendable>: Sendable {
-    private static var most: Int { 1000 }
+    private static var maxCount: Int { 1000 }
 
     private struct State {
         var messages: [Message] = []
@@ -81,9 +81,9 @@ private final class UndeliveredMessageQueue<Message: Sendable>: Sendable {
     /// - Returns: whether there was room.
     func add(_ message: Message) -> Bool {
         state.withLock { state in
-            let hasRoom = state.messages.count < Self.most
-            if hasRoom { state.messages.append(message) } else { state.refused.append(message) }
-            return hasRoom
+            let fits = state.messages.count < Self.maxCount
+            if fits { state.messages.append(message) } else { state.refused.append(message) }
+            return fits
         }
     }
 

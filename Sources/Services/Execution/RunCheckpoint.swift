@@ -7,51 +7,57 @@ package import Rollout
 package struct RunCheckpoint: Sendable {
     /// Waves that are over, each as `END NODE…`, where a node is `NAME,OUT,BACK,STEPS` or `NAME,-,CODE,REASON`.
     /// Older releases wrote `-` for the code.
-    private(set) var past: [[String]] = []
+    private(set) var finishedWaves: [[String]] = []
     /// What has happened since, and what concerns nodes that are neither done nor left out.
-    private(set) var present: [RecordedEvent] = []
+    private(set) var recentEvents: [RecordedEvent] = []
 
     package init() {}
 
     /// - Parameter wave: the one that was present before this happened.
     package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
         if entry.event.endsWaitForFirstPod {
-            present.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
+            recentEvents.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
         }
         if case .waveFinished = entry.event, let wave {
             close(wave, at: entry.at)
-        } else if SharedRunState.mustHold(entry.event) {
-            if case .steered = entry.event { present.removeAll { $0.event.isSteering } }
-            if entry.event.outdates { for index in present.indices { present[index].event.yield(to: entry.event) } }
-            present.append(entry.brief)
+        } else if SharedRunState.mustStore(entry.event) {
+            if case .steered = entry.event { recentEvents.removeAll { $0.event.isSteering } }
+            if entry.event.supersedesEarlier {
+                for index in recentEvents.indices { recentEvents[index].event.dropDetails(supersededBy: entry.event) }
+            }
+            recentEvents.append(entry.compacted)
         }
     }
 
     private mutating func close(_ wave: Wave, at end: Instant) {
-        var stories: [String: [RecordedEvent]] = [:]
-        for entry in present { if let node = entry.event.node { stories[node, default: []].append(entry) } }
-        let ends = wave.nodes.compactMap { node in Self.end(of: node, stories[node, default: []]).map { (node, $0) } }
-        past.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
+        var eventsByNode: [String: [RecordedEvent]] = [:]
+        for entry in recentEvents { if let node = entry.event.node { eventsByNode[node, default: []].append(entry) } }
+        let ends = wave.nodes.compactMap { node in
+            Self.summary(of: node, eventsByNode[node, default: []]).map { (node, $0) }
+        }
+        finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
         // A node without a probe pod is watched also after its wave.
-        present.removeAll { entry in !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true }
+        recentEvents.removeAll { entry in
+            !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
+        }
         // Whatever has failed was taken up again by the one or the other.
-        let hasFailures = present.contains { if case .nodeFailed = $0.event { true } else { false } }
-        present = present.filter { entry in
+        let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
+        recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
             return entry.event.node != nil || entry.event.outlivesWave
         }
     }
 
     /// How it went with a node that is done or left out; nil where it is neither.
-    private static func end(of node: String, _ story: [RecordedEvent]) -> String? {
+    private static func summary(of node: String, _ history: [RecordedEvent]) -> String? {
         var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
-        var (lastWord, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
-        for entry in story {
-            defer { lastWord = entry.at }
+        var (lastEventAt, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
+        for entry in history {
+            defer { lastEventAt = entry.at }
             switch entry.event {
             case .cordoned: (out, isVerified, openSince, end) = (out ?? entry.at, false, nil, nil)
-            case .foundOpen: openSince = lastWord
+            case .foundOpen: openSince = lastEventAt
             case .stepFinished(_, let step, let report) where report.outcome != .failed: steps = step + 1
             case .verified: isVerified = true
             case .uncordoned where isVerified, .left where isVerified, .retired, .deleted:
@@ -67,19 +73,19 @@ package struct RunCheckpoint: Sendable {
 
 extension SharedRunState {
     /// Events of which the same state follows as of all that the run has recorded.
-    package var story: [RecordedEvent] {
-        var story: [RecordedEvent] = []
+    package var replayEvents: [RecordedEvent] {
+        var history: [RecordedEvent] = []
         if isReplanned == true, let waves {
-            let start = past?.first?.first.flatMap { Int64($0) } ?? run.startedAt.milliseconds
+            let start = finishedWaves?.first?.first.flatMap { Int64($0) } ?? run.startedAt.milliseconds
             let event = RunEvent.replanned(reason: "these are the waves of the machine before", waves: waves)
-            story.append(RecordedEvent(at: Instant(milliseconds: start), event: event))
+            history.append(RecordedEvent(at: Instant(milliseconds: start), event: event))
         }
-        let watched = (baseline ?? []).compactMap(WorkloadHealth.init(brief:))
-        for (index, (texts, wave)) in zip(past ?? [], waves ?? []).enumerated() {
-            let isLast = index + 1 == past?.count
-            story += Self.wave(index + 1, texts, wave.nodes, isLast ? watched : [])
+        let watched = (baseline ?? []).compactMap(WorkloadHealth.init(compactText:))
+        for (index, (texts, wave)) in zip(finishedWaves ?? [], waves ?? []).enumerated() {
+            let isLast = index + 1 == finishedWaves?.count
+            history += Self.wave(index + 1, texts, wave.nodes, isLast ? watched : [])
         }
-        return story + events
+        return history + events
     }
 
     private static func wave(
@@ -90,14 +96,14 @@ extension SharedRunState {
     ) -> [RecordedEvent] {
         let end = Instant(milliseconds: texts.first.flatMap { Int64($0) } ?? 0)
         var events: [RecordedEvent] = []
-        var told: Set<Substring> = []
+        var listed: Set<Substring> = []
         for text in texts.dropFirst() {
             let parts = text.split(separator: ",", maxSplits: 3)
             guard parts.count == 4 else { continue }
-            told.insert(parts[0])
+            listed.insert(parts[0])
             events += node(String(parts[0]), parts[1], parts[2], String(parts[3]), end)
         }
-        for node in nodes where !told.contains(node[...]) {
+        for node in nodes where !listed.contains(node[...]) {
             events.append(RecordedEvent(at: end, event: .uncordoned(node: node)))
         }
         events = events.enumerated().sorted { ($0.element.at, $0.offset) < ($1.element.at, $1.offset) }.map(\.element)
@@ -132,7 +138,7 @@ extension SharedRunState {
 
 extension RecordedEvent {
     /// Without long texts that only people read.
-    fileprivate var brief: RecordedEvent {
+    fileprivate var compacted: RecordedEvent {
         if case .probeUnavailable(let node, _) = event {
             return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
         }
@@ -160,7 +166,7 @@ extension RunEvent {
     }
 
     /// Earlier ones of its kind have less to say from now on.
-    fileprivate var outdates: Bool {
+    fileprivate var supersedesEarlier: Bool {
         switch self {
         case .takenUp, .waveAdmitted: true
         default: false
@@ -168,12 +174,12 @@ extension RunEvent {
     }
 
     /// Gives up what only the latest of its kind has to say.
-    fileprivate mutating func yield(to later: RunEvent) {
+    fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
-        case (.takenUp(var hand), .takenUp):
-            hand.steps = []
-            hand.files = nil
-            self = .takenUp(by: hand)
+        case (.takenUp(var session), .takenUp):
+            session.steps = []
+            session.files = nil
+            self = .takenUp(by: session)
         case (.waveAdmitted(let wave, _), .waveAdmitted): self = .waveAdmitted(wave: wave, healthy: [])
         default: break
         }

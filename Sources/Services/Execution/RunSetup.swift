@@ -6,12 +6,12 @@ package import Rollout
 /// Everything a run needs to know before it begins.
 package struct RunSetup: Sendable {
     package var run: RunRecord
-    package var outline: RunSpec
+    package var spec: RunSpec
     package var jobs: [String: NodePlaybookJob]
     /// How long a lease lasts that nobody renews.
     package var leaseDuration: Duration
     /// Who takes the run up; nil leaves no entry of it.
-    package var hand: RunSession?
+    package var session: RunSession?
     /// Gives the campaign up in place of going on with it.
     package var abortsRun: Bool
     /// Who holds the lease: one name for each machine and journal; by default the run's.
@@ -22,30 +22,30 @@ package struct RunSetup: Sendable {
     /// Goes on with a campaign that another machine had.
     package var takesOver: Bool
     /// Nodes on whose machines nothing can be done now, each with the reason: they stay in service, and the others go on.
-    package var unreached: [String: String]
+    package var unreachableNodes: [String: String]
     /// The node whose machine this process has found to be off, and the proof in words.
-    package var off: (node: String, proof: String)?
+    package var poweredOffNode: (node: String, proof: String)?
     /// People look on: what nodes wait for is looked at every few seconds. A rehearsal has nobody to tell.
     package var isWatched: Bool
 
     package init(
         run: RunRecord,
-        outline: RunSpec,
+        spec: RunSpec,
         jobs: [String: NodePlaybookJob],
         leaseDuration: Duration = .seconds(30),
-        hand: RunSession? = nil,
+        session: RunSession? = nil,
         abortsRun: Bool = false,
         holder: String? = nil,
         takesOver: Bool = false,
         storedPlan: String? = nil,
         gates: [GateSettings] = [],
-        unreached: [String: String] = [:],
-        off: (node: String, proof: String)? = nil,
+        unreachableNodes: [String: String] = [:],
+        poweredOffNode: (node: String, proof: String)? = nil,
         isWatched: Bool = true
     ) {
         self.isWatched = isWatched
-        self.off = off
-        self.unreached = unreached
+        self.poweredOffNode = poweredOffNode
+        self.unreachableNodes = unreachableNodes
         self.gates = gates
         self.holder = holder ?? run.id
         self.takesOver = takesOver
@@ -55,10 +55,10 @@ package struct RunSetup: Sendable {
                 stored.plan = plan
                 return stored
             } ?? run
-        self.hand = hand
+        self.session = session
         self.abortsRun = abortsRun
         self.run = run
-        self.outline = outline
+        self.spec = spec
         self.jobs = jobs
         self.leaseDuration = leaseDuration
     }
@@ -97,7 +97,7 @@ package struct NodePlaybookJob: Sendable {
     package var hasPreparation: Bool { needed != nil || !preparations.isEmpty }
 
     /// Whether anything is done on the machine at all.
-    package var isAtWork: Bool { hasPreparation || !steps.isEmpty }
+    package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 
     /// What the scripts see in a wave with a version of its own, on the way to the campaign's.
     package func variables(towards version: Version?, from present: Version?) -> [String: String] {
@@ -115,7 +115,7 @@ package enum ExecutionError: Error, Hashable, Sendable {
     /// Another machine has gone on with this run.
     case takenOver(by: String, at: Instant?)
     /// The journal lacks what the cluster's copy of the campaign knows.
-    case journalCutOff(keptAt: Instant)
+    case journalTruncated(keptAt: Instant)
     /// A newer release has written the cluster's copy of the campaign: it may have gone on with this run.
     case unreadableCopy
     /// This run lost the cluster to another one, and has stopped at once.
@@ -132,7 +132,7 @@ extension ExecutionError: CustomStringConvertible {
             let when = instant.map { " at \($0)" } ?? ""
             return "this run was taken over by \(who)\(when), and what is recorded here is not its latest state: "
                 + "nothing was changed; take it back with `evenkeel resume --from-cluster`"
-        case .journalCutOff(let instant):
+        case .journalTruncated(let instant):
             return "the record on this machine ends before \(instant), when the cluster was told more of this run: "
                 + "was journal.sqlite-wal deleted or not copied, or was the run resumed from a copy of this folder? "
                 + "Nothing was changed; "
@@ -141,7 +141,7 @@ extension ExecutionError: CustomStringConvertible {
             return
                 "the cluster keeps a copy of a run that this release cannot read, so another machine may have continued "
                 + "this run: nothing was changed; use the newest release of Evenkeel that works on this cluster"
-        case .leaseLost(let holder): return LeaseFence.loss(to: holder)
+        case .leaseLost(let holder): return LeaseFence.lossMessage(to: holder)
         }
     }
 }

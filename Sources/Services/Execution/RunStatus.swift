@@ -63,7 +63,7 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     /// What its next phase waits for; nil where nothing is to be done, or it has not been looked at yet.
     package var wait: WaitDescription?
     /// What is at work on its machine.
-    package var work: RunningStepStatus?
+    package var runningStep: RunningStepStatus?
 
     package init(
         node: String,
@@ -73,7 +73,7 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
         podsLeft: Int?,
         since: Instant?,
         wait: WaitDescription? = nil,
-        work: RunningStepStatus? = nil
+        runningStep: RunningStepStatus? = nil
     ) {
         self.node = node
         self.phase = phase
@@ -82,7 +82,12 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
         self.podsLeft = podsLeft
         self.since = since
         self.wait = wait
-        self.work = work
+        self.runningStep = runningStep
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case node, phase, step, isCordoned, podsLeft, since, wait
+        case runningStep = "work"
     }
 }
 
@@ -93,7 +98,7 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
     /// When its present script or reboot has failed.
     package var until: Instant?
     /// How long the step took on the other nodes of the run, as a median; nil where it has ended on none.
-    package var usual: Duration?
+    package var medianDuration: Duration?
     /// The last lines that it has written, without secrets.
     package var output: [String]
     /// Another script of Evenkeel has to end there first.
@@ -103,17 +108,23 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
         name: String,
         since: Instant,
         until: Instant? = nil,
-        usual: Duration? = nil,
+        medianDuration: Duration? = nil,
         output: [String] = [],
         isBlocked: Bool = false
     ) {
-        (self.name, self.since, self.until, self.usual) = (name, since, until, usual)
+        (self.name, self.since, self.until, self.medianDuration) = (name, since, until, medianDuration)
         (self.output, self.isBlocked) = (output, isBlocked)
     }
 
     /// It takes far longer than it did elsewhere.
     package func isSlow(at now: Instant) -> Bool {
         let time = now.since(since)
-        return time >= .seconds(10) && time >= usual.map { $0 * 4 } ?? .seconds(300)
+        return time >= .seconds(10) && time >= medianDuration.map { $0 * 4 } ?? .seconds(300)
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case name, since, until
+        case medianDuration = "usual"
+        case output, isBlocked
     }
 }

@@ -13,9 +13,9 @@ package enum RunUpdate: Sendable {
     /// Something that is worth a line, and changes nothing.
     case notice(String)
     /// What these nodes are to show of their maintenance from now on.
-    case signs([String: [MaintenanceCondition]])
+    case conditions([String: [MaintenanceCondition]])
     /// How the run stands, after each event and each look at the cluster.
-    case standing(RunStatus)
+    case status(RunStatus)
 }
 
 /// What a run waits for that it cannot bring about.
@@ -30,7 +30,7 @@ package enum RunWaitReason: Hashable, Sendable {
     /// The next wave waits for its maintenance window, for the window to open again, or until the canary has been watched.
     case window(reason: String)
     /// Somebody else works on the cluster when this run's maintenance window opens.
-    case taken(by: String)
+    case leaseHeld(by: String)
     /// The next step on a node that is out would do harm now.
     case step(node: String, reason: String)
     /// The node's next phase waits; the node has failed at `until`.
@@ -39,26 +39,26 @@ package enum RunWaitReason: Hashable, Sendable {
     case run(reason: String, until: Instant?)
 
     /// Why, in one line.
-    package var words: String {
+    package var text: String {
         switch self {
         case .unproven(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
         case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is closed: \(reason)"
         case .unreadable(let reason): "the cluster cannot be seen: \(reason)"
         case .window(let reason), .run(let reason, _): reason
-        case .taken(let holder): "the cluster is taken by \(holder)"
+        case .leaseHeld(let holder): "the cluster is taken by \(holder)"
         case .step(let node, let reason): "the next step on \(node) waits: \(reason)"
         case .node(let node, let reason, _): "\(node) waits: \(reason)"
         }
     }
 
     /// What waits, the same for whatever reason by now.
-    package var object: String {
+    package var key: String {
         switch self {
         case .unproven(let wave, _, _, _): "wave \(wave)"
         case .gate(let name, _, _): "gate \(name)"
         case .unreadable: Self.cluster
         case .window, .run: "run"
-        case .taken: "lease"
+        case .leaseHeld: "lease"
         case .step(let node, _): "step on \(node)"
         case .node(let node, _, _): "node \(node)"
         }
@@ -75,7 +75,7 @@ package enum RunWaitReason: Hashable, Sendable {
     }
 
     /// It lasts until something says that it is over; the others are looked at again and again.
-    fileprivate var isKept: Bool {
+    fileprivate var isPersistent: Bool {
         switch self {
         case .step, .node, .run: false
         default: true
@@ -93,37 +93,37 @@ struct WaitReportThrottle {
 
     /// What the run as a whole waits for, by its object.
     private(set) var current: [String: RunWaitReason] = [:]
-    private var told: [String: (wait: RunWaitReason, at: Instant)] = [:]
+    private var lastReports: [String: (wait: RunWaitReason, at: Instant)] = [:]
 
     /// Whether to say so now: at once where a wait begins, soon where its reason is another, else every minute.
     mutating func isDue(_ wait: RunWaitReason, at instant: Instant) -> Bool {
-        let object = wait.object
-        if wait.isKept { current[object] = wait }
-        if let told = told[object] {
+        let key = wait.key
+        if wait.isPersistent { current[key] = wait }
+        if let lastReport = lastReports[key] {
             let usual = wait.isOfOneNode ? Self.nodeInterval : Self.interval
-            let pause = wait == told.wait ? usual : wait.isOfOneNode ? Self.interval : Self.changeInterval
-            if instant.since(told.at) < pause { return false }
+            let pause = wait == lastReport.wait ? usual : wait.isOfOneNode ? Self.interval : Self.changeInterval
+            if instant.since(lastReport.at) < pause { return false }
         }
-        told[object] = (wait, instant)
+        lastReports[key] = (wait, instant)
         return true
     }
 
     /// The cluster can be seen again.
-    mutating func sighted() { end(RunWaitReason.cluster) }
+    mutating func watchRestored() { end(RunWaitReason.cluster) }
 
     /// The wave that waited has begun.
     mutating func waveBegan() { self = WaitReportThrottle() }
 
     /// The gate is open.
-    mutating func opened(_ gate: String) {
-        end(RunWaitReason.gate(name: gate, reason: "", until: Instant(milliseconds: 0)).object)
+    mutating func gateOpened(_ gate: String) {
+        end(RunWaitReason.gate(name: gate, reason: "", until: Instant(milliseconds: 0)).key)
     }
 
     /// The node has got further.
-    mutating func advanced(_ node: String) {
-        end(RunWaitReason.node(node, reason: "", until: nil).object)
-        end(RunWaitReason.step(node: node, reason: "").object)
+    mutating func nodeAdvanced(_ node: String) {
+        end(RunWaitReason.node(node, reason: "", until: nil).key)
+        end(RunWaitReason.step(node: node, reason: "").key)
     }
 
-    private mutating func end(_ object: String) { (current[object], told[object]) = (nil, nil) }
+    private mutating func end(_ key: String) { (current[key], lastReports[key]) = (nil, nil) }
 }

@@ -20,9 +20,9 @@ final class RunningStepTracker: Sendable {
     private let state = Mutex(State())
 
     /// So many lines say what a step is doing.
-    private static let lines = 5
+    private static let maxOutputLines = 5
     /// More say nothing new about what is usual.
-    private static let mostTimes = 50
+    private static let maxSamples = 50
 
     func begin(_ name: String, on node: String, at now: Instant) {
         state.withLock { $0.steps[node] = Step(name: name, since: now) }
@@ -33,11 +33,11 @@ final class RunningStepTracker: Sendable {
         state.withLock { state in
             guard let step = state.steps.removeValue(forKey: node), isDone else { return }
             let times = state.times[step.name, default: []] + [now.since(step.since)]
-            state.times[step.name] = times.suffix(Self.mostTimes)
+            state.times[step.name] = times.suffix(Self.maxSamples)
         }
     }
 
-    func note(_ activity: StepActivity, on node: String, at now: Instant) {
+    func record(_ activity: StepActivity, on node: String, at now: Instant) {
         state.withLock { state in
             guard var step = state.steps[node] else { return }
             switch activity {
@@ -51,7 +51,7 @@ final class RunningStepTracker: Sendable {
         }
     }
 
-    func atWork(on node: String) -> RunningStepStatus? {
+    func runningStep(on node: String) -> RunningStepStatus? {
         let (step, times) = state.withLock { ($0.steps[node], $0.times) }
         guard let step else { return nil }
         let usual = times[step.name].map { $0.sorted()[$0.count / 2] }
@@ -60,8 +60,8 @@ final class RunningStepTracker: Sendable {
             name: step.name,
             since: step.since,
             until: step.until,
-            usual: usual,
-            output: lines.suffix(Self.lines).map { String($0.prefix(300)) },
+            medianDuration: usual,
+            output: lines.suffix(Self.maxOutputLines).map { String($0.prefix(300)) },
             isBlocked: step.isBlocked
         )
     }
@@ -71,7 +71,7 @@ extension RunningStepStatus {
     /// What it does, for how long, and when it gives up.
     package func text(at now: Instant) -> String {
         var text = "\u{201C}\(name)\u{201D} has run for \(DurationFormatter.text(now.since(since)))"
-        if let usual { text += " (\(DurationFormatter.text(usual)) on other nodes)" }
+        if let medianDuration { text += " (\(DurationFormatter.text(medianDuration)) on other nodes)" }
         if isBlocked { return "\(text): another script that Evenkeel started is still at work there" }
         if let until, until > now { text += ", and fails in \(DurationFormatter.text(until.since(now)))" }
         return text + (output.last.map { "; it says: \($0)" } ?? "")

@@ -12,10 +12,10 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// The machine that wrote it, as it holds the lease.
     package var holder: String
     /// USER@HOST behind `holder`.
-    package var who: String
+    package var user: String
     package var savedAt: Instant
     /// The part of the record that this tells of, as that machine's journal names it.
-    package var term: String?
+    package var ownershipID: String?
     /// Runs before this one that have come to their end: machines that once had them need not go on.
     package var ended: [String]?
     /// The waves as they are by now.
@@ -23,17 +23,17 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// They are not those of the plan any more.
     var isReplanned: Bool?
     /// Waves that are over, as `CampaignDigest` writes them.
-    var past: [[String]]?
+    var finishedWaves: [[String]]?
     /// Healthy pods of each workload when the present wave began, or the canary that is being watched, each as
     /// `KIND NAMESPACE NAME HEALTHY WAITING`.
     var baseline: [String]?
     /// What has happened since, the present wave's baseline left out.
     var events: [RecordedEvent]
 
-    package init(run: RunRecord, holder: String, who: String, savedAt: Instant) {
+    package init(run: RunRecord, holder: String, user: String, savedAt: Instant) {
         self.run = run
         self.holder = holder
-        self.who = who
+        self.user = user
         self.savedAt = savedAt
         events = []
     }
@@ -43,11 +43,11 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 
     /// Whether this holder of the lease has written it: a machine with its journal.
     package func isWritten(by holder: String) -> Bool {
-        self.holder == holder || self.holder == Self.earlierSpelling(of: holder)
+        self.holder == holder || self.holder == Self.legacyName(of: holder)
     }
 
     /// A holder's name ends in four bytes in hexadecimal. The first releases left the zero out with which a byte may begin.
-    private static func earlierSpelling(of holder: String) -> String {
+    private static func legacyName(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
         let bytes = stride(from: 0, to: 8, by: 2).map { place in
@@ -61,70 +61,70 @@ package struct SharedRunState: Hashable, Sendable, Codable {
     /// - Throws: `ExecutionError.journalCutOff` where it lacks what the cluster was told last. A copy of the folder may have
     ///   gone on elsewhere.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
-        guard let term, try await journal.term(of: run.id) == term else { return false }
+        guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
         // Whatever is kept was in the journal before, with the same time.
         guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
-            throw ExecutionError.journalCutOff(keptAt: savedAt)
+            throw ExecutionError.journalTruncated(keptAt: savedAt)
         }
         return true
     }
 
-    private static let mostEnded = 20
+    private static let maxEndedRuns = 20
 
     /// Runs that are over, this one among them if it is.
     package var endedRuns: [String] {
-        Array(((ended ?? []) + (isOver ? [run.id] : [])).suffix(Self.mostEnded))
+        Array(((ended ?? []) + (isOver ? [run.id] : [])).suffix(Self.maxEndedRuns))
     }
 
     /// With where the run stands.
     ///
     /// - Parameter planned: the waves with which it began.
-    package func standing(as rollout: RunStateMachine, planned: [Wave]) -> SharedRunState {
-        var kept = self
-        let waves = rollout.outline.waves.map(PlannedWave.init)
-        kept.waves = waves
-        kept.isReplanned = waves != planned.map(PlannedWave.init)
+    package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> SharedRunState {
+        var copy = self
+        let waves = stateMachine.spec.waves.map(PlannedWave.init)
+        copy.waves = waves
+        copy.isReplanned = waves != planned.map(PlannedWave.init)
         // What workloads are held to while a canary is watched, whose wave is over.
-        if rollout.soakEnd != nil {
-            kept.baseline = rollout.baseline.sorted { $0.key < $1.key }
-                .map { WorkloadHealth(workload: $0.key, healthy: $0.value).brief }
+        if stateMachine.soakEnd != nil {
+            copy.baseline = stateMachine.baseline.sorted { $0.key < $1.key }
+                .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
         }
-        return kept
+        return copy
     }
 
     /// With what led there.
-    package func holding(_ digest: RunCheckpoint) -> SharedRunState {
-        var kept = self
-        (kept.past, kept.events) = (digest.past, digest.present)
-        return kept
+    package func withCheckpoint(_ checkpoint: RunCheckpoint) -> SharedRunState {
+        var copy = self
+        (copy.finishedWaves, copy.events) = (checkpoint.finishedWaves, checkpoint.recentEvents)
+        return copy
     }
 
     package init(text: String) throws {
         self = try JSONDecoder().decode(Self.self, from: Data(text.utf8))
         let all = allNodes
-        for index in events.indices { events[index].event.nameNodes(all) }
+        for index in events.indices { events[index].event.restoreNodeNames(all) }
         guard let baseline, let index = events.lastIndex(where: \.event.isAdmission) else { return }
-        events[index].event.healthy = baseline.compactMap(WorkloadHealth.init(brief:))
+        events[index].event.healthy = baseline.compactMap(WorkloadHealth.init(compactText:))
         self.baseline = nil
     }
 
     package func text() throws -> String {
-        var kept = self
+        var copy = self
         if let index = events.lastIndex(where: \.event.isAdmission) {
-            kept.baseline = events[index].event.healthy.map(\.brief)
-            kept.events[index].event.healthy = []
+            copy.baseline = events[index].event.healthy.map(\.compactText)
+            copy.events[index].event.healthy = []
         }
         let all = allNodes
-        for index in kept.events.indices { kept.events[index].event.leaveNodesOut(all) }
+        for index in copy.events.indices { copy.events[index].event.dropNodeNames(all) }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(kept), as: UTF8.self)
+        return String(decoding: try encoder.encode(copy), as: UTF8.self)
     }
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
     /// Whether it is worth a write by itself: what a second machine must not do twice, or must undo.
-    static func mustHold(_ event: RunEvent) -> Bool {
+    static func mustStore(_ event: RunEvent) -> Bool {
         switch event {
         // Whoever takes over prepares again, which looks first whether it is done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
@@ -133,6 +133,16 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         case .stepNotice, .stepRetried: false
         default: true
         }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case run, holder
+        case user = "who"
+        case savedAt
+        case ownershipID = "term"
+        case ended, waves, isReplanned
+        case finishedWaves = "past"
+        case baseline, events
     }
 }
 
@@ -148,16 +158,18 @@ extension RunEvent {
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
     /// Where all nodes have the same steps, their names stand among the waves already.
-    fileprivate mutating func leaveNodesOut(_ all: [String]) {
-        guard case .takenUp(var hand) = self, hand.steps.count == 1, hand.steps[0].nodes == all else { return }
-        hand.steps[0].nodes = []
-        self = .takenUp(by: hand)
+    fileprivate mutating func dropNodeNames(_ all: [String]) {
+        guard case .takenUp(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else { return }
+        session.steps[0].nodes = []
+        self = .takenUp(by: session)
     }
 
-    fileprivate mutating func nameNodes(_ all: [String]) {
-        guard case .takenUp(var hand) = self, hand.steps.count == 1, hand.steps[0].nodes.isEmpty else { return }
-        hand.steps[0].nodes = all
-        self = .takenUp(by: hand)
+    fileprivate mutating func restoreNodeNames(_ all: [String]) {
+        guard case .takenUp(var session) = self, session.steps.count == 1, session.steps[0].nodes.isEmpty else {
+            return
+        }
+        session.steps[0].nodes = all
+        self = .takenUp(by: session)
     }
 
     /// Of an admission.
@@ -168,12 +180,12 @@ extension RunEvent {
 }
 
 extension WorkloadHealth {
-    var brief: String {
+    var compactText: String {
         "\(workload.kind) \(workload.namespace) \(workload.name) \(healthy)\(waiting.map { " \($0)" } ?? "")"
     }
 
-    init?(brief: String) {
-        let parts = brief.split(separator: " ")
+    init?(compactText: String) {
+        let parts = compactText.split(separator: " ")
         guard parts.count >= 4, let healthy = Int(parts[3]) else { return nil }
         let workload = WorkloadID(kind: String(parts[0]), namespace: String(parts[1]), name: String(parts[2]))
         self.init(workload: workload, healthy: healthy, waiting: parts.count > 4 ? Int(parts[4]) : nil)
@@ -191,15 +203,15 @@ actor SharedRunStateWriter {
     private var saved = 0
     private var isSaving = false
     /// What this process has sent since its last write that was answered.
-    private var unanswered: Set<String> = []
+    private var unconfirmedTexts: Set<String> = []
     private var waiters: [CheckedContinuation<Void, Never>] = []
     /// When the next event may be written; nil as long as writes succeed.
     private var nextTry: Instant?
 
     /// Between two tries while the copy cannot be written.
-    private static let pause: Duration = .seconds(60)
+    private static let retryDelay: Duration = .seconds(60)
     /// How long the run waits for each of them.
-    private static let patience: Duration = .seconds(5)
+    private static let requestTimeout: Duration = .seconds(5)
 
     init(_ store: any RunStateStore, time: any WallClock, version: String?) {
         self.store = store
@@ -214,7 +226,7 @@ actor SharedRunStateWriter {
     ///   that fails, not for those after it.
     ///
     /// - Parameter event: what has just been recorded, and led to this state.
-    func keep(_ state: SharedRunState, after event: RunEvent) async throws {
+    func save(_ state: SharedRunState, after event: RunEvent) async throws {
         latest = state
         wanted += 1
         let mine = wanted
@@ -228,7 +240,7 @@ actor SharedRunStateWriter {
         }
         // After its last event a run has no later one that could bring what is missing.
         if let nextTry, time.now < nextTry, !event.endsProcess {
-            return try await requireNoOther()
+            return try await requireNoOtherWriter()
         }
         let target = wanted
         let wasFailing = nextTry != nil
@@ -237,7 +249,7 @@ actor SharedRunStateWriter {
             saved = target
             nextTry = nil
         } catch ClusterAPIError.unreachable(let reason) {
-            nextTry = time.now + Self.pause
+            nextTry = time.now + Self.retryDelay
             if !wasFailing { throw ClusterAPIError.unreachable(reason) }
         }
     }
@@ -247,33 +259,33 @@ actor SharedRunStateWriter {
             if nextTry == nil {
                 try await replaceCopy(by: text)
             } else {
-                try await briefly { try await self.replaceCopy(by: text) }
+                try await withTimeout { try await self.replaceCopy(by: text) }
             }
         if !isOurs { throw ExecutionError.takenOver(by: "another machine", at: nil) }
     }
 
     /// A cluster that refuses writes can still tell that another machine has gone on with the run.
-    private func requireNoOther() async throws {
+    private func requireNoOtherWriter() async throws {
         let seen: StoredRunState?
         do {
-            seen = try await briefly { [store] in try await store.storedCampaign() }
+            seen = try await withTimeout { [store] in try await store.loadRunState() }
         } catch let error as ClusterAPIError {
             DebugLog.dropped(error)
             return
         }
-        guard let seen, seen.version != version, !unanswered.contains(seen.text) else { return }
+        guard let seen, seen.version != version, !unconfirmedTexts.contains(seen.text) else { return }
         throw ExecutionError.takenOver(by: "another machine", at: nil)
     }
 
-    private func briefly<Value: Sendable>(
+    private func withTimeout<Value: Sendable>(
         _ work: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let (time, place) = (time, store.place)
+        let (time, place) = (time, store.location)
         return try await withThrowingTaskGroup(of: Value.self) { group in
             defer { group.cancelAll() }
             group.addTask { try await work() }
             group.addTask {
-                try await time.sleep(until: time.now + Self.patience)
+                try await time.sleep(until: time.now + Self.requestTimeout)
                 throw ClusterAPIError.unreachable("\(place): no answer in time")
             }
             guard let first = try await group.next() else { throw CancellationError() }
@@ -282,7 +294,7 @@ actor SharedRunStateWriter {
     }
 
     /// How often a copy of our own may turn up before the next event has to bring the rest.
-    private static let mostTries = 8
+    private static let maxAttempts = 8
 
     /// A server that stood still may carry out a write that this process has given up: then the copy has another version, but
     /// it is ours, and is replaced. A copy that somebody has deleted is written again. In both cases nobody else has gone on.
@@ -290,17 +302,17 @@ actor SharedRunStateWriter {
     ///
     /// - Returns: false where another process has written.
     private func replaceCopy(by text: String) async throws -> Bool {
-        unanswered.insert(text)
-        for attempt in 1...Self.mostTries {
-            if let next = try await store.storeCampaign(text, replacing: version) {
-                (version, unanswered) = (next, [])
+        unconfirmedTexts.insert(text)
+        for attempt in 1...Self.maxAttempts {
+            if let next = try await store.storeRunState(text, replacing: version) {
+                (version, unconfirmedTexts) = (next, [])
                 return true
             }
-            let present = try await store.storedCampaign()
-            if let present, !unanswered.contains(present.text) { return false }
+            let present = try await store.loadRunState()
+            if let present, !unconfirmedTexts.contains(present.text) { return false }
             version = present?.version
             DebugLog.retry("store-run-state", attempt: attempt, reason: "write conflict")
         }
-        throw ClusterAPIError.unreachable("\(store.place): changes faster than it can be written")
+        throw ClusterAPIError.unreachable("\(store.location): changes faster than it can be written")
     }
 }

@@ -12,7 +12,7 @@ final class StopSignal: Sendable {
     /// How often it was given.
     var count: Int { state.withLock(\.count) }
 
-    func give() {
+    func send() {
         let waiting = state.withLock { state in
             state.count += 1
             defer { state.waiting = [] }
@@ -24,12 +24,12 @@ final class StopSignal: Sendable {
     /// Returns once it was given more often than that, or the task is cancelled.
     func next(after count: Int) async {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
-        let isGiven = state.withLock { state in
+        let isSignalled = state.withLock { state in
             if state.count > count { return true }
             state.waiting.append(continuation)
             return false
         }
-        if isGiven { return }
+        if isSignalled { return }
         for await _ in stream {}
     }
 }

@@ -37,7 +37,7 @@ extension WindowSchedule {
             try windows.map { window in
                 guard let zone = TimeZoneTable(systemZone: window.zone, from: now) else {
                     throw UserError(
-                        "\(window.zone) is not a time zone, or means several: \(TimeZoneParser.form)",
+                        "\(window.zone) is not a time zone, or means several: \(TimeZoneParser.formatHint)",
                         isUsage: true
                     )
                 }

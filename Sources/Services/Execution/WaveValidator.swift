@@ -7,19 +7,19 @@ package protocol WaveValidator: Sendable {
     /// - Parameters:
     ///   - remaining: all nodes that are still to come, those of the wave first.
     ///   - settled: nodes that have been serviced.
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
     /// Which nodes may start beside those that are out, of an eager campaign; none where nobody may now.
-    func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart]
+    func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart]
 
     /// What the control plane lacks if the machine of this node goes down now; nil where enough is left, where the node is
     /// down already, and where it has no part in the control plane.
-    func quorumFault(without node: String, in cluster: Cluster) -> String?
+    func quorumProblem(without node: String, in cluster: Cluster) -> String?
 }
 
 extension WaveValidator {
-    package func quorumFault(without node: String, in cluster: Cluster) -> String? { nil }
-    package func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] { [] }
+    package func quorumProblem(without node: String, in cluster: Cluster) -> String? { nil }
+    package func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] { [] }
 }
 
 /// A node that may start beside those that are out.
@@ -39,7 +39,7 @@ package struct EarlyNodeStartValidationInput: Hashable, Sendable {
     /// In the order in which they are to be tried.
     package var candidates: [String]
     /// All that are out, or about to be.
-    package var out: [String]
+    package var cordoned: [String]
     /// Those of `out` that pods may still have to leave.
     package var draining: [String]
     /// What the present wave brings its nodes to; nil where that is the campaign's wish, or none.
@@ -51,14 +51,14 @@ package struct EarlyNodeStartValidationInput: Hashable, Sendable {
 
     package init(
         candidates: [String],
-        out: [String],
+        cordoned: [String],
         draining: [String],
         version: Version?,
         remaining: [String],
         settled: Set<String>
     ) {
         self.candidates = candidates
-        self.out = out
+        self.cordoned = cordoned
         self.draining = draining
         self.version = version
         self.remaining = remaining
@@ -68,9 +68,9 @@ package struct EarlyNodeStartValidationInput: Hashable, Sendable {
 
 package enum WaveValidationResult: Hashable, Sendable {
     /// Its proof holds; these pods have no other place, and come back with their nodes.
-    case holds(waiting: Set<PodID> = [])
+    case safe(waiting: Set<PodID> = [])
     /// Its proof does not hold, but these waves for all that remains have one.
     case replaced(reason: String, by: [PlannedWave])
     /// Nothing can be proven now; `fix` is what the plan says about the obstacle.
-    case refuted(reason: String, fix: String? = nil)
+    case blocked(reason: String, fix: String? = nil)
 }

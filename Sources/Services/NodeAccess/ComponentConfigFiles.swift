@@ -7,7 +7,7 @@ package struct ComponentConfigFiles: Hashable, Sendable {
     package struct KubeletArguments: Hashable, Sendable {
         /// Nil for a command line.
         package var file: String?
-        package var words: [String]
+        package var arguments: [String]
     }
 
     package struct ConfigFile: Hashable, Sendable {
@@ -19,9 +19,9 @@ package struct ComponentConfigFiles: Hashable, Sendable {
     package var kubelet: [KubeletArguments] = []
     package var files: [ConfigFile] = []
     /// The version of the machine's control groups; nil where it is not Linux's usual folder.
-    package var controlGroups: Int?
+    package var cgroupVersion: Int?
     /// User IDs that the kubelet may give to pods reach to the last one there is.
-    package var endsWithLastID = false
+    package var subordinateIDsReachMax = false
 
     /// Reads the lines of ``script``.
     init(_ text: String) {
@@ -32,12 +32,12 @@ package struct ComponentConfigFiles: Hashable, Sendable {
             case "words":
                 // A variable of a shell has quotes around all of them.
                 let words = parts[2].split { $0 == " " || $0 == "\"" || $0 == "'" }.map(String.init)
-                kubelet.append(KubeletArguments(file: parts[1].isEmpty ? nil : parts[1], words: words))
+                kubelet.append(KubeletArguments(file: parts[1].isEmpty ? nil : parts[1], arguments: words))
             case "line":
                 if files.last?.path != parts[1] { files.append(ConfigFile(path: parts[1], text: "")) }
                 files[files.count - 1].text += parts[2] + "\n"
-            case "cgroups": controlGroups = Int(parts[1])
-            case "last-id": endsWithLastID = true
+            case "cgroups": cgroupVersion = Int(parts[1])
+            case "last-id": subordinateIDsReachMax = true
             default: continue
             }
         }

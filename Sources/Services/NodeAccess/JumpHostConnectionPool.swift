@@ -9,7 +9,7 @@ actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection
         /// The servers before it, to be closed after it.
-        let way: [SSHConnection]
+        let earlierHops: [SSHConnection]
         var isOpening = false
         /// An opening was given up and still occupies it.
         var isStuck = false
@@ -17,7 +17,7 @@ actor JumpHostConnectionPool {
     }
 
     /// Every packet costs a look at all of a connection's channels.
-    private static let mostUses = 64
+    private static let maxUses = 64
 
     private nonisolated let jumps: [SSHNodeShell.Options.JumpHostOptions]
     private let options: SSHNodeShell.Options
@@ -65,7 +65,7 @@ actor JumpHostConnectionPool {
     }
 
     private static func close(_ entry: Entry) async {
-        for connection in [entry.connection] + entry.way.reversed() { await connection.close() }
+        for connection in [entry.connection] + entry.earlierHops.reversed() { await connection.close() }
     }
 
     private func checkOut() async throws -> SSHConnection {
@@ -73,7 +73,7 @@ actor JumpHostConnectionPool {
             entries[id] = nil
             await Self.close(entry)
         }
-        let free = entries.filter { !$0.value.isOpening && !$0.value.isStuck && $0.value.uses < Self.mostUses }
+        let free = entries.filter { !$0.value.isOpening && !$0.value.isStuck && $0.value.uses < Self.maxUses }
         if let (id, entry) = free.min(by: { $0.value.uses < $1.value.uses }) {
             entries[id]?.isOpening = true
             entries[id]?.uses += 1
@@ -95,26 +95,26 @@ actor JumpHostConnectionPool {
     }
 
     private func dial() async throws -> Entry {
-        var way: [SSHConnection] = []
+        var hops: [SSHConnection] = []
         do {
             for jump in jumps {
-                way.append(
+                hops.append(
                     try await SSHConnection.connect(
                         to: jump.endpoint,
-                        credentials: jump.pass.credentials,
-                        hostKeys: jump.pass.hostKeys,
+                        credentials: jump.auth.credentials,
+                        hostKeys: jump.auth.hostKeys,
                         timeouts: options.timeouts,
                         retry: options.retry,
-                        through: way.last,
+                        through: hops.last,
                         on: group
                     )
                 )
             }
         } catch {
-            for connection in way.reversed() { await connection.close() }
+            for connection in hops.reversed() { await connection.close() }
             throw error
         }
-        let last = way.removeLast()
-        return Entry(connection: last, way: way, isOpening: true, uses: 1)
+        let last = hops.removeLast()
+        return Entry(connection: last, earlierHops: hops, isOpening: true, uses: 1)
     }
 }

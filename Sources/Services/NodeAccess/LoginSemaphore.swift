@@ -10,27 +10,27 @@ final class LoginSemaphore: Sendable {
 
     private let state: Mutex<State>
 
-    init(places: Int) {
-        state = Mutex(State(free: max(places, 1)))
+    init(slots: Int) {
+        state = Mutex(State(free: max(slots, 1)))
     }
 
     /// - Throws: what `body` throws, or `CancellationError` when the task is cancelled before it is let in.
-    nonisolated(nonsending) func withPlace<Value>(
+    nonisolated(nonsending) func withSlot<Value>(
         _ body: nonisolated(nonsending) () async throws -> Value
     ) async throws -> Value {
-        try await enter()
-        defer { leave() }
+        try await acquire()
+        defer { release() }
         return try await body()
     }
 
-    private func enter() async throws {
+    private func acquire() async throws {
         let ticket = state.withLock { state in
             state.lastTicket += 1
             return state.lastTicket
         }
         try await withTaskCancellationHandler {
             try await withCheckedThrowingContinuation { entry in
-                self.admit(entry, ticket)
+                self.acquireOrEnqueue(entry, ticket)
             }
         } onCancel: {
             let entry = state.withLock { state in
@@ -41,7 +41,7 @@ final class LoginSemaphore: Sendable {
     }
 
     /// The cancellation is looked at under the lock: its handler either finds the ticket waiting or came before.
-    private func admit(_ entry: CheckedContinuation<Void, any Error>, _ ticket: Int) {
+    private func acquireOrEnqueue(_ entry: CheckedContinuation<Void, any Error>, _ ticket: Int) {
         let outcome: Result<Void, any Error>? = state.withLock { state in
             if Task.isCancelled { return .failure(CancellationError()) }
             if state.free > 0 {
@@ -54,7 +54,7 @@ final class LoginSemaphore: Sendable {
         if let outcome { entry.resume(with: outcome) }
     }
 
-    private func leave() {
+    private func release() {
         let next = state.withLock { state in
             if !state.waiting.isEmpty { return Optional(state.waiting.removeFirst().entry) }
             state.free += 1

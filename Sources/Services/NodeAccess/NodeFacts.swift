@@ -31,25 +31,25 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     /// How far the machine's clock is ahead of this one's, in milliseconds; the way there and back blurs it.
     package var clockSkewMilliseconds: Int64 = 0
     /// Half the time of that way.
-    package var clockBlurMilliseconds: Int64 = 0
+    package var clockUncertaintyMilliseconds: Int64 = 0
     /// Sorted by path; only where the machine has `openssl` and they may be read.
     package var certificates: [Certificate] = []
     /// A reboot is asked for by what was installed.
     package var rebootRequired = false
 
     /// Reads the lines of ``script``: a word, and its values to the line's end.
-    package init(_ text: String, asked: Instant, answered: Instant) {
+    package init(_ text: String, sentAt asked: Instant, receivedAt answered: Instant) {
         for line in text.split(whereSeparator: \.isNewline) {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
             guard parts.count >= 2 else { continue }
-            take(parts[0], Array(parts.dropFirst()), asked, answered)
+            parseLine(parts[0], Array(parts.dropFirst()), asked, answered)
         }
         disks.sort { $0.path < $1.path }
         certificates.sort { $0.path < $1.path }
     }
 
-    private mutating func take(_ word: String, _ values: [String], _ asked: Instant, _ answered: Instant) {
-        switch word {
+    private mutating func parseLine(_ key: String, _ values: [String], _ asked: Instant, _ answered: Instant) {
+        switch key {
         case "os": os = values[0]
         case "kernel": kernel = values[0]
         case "architecture": architecture = values[0]
@@ -65,10 +65,10 @@ package struct NodeFacts: Hashable, Sendable, Codable {
             guard let seconds = Int64(values[0]) else { return }
             certificates.append(Certificate(path: values[1], expires: Instant(milliseconds: seconds * 1_000)))
         case "clock":
-            guard let there = Double(values[0]) else { return }
-            let way = answered.milliseconds - asked.milliseconds
-            clockBlurMilliseconds = (way + 1) / 2
-            clockSkewMilliseconds = Int64((there * 1_000).rounded()) - (asked.milliseconds + way / 2)
+            guard let nodeSeconds = Double(values[0]) else { return }
+            let roundTrip = answered.milliseconds - asked.milliseconds
+            clockUncertaintyMilliseconds = (roundTrip + 1) / 2
+            clockSkewMilliseconds = Int64((nodeSeconds * 1_000).rounded()) - (asked.milliseconds + roundTrip / 2)
         default: return
         }
     }
@@ -108,6 +108,12 @@ package struct NodeFacts: Hashable, Sendable, Codable {
         fi
         exit 0
         """#
+
+    private enum CodingKeys: String, CodingKey {
+        case os, kernel, architecture, bootID, uptimeSeconds, versions, disks, clockSkewMilliseconds
+        case clockUncertaintyMilliseconds = "clockBlurMilliseconds"
+        case certificates, rebootRequired
+    }
 }
 
 extension SSHNodeShell {
@@ -120,6 +126,6 @@ extension SSHNodeShell {
         let asked = time.now
         let result = try await run("sh -s", standardInput: Array(NodeFacts.script.utf8), on: node, timeout: timeout)
         guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
-        return NodeFacts(result.standardOutput.text, asked: asked, answered: time.now)
+        return NodeFacts(result.standardOutput.text, sentAt: asked, receivedAt: time.now)
     }
 }

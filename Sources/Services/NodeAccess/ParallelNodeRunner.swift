@@ -27,17 +27,17 @@ package struct ParallelNodeRunner: Sendable {
 
     /// The same way to one of the machines only.
     package func only(_ node: String) -> ParallelNodeRunner {
-        var fleet = self
-        fleet.targets = targets.filter { $0.node == node }
-        return fleet
+        var runner = self
+        runner.targets = targets.filter { $0.node == node }
+        return runner
     }
 
     /// Does something on every machine, and hands over what came of each, in the machines' order. Where the task is
     /// cancelled, a `CancellationError` stands for what was to come.
     ///
     /// - Parameter tell: hears of each machine as soon as all before it have ended.
-    package func each<Value: Sendable>(
-        tell: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
+    package func runOnEach<Value: Sendable>(
+        onResult: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
     ) async -> [PerNodeResult<Value>] {
         let shell = SSHNodeShell(options, time: time, on: group)
@@ -55,14 +55,14 @@ package struct ParallelNodeRunner: Sendable {
                     }
                 }
             }
-            for _ in 0..<options.loginsAtOnce { add() }
-            var early: [Int: Result<Value, any Error>] = [:]
+            for _ in 0..<options.maxConcurrentLogins { add() }
+            var outOfOrder: [Int: Result<Value, any Error>] = [:]
             var outcomes: [PerNodeResult<Value>] = []
             for await (index, outcome) in group {
-                early[index] = outcome
-                while let next = early.removeValue(forKey: outcomes.count) {
+                outOfOrder[index] = outcome
+                while let next = outOfOrder.removeValue(forKey: outcomes.count) {
                     outcomes.append((targets[outcomes.count], next))
-                    tell(outcomes[outcomes.count - 1])
+                    onResult(outcomes[outcomes.count - 1])
                 }
                 add()
             }

@@ -26,14 +26,14 @@ package struct PlaybookLintResult: Encodable, Sendable {
     /// Reads a playbook, its scripts and the files that it uploads; nothing is run.
     ///
     /// - Parameter file: a path, or the name of a built-in playbook.
-    package static func of(_ file: String) async throws -> PlaybookLintResult {
+    package static func lint(_ file: String) async throws -> PlaybookLintResult {
         let builtIn = PlaybookFile.builtInText(file, named: file)
         guard let data = try builtIn.map({ Data($0.utf8) }) ?? UserInputFile.contents(of: file) else {
             let problem = Problem(line: 0, column: 0, path: "", message: "there is no such playbook")
             return PlaybookLintResult(file: file, problems: [problem])
         }
         guard let text = TextFileDecoder.decode(data) else {
-            let line = TextFileDecoder.brokenLine(of: data)
+            let line = TextFileDecoder.firstInvalidLine(of: data)
             let problem = Problem(
                 line: line,
                 column: 1,
@@ -75,7 +75,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
         }
         let finder = ShellScriptLinter(of: playbook)
         for script in scripts {
-            let (line, column) = Playbook.place(of: script.text, under: script.key, in: text) ?? (0, 0)
+            let (line, column) = Playbook.location(of: script.text, under: script.key, in: text) ?? (0, 0)
             if let error = try await Self.syntaxError(in: script.text) {
                 let message = "\(script.title): \(error)"
                 problems.append(
@@ -122,7 +122,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
         _ folder: String
     ) async throws -> [Problem] {
         var problems: [Problem] = []
-        for upload in step.uploads where upload.file.names?.isEmpty == true {
+        for upload in step.uploads where upload.file.variableNames?.isEmpty == true {
             let path = upload.file.text.hasPrefix("/") ? upload.file.text : "\(folder)/\(upload.file.text)"
             var message: String?
             do {
@@ -131,15 +131,15 @@ package struct PlaybookLintResult: Encodable, Sendable {
                     continue
                 }
                 let file = try await SSHLocalFile.open(path)
-                if let wanted = upload.sha256, wanted != file.sha256 {
-                    message = "\(path) has the SHA-256 digest \(file.sha256), and \(wanted) is wanted"
+                if let expected = upload.sha256, expected != file.sha256 {
+                    message = "\(path) has the SHA-256 digest \(file.sha256), and \(expected) is wanted"
                 }
             } catch let error where error is SSHError || error is UserError { message = "\(error)" }
             guard let message else { continue }
             let key = upload.isFolder ? "folder" : "file"
-            let (line, column) = Playbook.place(of: upload.file.text, under: key, in: playbook) ?? (0, 0)
-            let words = "step \u{201C}\(step.name)\u{201D}: \(message)"
-            problems.append(Problem(line: line, column: column, path: "", message: words))
+            let (line, column) = Playbook.location(of: upload.file.text, under: key, in: playbook) ?? (0, 0)
+            let stepMessage = "step \u{201C}\(step.name)\u{201D}: \(message)"
+            problems.append(Problem(line: line, column: column, path: "", message: stepMessage))
         }
         return problems
     }
@@ -147,10 +147,10 @@ package struct PlaybookLintResult: Encodable, Sendable {
     /// For people: a line for each problem and warning, and one for a file without problems.
     package var text: String {
         func line(_ problem: Problem, label: String) -> String {
-            let place = problem.line > 0 ? ":\(problem.line):\(problem.column)" : ""
+            let position = problem.line > 0 ? ":\(problem.line):\(problem.column)" : ""
             let path = problem.path.isEmpty ? "" : "\(problem.path): "
             let fix = problem.fix.map { " (\($0))" } ?? ""
-            return "\(problem.file ?? file)\(place): \(label)\(path)\(problem.message)\(fix)"
+            return "\(problem.file ?? file)\(position): \(label)\(path)\(problem.message)\(fix)"
         }
         let lines = problems.map { line($0, label: "") } + warnings.map { line($0, label: "warning: ") }
         let verdict = warnings.isEmpty ? "good" : "usable, but see the warnings"

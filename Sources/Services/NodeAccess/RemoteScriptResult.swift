@@ -6,10 +6,10 @@ import SSH
 enum RemoteScriptResult: Equatable {
     case exited(SSHExit, elapsed: Duration)
     /// It had not ended when its time and some more were up.
-    case overdue
+    case timedOut
     /// Nothing was run, for the node's own reason; where another script still ran there, all waiting was up.
     case refused(ScriptFencingToken.RejectionReason)
-    case lost(SSHError)
+    case connectionLost(SSHError)
 
     /// Why that is a failure, in one line; nil after success.
     func failure(limit: Duration) -> String? {
@@ -19,21 +19,23 @@ enum RemoteScriptResult: Equatable {
             switch ScriptExitResult(exitCode: code, elapsed: elapsed, timeout: limit) {
             case .succeeded: return nil
             case .failed(let code): return "exit status \(code)"
-            case .timedOut: return Self.outOfTime(limit)
+            case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
             // `timeout -k` sends its KILL to its whole process group, which it belongs to.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
-            return isTimeout ? Self.outOfTime(limit) : "killed by signal \(name)"
-        case .overdue: return Self.outOfTime(limit)
+            return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
+        case .timedOut: return Self.timeoutMessage(limit)
         case .refused(.ended): return nil
         case .refused(.overtaken): return "\(StepSupersededError())"
         case .refused(.busy):
             return
                 "another script that Evenkeel started still runs on the node: let it end, or end it there, then resume"
-        case .lost: return "the connection was lost; the script may have run, or may still run"
+        case .connectionLost: return "the connection was lost; the script may have run, or may still run"
         }
     }
 
-    private static func outOfTime(_ limit: Duration) -> String { "ran out of time after \(DurationText.format(limit))" }
+    private static func timeoutMessage(_ limit: Duration) -> String {
+        "ran out of time after \(DurationText.format(limit))"
+    }
 }

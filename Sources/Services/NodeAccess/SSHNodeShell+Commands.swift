@@ -30,10 +30,10 @@ extension SSHNodeShell {
                 timeout: timeout,
                 outputLimit: outputLimit
             )
-            await drop(node)
+            await closeConnection(node)
             return result
         } catch {
-            await drop(node)
+            await closeConnection(node)
             throw error
         }
     }
@@ -43,19 +43,19 @@ extension SSHNodeShell {
     /// Tries to become root, as steps do.
     ///
     /// - Returns: why that fails, in one line, or nil.
-    package func rootProblem(_ node: NodeSSHTarget) async throws -> String? {
-        let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortLimit)
+    package func checkRootAccess(_ node: NodeSSHTarget) async throws -> String? {
+        let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortCommandTimeout)
         guard options.become(step, user: node.ssh.user) != .no else { return nil }
         var work = NodeStepContext(step: step, node: node, variables: [:], rebootTimeout: .zero)
         work.takesLock = false
         let tail = ScriptOutputTail(secrets: options.allSecrets)
-        let end = try await executeAgainIfLost("true", work, tail)
+        let end = try await executeRetryingOnce("true", work, tail)
         guard let failure = end.failure(limit: step.timeout) else { return nil }
-        let words = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
+        let detail = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
         let fix =
             options.sudoPassword == nil
             ? "allow \(node.ssh.user) sudo without a password, or give it one"
             : "check the password, and what sudo allows \(node.ssh.user)"
-        return "\(node.ssh.user) cannot become root: \(failure)\(words): \(fix)"
+        return "\(node.ssh.user) cannot become root: \(failure)\(detail): \(fix)"
     }
 }

@@ -7,27 +7,28 @@ extension SSHNodeShell {
     /// Each connection to the socket is carried on to the node's engine by its own client, as that user or as root.
     ///
     /// - Throws: ``SSHError``, or ``EngineAccessError``.
-    package func engine(of node: NodeSSHTarget) async throws -> SSHCommandForwarding {
-        let command = try await engineClient(of: node) + " system dial-stdio"
+    package func forwardDockerSocket(of node: NodeSSHTarget) async throws -> SSHCommandForwarding {
+        let command = try await dockerCommand(of: node) + " system dial-stdio"
         return try await reconnectingOnce(node) { try await $0.forward(toCommand: command) }
     }
 
-    private func engineClient(of node: NodeSSHTarget) async throws -> String {
+    private func dockerCommand(of node: NodeSSHTarget) async throws -> String {
         var clients = ["docker"]
         if options.usesSudo, node.ssh.user != options.rootName { clients.append("sudo -n docker") }
-        var words = ""
+        var clientMessage = ""
         for client in clients {
             let result = try await reconnectingOnce(node) { connection in
                 try await connection.execute(
                     "\(client) version --format ok",
                     purpose: "check container engine",
-                    timeout: Self.shortLimit
+                    timeout: Self.shortCommandTimeout
                 )
             }
             if result.succeeded { return client }
-            words = result.standardError.text.split(whereSeparator: \.isNewline).first.map(String.init) ?? words
+            clientMessage =
+                result.standardError.text.split(whereSeparator: \.isNewline).first.map(String.init) ?? clientMessage
         }
-        throw DockerAccessError(node: node.node, user: node.ssh.user, words: words)
+        throw DockerAccessError(node: node.node, user: node.ssh.user, clientMessage: clientMessage)
     }
 }
 
@@ -36,10 +37,10 @@ package struct DockerAccessError: Error, Hashable, Sendable, CustomStringConvert
     package var node: String
     package var user: String
     /// What its client said.
-    package var words: String
+    package var clientMessage: String
 
     package var description: String {
-        "\(node): \(user) cannot use the Docker engine there" + (words.isEmpty ? "" : " (\(words))")
+        "\(node): \(user) cannot use the Docker engine there" + (clientMessage.isEmpty ? "" : " (\(clientMessage))")
             + ": is it up, and is \(user) in the group docker, or allowed sudo without a password?"
     }
 }

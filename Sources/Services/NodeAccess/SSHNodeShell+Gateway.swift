@@ -11,10 +11,10 @@ extension SSHNodeShell {
     /// - Returns: the file's path and its text, which nothing else keeps.
     /// - Throws: ``SSHError``, or ``NodeFileError``.
     package func text(ofFirst paths: [String], on node: NodeSSHTarget) async throws -> (path: String, text: String) {
-        let script = Self.reading(paths)
+        let script = Self.readScript(paths)
         let found = try await read(script, .no, on: node)
         if case .text(let path, let text) = found { return (path, text) }
-        let become = options.become(PlaybookStep(name: "read", timeout: Self.shortLimit), user: node.ssh.user)
+        let become = options.become(PlaybookStep(name: "read", timeout: Self.shortCommandTimeout), user: node.ssh.user)
         let user = node.ssh.user
         guard become != .no else {
             throw found.error(node.node, paths, user: user, isRoot: user == options.rootName)
@@ -42,22 +42,22 @@ extension SSHNodeShell {
     }
 
     /// Whether the node's connection stands and a command runs over it.
-    package func answers(_ node: NodeSSHTarget) async -> Bool {
-        guard let connection = present(node) else { return false }
+    package func isResponsive(_ node: NodeSSHTarget) async -> Bool {
+        guard let connection = existingConnection(node) else { return false }
         let result = await tryOrLog {
-            try await connection.execute("true", purpose: "check connection", timeout: Self.signOfLife)
+            try await connection.execute("true", purpose: "check connection", timeout: Self.livenessTimeout)
         }
         return result?.succeeded == true
     }
 
-    private static let signOfLife: Duration = .seconds(10)
+    private static let livenessTimeout: Duration = .seconds(10)
     /// The shell's own start-up files run first, and may take their time.
-    private static let readingLimit: Duration = .seconds(60)
+    private static let readTimeout: Duration = .seconds(60)
 
-    private static let isUnreadable = 77
-    private static let isMissing = 78
+    private static let unreadableExitCode = 77
+    private static let missingExitCode = 78
 
-    private static func reading(_ paths: [String]) -> String {
+    private static func readScript(_ paths: [String]) -> String {
         """
         set -- \(paths.map(RemoteScriptRenderer.quoted).joined(separator: " "))
         found=
@@ -69,9 +69,9 @@ extension SSHNodeShell {
             elif test -e "$file"; then found=${found:-$file}
             fi
         done
-        test -n "$found" || exit \(isMissing)
+        test -n "$found" || exit \(missingExitCode)
         printf '%s\\n' "$found"
-        exit \(isUnreadable)
+        exit \(unreadableExitCode)
 
         """
     }
@@ -103,15 +103,15 @@ extension SSHNodeShell {
                 command,
                 purpose: "read file",
                 standardInput: preamble + script,
-                timeout: Self.readingLimit
+                timeout: Self.readTimeout
             )
         }
         let output = result.standardOutput.text
         let path = String(output.prefix { !$0.isNewline })
         switch result.exit {
         case .status(0): return .text(path: path, String(output.dropFirst(path.count + 1)))
-        case .status(Self.isUnreadable): return .unreadable(path: path)
-        case .status(Self.isMissing): return .missing
+        case .status(Self.unreadableExitCode): return .unreadable(path: path)
+        case .status(Self.missingExitCode): return .missing
         default:
             return .failed(result.standardError.text.split(whereSeparator: \.isNewline).last.map(String.init) ?? "")
         }

@@ -4,9 +4,9 @@ import SSH
 
 /// Fetching images by the tool of the container runtime that is there.
 extension SSHNodeShell: ImagePuller {
-    private static let pullLimit: Duration = .seconds(600)
-    private static let wasThere = 3
-    private static let hasNoTool = 4
+    private static let pullTimeout: Duration = .seconds(600)
+    private static let alreadyPresentExitCode = 3
+    private static let noToolExitCode = 4
 
     /// k3s and RKE2 bring a tool of their own.
     private static let pull = """
@@ -16,32 +16,32 @@ extension SSHNodeShell: ImagePuller {
           elif [ -x /var/lib/rancher/rke2/bin/crictl ]; then
             tool=/var/lib/rancher/rke2/bin/crictl
             export CRI_CONFIG_FILE=/var/lib/rancher/rke2/agent/etc/crictl.yaml
-          else exit \(hasNoTool)
+          else exit \(noToolExitCode)
           fi
         fi
-        if $tool inspecti "$IMAGE" >/dev/null 2>&1; then exit \(wasThere); fi
+        if $tool inspecti "$IMAGE" >/dev/null 2>&1; then exit \(alreadyPresentExitCode); fi
         $tool pull "$IMAGE"
         """
 
     /// Runs beside whatever else is done on the machine: no step waits for it.
     package func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
-        let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullLimit)
-        let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullLimit)
+        let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
+        let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullTimeout)
         let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         let result = try await connection(to: node).execute(
             command,
             purpose: "pull image",
             standardInput: preamble + text,
-            timeout: Self.pullLimit + RemoteScriptRenderer.killDelay + .seconds(5),
+            timeout: Self.pullTimeout + RemoteScriptRenderer.killDelay + .seconds(5),
             outputLimit: 128,
             onOutput: { tail.append($0) }
         )
         let lastLine = tail.text.split(whereSeparator: \.isNewline).last.map(String.init)
         switch result.exit {
         case .status(0): return .pulled
-        case .status(Self.wasThere): return .wasThere
-        case .status(Self.hasNoTool): return .hasNoTool
+        case .status(Self.alreadyPresentExitCode): return .alreadyPresent
+        case .status(Self.noToolExitCode): return .hasNoTool
         case .status(let code): return .failed(reason: lastLine ?? "exit status \(code)")
         case .signal(let name): return .failed(reason: lastLine ?? "signal \(name)")
         }

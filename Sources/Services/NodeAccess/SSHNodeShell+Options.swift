@@ -18,7 +18,7 @@ extension SSHNodeShell {
         /// Through which servers the nodes are reached, first to last.
         package var jumps: [SSHEndpoint]
         /// What is otherwise for some nodes, by their names.
-        package var ways: [String: NodeSSHRoute] = [:]
+        package var nodeRoutes: [String: NodeSSHRoute] = [:]
         /// The folder from which the files of uploads are seen.
         package var uploadFolder = "."
         /// How files are sent.
@@ -26,7 +26,7 @@ extension SSHNodeShell {
         /// Values that no report may show.
         package var secrets: [String]
         /// How many connections may be in the making at once.
-        package var loginsAtOnce = 32
+        package var maxConcurrentLogins = 32
         /// Tells a machine to reboot and returns before it does. With the exit status ``rebootForbidden``, it tells who forbids it.
         package var rebootCommand: String
         /// A file on the nodes whose content is another after each boot.
@@ -37,23 +37,23 @@ extension SSHNodeShell {
         /// Since systemd 257, a program that must not be interrupted, such as a package manager, keeps root too from a reboot
         /// (org.freedesktop.login1(5), inhibitor locks). The command `reboot` passes over such locks: it is for machines on
         /// which systemd cannot be asked.
-        package static let reboot = """
+        package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0
             case $words in
             *"already"*"in progress"*) exit 0 ;;
             *inhibit*)
                 systemd-inhibit --list --no-pager --no-legend | grep "shutdown.*block" | tr -s " "
-                exit \(rebootForbidden) ;;
+                exit \(rebootInhibitedExitCode) ;;
             esac
             exec reboot
             """
         /// `EX_TEMPFAIL` of sysexits.h.
-        static let rebootForbidden = 75
+        static let rebootInhibitedExitCode = 75
         /// See random(4).
-        package static let linuxBootID = "/proc/sys/kernel/random/boot_id"
+        package static let linuxBootIDFile = "/proc/sys/kernel/random/boot_id"
         /// See machine-id(5).
-        static let linuxMachineID = "/etc/machine-id"
+        static let linuxMachineIDFile = "/etc/machine-id"
 
         package init(
             credentials: [SSHCredential],
@@ -64,8 +64,8 @@ extension SSHNodeShell {
             jumps: [SSHEndpoint] = [],
             transfer: SSHTransferOptions = SSHTransferOptions(),
             secrets: [String] = [],
-            rebootCommand: String = reboot,
-            bootIDFile: String = linuxBootID,
+            rebootCommand: String = defaultRebootScript,
+            bootIDFile: String = linuxBootIDFile,
             clock: any Clock<Duration> = ContinuousClock()
         ) {
             self.credentials = credentials
@@ -81,12 +81,12 @@ extension SSHNodeShell {
             self.clock = clock
         }
 
-        func way(to node: NodeSSHTarget) -> NodeSSHRoute {
-            ways[node.node]
+        func route(to node: NodeSSHTarget) -> NodeSSHRoute {
+            nodeRoutes[node.node]
                 ?? NodeSSHRoute(
-                    pass: AuthOptions(credentials: credentials, hostKeys: hostKeys),
+                    auth: AuthOptions(credentials: credentials, hostKeys: hostKeys),
                     jumps: jumps.map {
-                        JumpHostOptions(endpoint: $0, pass: AuthOptions(credentials: credentials, hostKeys: hostKeys))
+                        JumpHostOptions(endpoint: $0, auth: AuthOptions(credentials: credentials, hostKeys: hostKeys))
                     }
                 )
         }
@@ -94,10 +94,10 @@ extension SSHNodeShell {
         /// The node's address, with what its way says of the connection.
         func endpoint(of node: NodeSSHTarget) -> SSHEndpoint {
             var endpoint = node.endpoint
-            guard let way = ways[node.node] else { return endpoint }
-            endpoint.hostKeyAlias = way.hostKeyAlias
-            endpoint.proxyCommand = way.proxyCommand
-            endpoint.bindAddress = way.bindAddress
+            guard let route = nodeRoutes[node.node] else { return endpoint }
+            endpoint.hostKeyAlias = route.hostKeyAlias
+            endpoint.proxyCommand = route.proxyCommand
+            endpoint.bindAddress = route.bindAddress
             return endpoint
         }
 

@@ -12,7 +12,7 @@ extension SSHNodeShell {
     /// Runs a command that only looks.
     ///
     /// - Parameter standardInput: what it reads.
-    package func look(
+    package func runProbe(
         _ command: String,
         purpose: String,
         standardInput: String = "",
@@ -29,8 +29,8 @@ extension SSHNodeShell {
     }
 
     /// Whether the node can connect to this address; throws as ``SSH/SSHConnection/knock(at:port:limit:)``.
-    package func knock(at host: String, port: Int, from node: NodeSSHTarget, limit: Duration) async throws {
-        try await connection(to: node).knock(at: host, port: port, limit: limit)
+    package func checkForwarding(to host: String, port: Int, from node: NodeSSHTarget, limit: Duration) async throws {
+        try await connection(to: node).checkForwarding(to: host, port: port, limit: limit)
     }
 
     /// A port of this machine's loopback whose connections the node carries on to an address.
@@ -39,12 +39,14 @@ extension SSHNodeShell {
     }
 
     /// Whether the node itself answers within this time; one that does not is connected to anew the next time.
-    package func isThere(_ node: NodeSSHTarget, within limit: Duration) async -> Bool {
-        if let result = await tryOrLog({ try await look("true", purpose: "check connection", on: node, timeout: limit) }
+    package func isReachable(_ node: NodeSSHTarget, within limit: Duration) async -> Bool {
+        if let result = await tryOrLog({
+            try await runProbe("true", purpose: "check connection", on: node, timeout: limit)
+        }
         ), result.succeeded {
             return true
         }
-        await drop(node)
+        await closeConnection(node)
         return false
     }
 }

@@ -15,17 +15,17 @@ extension SSHNodeShell.Options {
     /// A server on the way to a node.
     package struct JumpHostOptions: Sendable {
         package var endpoint: SSHEndpoint
-        package var pass: AuthOptions
+        package var auth: AuthOptions
 
-        package init(endpoint: SSHEndpoint, pass: AuthOptions) {
+        package init(endpoint: SSHEndpoint, auth: AuthOptions) {
             self.endpoint = endpoint
-            self.pass = pass
+            self.auth = auth
         }
     }
 
     /// How one node is reached where that differs.
     package struct NodeSSHRoute: Sendable {
-        package var pass: AuthOptions
+        package var auth: AuthOptions
         /// First to last.
         package var jumps: [JumpHostOptions]
         package var hostKeyAlias: String?
@@ -34,13 +34,13 @@ extension SSHNodeShell.Options {
         package var bindAddress: String?
 
         package init(
-            pass: AuthOptions,
+            auth: AuthOptions,
             jumps: [JumpHostOptions] = [],
             hostKeyAlias: String? = nil,
             proxyCommand: String? = nil,
             bindAddress: String? = nil
         ) {
-            self.pass = pass
+            self.auth = auth
             self.jumps = jumps
             self.hostKeyAlias = hostKeyAlias
             self.proxyCommand = proxyCommand

@@ -7,22 +7,22 @@ extension SSHNodeShell {
     /// Looks as ``NodeShell`` says.
     ///
     /// - Throws: ``SSHError`` where the machine cannot be asked.
-    package func scriptAtWork(
+    package func runningScript(
         like step: PlaybookStep,
         on node: NodeSSHTarget,
-        isToEnd: Bool
+        terminate: Bool
     ) async throws -> RunningScript? {
         let (command, preamble) = RemoteScriptRenderer.invocation(options.become(step, user: node.ssh.user))
-        let text = RemoteScriptRenderer.find(under: NodeScriptLock(node: node.node), isToEnd: isToEnd)
+        let text = RemoteScriptRenderer.findRunningScript(under: NodeScriptLock(node: node.node), terminate: terminate)
         let result = try await reconnectingOnce(node) { connection in
             try await connection.execute(
                 command,
                 purpose: "inspect running step",
                 standardInput: preamble + text,
-                timeout: Self.shortLimit
+                timeout: Self.shortCommandTimeout
             )
         }
-        if result.exit == .status(RemoteScriptRenderer.noScript) { return nil }
+        if result.exit == .status(RemoteScriptRenderer.noScriptExitCode) { return nil }
         guard result.succeeded else { throw SSHError.commandRefused(node.endpoint) }
         let words = result.standardOutput.text.split(whereSeparator: \.isWhitespace)
         return RunningScript(process: words.last.flatMap { Int($0) })

@@ -46,7 +46,7 @@ extension SSHNodeShell {
                 for transfer in try await transfers(of: work) { staged.append(try await stage(transfer, work)) }
             } catch let problem as UploadError {
                 return (staged, "\(step.name): upload: \(redacted("\(problem)"))")
-            } catch let error as SSHError where error.isAboutFiles {
+            } catch let error as SSHError where error.isFileError {
                 return (staged, "\(step.name): upload: \(redacted("\(error)"))")
             }
         }
@@ -56,9 +56,9 @@ extension SSHNodeShell {
     func stage(_ transfer: FileTransfer, _ work: NodeStepContext) async throws -> PreUploadedFile {
         let (file, target) = (transfer.file, transfer.target)
         var outcome = PreUploadedFile.Outcome.present
-        let rooted = work.placing(file, at: target, mode: transfer.mode)
-        if try await status(of: Self.isPlaced, rooted).failure(limit: work.step.timeout) != nil {
-            switch try await send(file, to: work.staged(file), permissions: 0o600, work) {
+        let rooted = work.forInstalling(file, at: target, mode: transfer.mode)
+        if try await status(of: Self.checkTargetScript, rooted).failure(limit: work.step.timeout) != nil {
+            switch try await send(file, to: work.stagingPath(file), permissions: 0o600, work) {
             case .alreadyThere: outcome = .present
             case .uploaded(let resumedAt): outcome = resumedAt > 0 ? .resumed : .sent
             }
@@ -73,7 +73,7 @@ extension SSHNodeShell {
         )
     }
 
-    private static let isPlaced = """
+    private static let checkTargetScript = """
         test -f "$TARGET"
         test "$(sha256sum <"$TARGET")" = "$DIGEST  -"
         """

@@ -24,26 +24,28 @@ extension SSHNodeShell {
     ) async throws -> StepReport {
         var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: rebootTimeout)
         work.ticket = pass.ticket
-        work.tell = pass.tell
+        work.reportActivity = pass.onActivity
         if step.reboot { work.bootID = rebootedFrom }
         do {
             if work.bootID == nil, try await isDone(work) {
                 return StepReport(name: step.name, outcome: .alreadyDone)
             }
             let notices = ScriptReportMessageScanner(secrets: options.allSecrets) {
-                pass.tell(.notice(step: step.name, text: $0))
+                pass.onActivity(.notice(step: step.name, text: $0))
             }
             var attempt = 1
             while true {
                 let tail = ScriptOutputTail(secrets: options.allSecrets, notices: notices)
-                let failure = try await attempted(&work, tail, pass)
+                let failure = try await runAttempt(&work, tail, pass)
                 guard let failure else {
                     return StepReport(work, attempts: attempt, output: tail.text, failure: nil)
                 }
                 let isLast = attempt > step.retries ? true : await !pass.mayRetry()
-                if isLast { return try await undone(work, attempt, tail, pass, after: failure) }
+                if isLast { return try await undoAndReport(work, attempt, tail, pass, after: failure) }
                 let report = StepReport(work, attempts: attempt, output: tail.text, failure: redacted(failure))
-                pass.tell(.retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause))
+                pass.onActivity(
+                    .retry(step: step.name, failedAttempt: attempt, of: step.retries + 1, reason: report.cause)
+                )
                 let delay = Self.pause(afterAttempt: attempt)
                 let fields = ["node": work.node.node, "step": step.name]
                 DebugLog.retry("step", attempt: attempt, delay: delay, reason: "the step failed", fields)
@@ -57,8 +59,8 @@ extension SSHNodeShell {
 
     /// Asks as ``NodeShell`` says: exit status 0 is yes, 1 is no, and anything else a failure, so that a broken script
     /// leaves out no node.
-    package func ask(
-        needed script: String,
+    package func checkNeeded(
+        script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
     ) async throws -> StepReport {
@@ -74,11 +76,11 @@ extension SSHNodeShell {
     ) async throws -> StepReport {
         let step = PlaybookStep(name: "needed", check: script)
         var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
-        (work.isQuestion, work.takesLock) = (true, takesLock)
+        (work.isYesNoScript, work.takesLock) = (true, takesLock)
         let tail = ScriptOutputTail(secrets: options.allSecrets)
-        let end = try await executeAgainIfLost(script, work, tail)
-        if case .lost(let error) = end { throw error }
-        if case .exited(.status(RemoteScriptRenderer.answerNo), _) = end {
+        let end = try await executeRetryingOnce(script, work, tail)
+        if case .connectionLost(let error) = end { throw error }
+        if case .exited(.status(RemoteScriptRenderer.answerNoExitCode), _) = end {
             return StepReport(name: step.name, outcome: .alreadyDone)
         }
         return StepReport(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
@@ -92,13 +94,13 @@ extension SSHNodeShell {
     /// One attempt at all but the check.
     ///
     /// - Returns: why it failed, or nil.
-    private func attempted(
+    private func runAttempt(
         _ work: inout NodeStepContext,
         _ tail: ScriptOutputTail,
         _ pass: StepGuard
     ) async throws -> String? {
         if work.bootID == nil, !work.step.uploads.isEmpty {
-            try await pass.enter(at: time)
+            try await pass.waitForPermission(clock: time)
             if let failure = try await upload(work) { return failure }
         }
         if work.bootID == nil, let script = work.step.run {
@@ -106,13 +108,13 @@ extension SSHNodeShell {
             // Only the first attempt can meet what an earlier process has left.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
-                guard case .lost = end else { return failure }
-                if let failure = try await unlessDone(work, failure) { return failure }
+                guard case .connectionLost = end else { return failure }
+                if let failure = try await failureUnlessDone(work, failure) { return failure }
             }
         }
         if work.step.reboot, let failure = try await reboot(&work, tail, pass) { return failure }
         if let script = work.step.verify {
-            let end = try await executeAgainIfLost(script, work, tail)
+            let end = try await executeRetryingOnce(script, work, tail)
             if let failure = end.failure(limit: work.step.timeout) { return "verify: \(failure)" }
         }
         return nil
@@ -128,23 +130,25 @@ extension SSHNodeShell {
     /// Runs the step's undo, if it has one.
     ///
     /// - Returns: the failed step's report: the reason, with what came of the undo.
-    private func undone(
+    private func undoAndReport(
         _ work: NodeStepContext,
         _ attempts: Int,
         _ tail: ScriptOutputTail,
         _ pass: StepGuard,
         after reason: String
     ) async throws -> StepReport {
-        var trouble: String?
+        var undoFailure: String?
         if let script = work.step.undo {
             var pass = pass
-            pass.ticket = pass.ticket?.undoing
+            pass.ticket = pass.ticket?.forUndo
             do {
-                trouble = try await executeAgainIfLost(script, work, tail, by: pass).failure(limit: work.step.timeout)
-            } catch let error as SSHError { trouble = "\(error)" }
+                undoFailure = try await executeRetryingOnce(script, work, tail, by: pass).failure(
+                    limit: work.step.timeout
+                )
+            } catch let error as SSHError { undoFailure = "\(error)" }
         }
-        let isUndone = work.step.undo != nil && trouble == nil
-        let end = isUndone ? "; undone" : trouble.map { "; undo: \($0)" } ?? ""
+        let isUndone = work.step.undo != nil && undoFailure == nil
+        let end = isUndone ? "; undone" : undoFailure.map { "; undo: \($0)" } ?? ""
         var report = StepReport(work, attempts: attempts, output: tail.text, failure: redacted(reason + end))
         if isUndone { report.isUndone = true }
         return report
@@ -154,17 +158,17 @@ extension SSHNodeShell {
 
     private func isDone(_ work: NodeStepContext) async throws -> Bool {
         guard let check = work.step.check else { return false }
-        let end = try await executeAgainIfLost(check, work, ScriptOutputTail(secrets: options.allSecrets))
-        if case .lost(let error) = end { throw error }
+        let end = try await executeRetryingOnce(check, work, ScriptOutputTail(secrets: options.allSecrets))
+        if case .connectionLost(let error) = end { throw error }
         return end.failure(limit: work.step.timeout) == nil
     }
 
     /// Asks the node, and else the step's check, whether a script did its work before its connection was lost.
-    private func unlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
+    private func failureUnlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.ticket {
-                let question = StepGuard(ticket: ticket.asking)
-                let end = try await executeAgainIfLost("exit 1", work, ScriptOutputTail(secrets: []), by: question)
+                let query = StepGuard(ticket: ticket.forStatusQuery)
+                let end = try await executeRetryingOnce("exit 1", work, ScriptOutputTail(secrets: []), by: query)
                 if end == .refused(.ended) { return nil }
             }
             guard work.step.check != nil else { return failure }
@@ -178,14 +182,14 @@ extension SSHNodeShell {
     }
 
     /// For scripts that only look.
-    func executeAgainIfLost(
+    func executeRetryingOnce(
         _ script: String,
         _ work: NodeStepContext,
         _ tail: ScriptOutputTail,
         by pass: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
         let end = try await execute(script, work, tail, by: pass)
-        guard case .lost(let error) = end else { return end }
+        guard case .connectionLost(let error) = end else { return end }
         DebugLog.retry("step", attempt: 1, error: error, ["node": work.node.node, "step": work.step.name])
         return try await execute(script, work, tail, by: pass)
     }
@@ -202,15 +206,15 @@ extension SSHNodeShell {
         by pass: StepGuard? = nil
     ) async throws -> RemoteScriptResult {
         let deadline = time.now + work.step.timeout + RemoteScriptRenderer.killDelay
-        var ticket = pass?.ticket ?? work.ticket?.looking
-        if work.hasRun { ticket?.isOnce = false }
+        var ticket = pass?.ticket ?? work.ticket?.forReadOnlyScript
+        if work.hasRun { ticket?.skipsIfSucceeded = false }
         while true {
-            try await pass?.enter(at: time)
+            try await pass?.waitForPermission(clock: time)
             let end = try await executeUnlessBusy(script, work, tail, ticket)
             if end == .refused(.overtaken) { throw StepSupersededError() }
             guard end == .refused(.busy), time.now < deadline else { return end }
             if await pass?.mayRetry() == false { return end }
-            work.tell(.busyMachine)
+            work.reportActivity(.busyMachine)
             let fields = ["node": work.node.node, "step": work.step.name]
             DebugLog.retry("step", delay: Self.busyPause, reason: "another step runs on the node", fields)
             try await time.sleep(until: min(time.now + Self.busyPause, deadline))
@@ -233,13 +237,13 @@ extension SSHNodeShell {
             timeout: limit,
             lock: work.takesLock ? NodeScriptLock(node: work.node.node) : nil,
             ticket: ticket,
-            isQuestion: work.isQuestion
+            isYesNoScript: work.isYesNoScript
         )
         let become = options.become(work.step, user: work.node.ssh.user)
         let (command, preamble) = RemoteScriptRenderer.invocation(become)
         let connection = try await connection(to: work.node)
         let elapsed = Self.stopwatch(options.clock)
-        work.tell(.script(limit: limit) { tail.text })
+        work.reportActivity(.script(limit: limit) { tail.text })
         defer { tail.notices?.endScript() }
         do {
             let result = try await connection.execute(
@@ -253,11 +257,11 @@ extension SSHNodeShell {
             if let refusal = result.refusal { return .refused(refusal) }
             return .exited(result.exit, elapsed: elapsed())
         } catch SSHError.commandTimedOut {
-            await drop(work.node)
-            return .overdue
+            await closeConnection(work.node)
+            return .timedOut
         } catch let error as SSHError where error.meansLostConnection {
-            await drop(work.node)
-            return .lost(error)
+            await closeConnection(work.node)
+            return .connectionLost(error)
         }
     }
 
@@ -280,11 +284,11 @@ struct NodeStepContext {
     /// False for the scripts of a plan: they leave no lock file on the node, and never make a run wait.
     var takesLock = true
     /// The script answers no with exit code 1.
-    var isQuestion = false
+    var isYesNoScript = false
     /// This process has run the step's script.
     var hasRun = false
     /// Told what its scripts do, as they begin.
-    var tell: @Sendable (StepActivity) -> Void = { _ in }
+    var reportActivity: @Sendable (StepActivity) -> Void = { _ in }
     /// Told about files on their way, by their paths here.
     var progress: (@Sendable (String, SSHTransferProgress) -> Void)?
 }
@@ -292,16 +296,16 @@ struct NodeStepContext {
 extension SSHOutput {
     fileprivate var isRefusal: Bool {
         guard case .standardError(let bytes) = self else { return false }
-        return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.mark.utf8) }
+        return ScriptFencingToken.RejectionReason.allCases.contains { bytes.starts(with: $0.marker.utf8) }
     }
 }
 
 extension SSHCommandResult {
     fileprivate var refusal: ScriptFencingToken.RejectionReason? {
-        let words = standardError.text
+        let errorText = standardError.text
         return ScriptFencingToken.RejectionReason.allCases.first { refusal in
-            let said = "\(refusal.mark)\n"
-            return exit == .status(refusal.code) && words == said
+            let expected = "\(refusal.marker)\n"
+            return exit == .status(refusal.exitCode) && errorText == expected
         }
     }
 }

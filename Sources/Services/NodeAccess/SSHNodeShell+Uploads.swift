@@ -14,7 +14,7 @@ extension SSHNodeShell {
             return nil
         } catch let problem as UploadError {
             return "upload: \(problem)"
-        } catch let error as SSHError where error.isAboutFiles {
+        } catch let error as SSHError where error.isFileError {
             return "upload: \(error)"
         }
     }
@@ -27,8 +27,8 @@ extension SSHNodeShell {
     }
 
     private func transfers(of upload: PlaybookUpload, _ work: NodeStepContext) async throws -> [FileTransfer] {
-        let path = path(upload.file.replaced(by: work.variables))
-        let target = upload.target.replaced(by: work.variables)
+        let path = path(upload.file.expanded(with: work.variables))
+        let target = upload.target.expanded(with: work.variables)
         guard target.hasPrefix("/"), upload.isFolder || !target.hasSuffix("/") else {
             throw UploadError("`\(target)` is no absolute path of a \(upload.isFolder ? "folder" : "file")")
         }
@@ -58,46 +58,46 @@ extension SSHNodeShell {
     /// A file that was staged is put in its place on the node. One that was not goes straight there where the user who
     /// logs in may write, else by way of the staging folder.
     private func put(_ file: SSHLocalFile, at target: String, mode: UInt32, _ work: NodeStepContext) async throws {
-        let rooted = work.placing(file, at: target, mode: mode)
-        switch try await status(of: Self.placeStaged, rooted) {
+        let installContext = work.forInstalling(file, at: target, mode: mode)
+        switch try await status(of: Self.installStagedScript, installContext) {
         case .exited(.status(0), _): return
-        case .exited(.status(Self.isNotStaged), _): break
+        case .exited(.status(Self.notStagedExitCode), _): break
         case let end: throw UploadError("\(target): \(end.failure(limit: work.step.timeout) ?? "")")
         }
         guard options.become(work.step, user: work.node.ssh.user) != .no else {
             _ = try await send(file, to: target, permissions: mode, work)
             return
         }
-        _ = try await send(file, to: work.staged(file), permissions: 0o600, work)
+        _ = try await send(file, to: work.stagingPath(file), permissions: 0o600, work)
         let tail = ScriptOutputTail(secrets: options.allSecrets)
-        let end = try await executeAgainIfLost(Self.placeStaged, rooted, tail)
-        let words = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
-        if let failure = end.failure(limit: work.step.timeout) { throw UploadError("\(target): \(failure)\(words)") }
+        let end = try await executeRetryingOnce(Self.installStagedScript, installContext, tail)
+        let detail = tail.text.split(separator: "\n").last.map { " (\($0))" } ?? ""
+        if let failure = end.failure(limit: work.step.timeout) { throw UploadError("\(target): \(failure)\(detail)") }
     }
 
     /// How a script that only looks, or can be done twice, ends.
     func status(of script: String, _ work: NodeStepContext) async throws -> RemoteScriptResult {
-        let end = try await executeAgainIfLost(script, work, ScriptOutputTail(secrets: []))
-        if case .lost(let error) = end { throw error }
+        let end = try await executeRetryingOnce(script, work, ScriptOutputTail(secrets: []))
+        if case .connectionLost(let error) = end { throw error }
         return end
     }
 
-    private static let isNotStaged = 69
+    private static let notStagedExitCode = 69
 
     /// In one step, from a copy beside the target; the staged file goes last, so that this can be done twice.
-    private static let placeStaged = """
+    private static let installStagedScript = """
         holds() { test -f "$1" && test "$(sha256sum <"$1")" = "$DIGEST  -"; }
         if holds "$TARGET"; then
             chmod "$MODE" "$TARGET"
             rm -f "$STAGED"
             exit 0
         fi
-        test -f "$STAGED" || exit \(isNotStaged)
+        test -f "$STAGED" || exit \(notStagedExitCode)
         mkdir -p "$(dirname "$TARGET")"
         cp "$STAGED" "$TARGET.part"
         if ! holds "$TARGET.part"; then
             rm -f "$TARGET.part" "$STAGED"
-            exit \(isNotStaged)
+            exit \(notStagedExitCode)
         fi
         chmod "$MODE" "$TARGET.part"
         mv -f "$TARGET.part" "$TARGET"
@@ -118,15 +118,15 @@ extension SSHNodeShell {
             do {
                 return try await connection(to: work.node)
                     .upload(file, to: target, permissions: permissions, options: transfer)
-            } catch let error as SSHError where error.meansLostConnection && attempt < Self.uploadAttempts {
+            } catch let error as SSHError where error.meansLostConnection && attempt < Self.maxUploadAttempts {
                 DebugLog.retry("upload", attempt: attempt, error: error, ["node": work.node.node])
-                await drop(work.node)
+                await closeConnection(work.node)
                 attempt += 1
             }
         }
     }
 
-    private static let uploadAttempts = 5
+    private static let maxUploadAttempts = 5
 }
 
 /// A file on this machine, and where it belongs on the node.
@@ -145,17 +145,17 @@ struct UploadError: Error, CustomStringConvertible {
 
 extension NodeStepContext {
     /// The files that have a name: an input without a value names none.
-    var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.replaced(by: variables).isEmpty } }
+    var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
     /// Where files wait on the node, seen from the login folder.
     /// A folder for each node, as nodes may share one login folder.
-    func staged(_ file: SSHLocalFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
+    func stagingPath(_ file: SSHLocalFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
     /// The same, told about one file.
-    func placing(_ file: SSHLocalFile, at target: String, mode: UInt32) -> NodeStepContext {
+    func forInstalling(_ file: SSHLocalFile, at target: String, mode: UInt32) -> NodeStepContext {
         var work = self
         work.variables = [
-            "TARGET": target, "STAGED": staged(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),
+            "TARGET": target, "STAGED": stagingPath(file), "DIGEST": file.sha256, "MODE": String(mode, radix: 8),
         ]
         return work
     }
@@ -163,7 +163,7 @@ extension NodeStepContext {
 
 extension SSHError {
     /// The connection is good, the files are not.
-    var isAboutFiles: Bool {
+    var isFileError: Bool {
         switch self {
         case .fileUnreadable, .transferFailed, .transferStalled: true
         default: false

@@ -9,10 +9,10 @@ package actor SSHNodeShell: NodeShell {
     let options: Options
     let time: any WallClock
     private let group: any EventLoopGroup
-    private let gate: LoginSemaphore
+    private let loginSemaphore: LoginSemaphore
     var connections: [NodeSSHTarget: SSHConnection] = [:]
     /// By the servers of the way.
-    private var jumps: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
+    private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileCache()
     private var isClosed = false
 
@@ -21,15 +21,15 @@ package actor SSHNodeShell: NodeShell {
         self.options = options
         self.time = time
         self.group = group
-        gate = LoginSemaphore(places: options.loginsAtOnce)
+        loginSemaphore = LoginSemaphore(slots: options.maxConcurrentLogins)
     }
 
     /// Connects, logs in, and runs a command that does nothing.
     ///
     /// - Throws: ``SSHError``; `.commandRefused` where the user's shell or a forced command lets nothing run.
-    package func reach(_ node: NodeSSHTarget) async throws {
+    package func checkConnection(_ node: NodeSSHTarget) async throws {
         let result = try await reconnectingOnce(node) { connection in
-            try await connection.execute("true", purpose: "check login", timeout: Self.shortLimit)
+            try await connection.execute("true", purpose: "check login", timeout: Self.shortCommandTimeout)
         }
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
     }
@@ -40,42 +40,42 @@ package actor SSHNodeShell: NodeShell {
         let open = connections.values
         connections = [:]
         for connection in open { await connection.close() }
-        let pools = jumps.values
-        jumps = [:]
+        let pools = jumpPools.values
+        jumpPools = [:]
         for pool in pools { await pool.close() }
     }
 
     // MARK: Connections
 
     /// For commands that only look.
-    static let shortLimit: Duration = .seconds(20)
+    static let shortCommandTimeout: Duration = .seconds(20)
 
     /// The node's connection, made where there is none that stands.
     func connection(to node: NodeSSHTarget) async throws -> SSHConnection {
-        if let present = connections[node], present.isOpen { return present }
-        let fresh = try await gate.withPlace { try await dial(node) }
+        if let existing = connections[node], existing.isOpen { return existing }
+        let fresh = try await loginSemaphore.withSlot { try await dial(node) }
         if isClosed {
             await fresh.close()
             throw SSHError.connectionClosed(fresh.endpoint)
         }
-        if let present = connections[node], present.isOpen {
+        if let existing = connections[node], existing.isOpen {
             await fresh.close()
-            return present
+            return existing
         }
         connections[node] = fresh
         return fresh
     }
 
     /// The node's connection, where one stands.
-    func present(_ node: NodeSSHTarget) -> SSHConnection? {
+    func existingConnection(_ node: NodeSSHTarget) -> SSHConnection? {
         connections[node].flatMap { $0.isOpen ? $0 : nil }
     }
 
     /// A connection takes a third of a mebibyte, and a big cluster has hundreds of nodes that are done.
-    package func leave(_ node: NodeSSHTarget) async { await drop(node) }
+    package func disconnect(_ node: NodeSSHTarget) async { await closeConnection(node) }
 
     /// Closes and forgets the node's connection.
-    package func drop(_ node: NodeSSHTarget) async {
+    package func closeConnection(_ node: NodeSSHTarget) async {
         await connections.removeValue(forKey: node)?.close()
     }
 
@@ -88,27 +88,27 @@ package actor SSHNodeShell: NodeShell {
             return try await body(connection(to: node))
         } catch let error as SSHError where error.meansLostConnection {
             DebugLog.retry("ssh-command", attempt: 1, error: error, ["node": node.node])
-            await drop(node)
+            await closeConnection(node)
             return try await body(connection(to: node))
         }
     }
 
-    private func pool(_ way: [Options.JumpHostOptions]) -> JumpHostConnectionPool {
-        let servers = way.map(\.endpoint)
-        let pool = jumps[servers] ?? JumpHostConnectionPool(way, options, on: group)
-        jumps[servers] = pool
+    private func pool(_ route: [Options.JumpHostOptions]) -> JumpHostConnectionPool {
+        let servers = route.map(\.endpoint)
+        let pool = jumpPools[servers] ?? JumpHostConnectionPool(route, options, on: group)
+        jumpPools[servers] = pool
         return pool
     }
 
     private func dial(_ node: NodeSSHTarget) async throws -> SSHConnection {
         if isClosed { throw SSHError.connectionClosed(node.endpoint) }
-        let way = options.way(to: node)
-        return try await pool(way.jumps).withJump { [options, group] jump in
+        let route = options.route(to: node)
+        return try await pool(route.jumps).withJump { [options, group] jump in
             try await SSHConnection.connect(
                 to: options.endpoint(of: node),
                 node: node.node,
-                credentials: way.pass.credentials,
-                hostKeys: way.pass.hostKeys,
+                credentials: route.auth.credentials,
+                hostKeys: route.auth.hostKeys,
                 timeouts: options.timeouts,
                 retry: options.retry,
                 through: jump,

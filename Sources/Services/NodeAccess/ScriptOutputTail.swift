@@ -5,7 +5,7 @@ import Synchronization
 final class ScriptOutputTail: Sendable {
     private struct Buffer {
         var bytes: [UInt8] = []
-        var isCut = false
+        var isTruncated = false
     }
 
     /// The longest text of a report, in bytes.
@@ -15,7 +15,7 @@ final class ScriptOutputTail: Sendable {
     private let mask: SecretMask
     /// Gets all output, also what is cut here; nil for scripts that cannot write notices.
     let notices: ScriptReportMessageScanner?
-    private let kept = Mutex(Buffer())
+    private let buffer = Mutex(Buffer())
 
     init(secrets: [String], notices: ScriptReportMessageScanner? = nil, limit: Int = ScriptOutputTail.limit) {
         self.limit = limit
@@ -32,30 +32,30 @@ final class ScriptOutputTail: Sendable {
 
     /// Keeps so much more than the limit that a secret which is cut in two lies before what is shown.
     func append(_ bytes: [UInt8]) {
-        let capacity = limit + mask.longest
-        kept.withLock { kept in
+        let capacity = limit + mask.maxSecretBytes
+        buffer.withLock { kept in
             kept.bytes.append(contentsOf: bytes)
             // Trimming only at twice the capacity keeps appending linear.
             guard kept.bytes.count > 2 * capacity else { return }
             kept.bytes.removeFirst(kept.bytes.count - capacity)
-            kept.isCut = true
+            kept.isTruncated = true
         }
     }
 
     /// Whether ``text`` may lack the beginning of the output.
-    var isCut: Bool { kept.withLock { $0.isCut || $0.bytes.count > limit } }
+    var isTruncated: Bool { buffer.withLock { $0.isTruncated || $0.bytes.count > limit } }
 
     /// The end of the output; bytes that are no UTF-8 are replaced.
     var text: String {
-        let kept = kept.withLock { $0 }
-        let start = kept.isCut ? max(mask.longest - 1, 0) : 0
-        return end(of: mask.text(of: kept.bytes, in: start..<kept.bytes.count))
+        let kept = buffer.withLock { $0 }
+        let start = kept.isTruncated ? max(mask.maxSecretBytes - 1, 0) : 0
+        return truncatedToLimit(of: mask.text(of: kept.bytes, in: start..<kept.bytes.count))
     }
 
     /// The last bytes of a text, from the start of a character.
-    private func end(of text: String) -> String {
+    private func truncatedToLimit(of text: String) -> String {
         if text.utf8.count <= limit { return text }
-        let continues = { (byte: UInt8) in byte & 0xC0 == 0x80 }
-        return String(decoding: text.utf8.suffix(limit).drop(while: continues), as: UTF8.self)
+        let isContinuationByte = { (byte: UInt8) in byte & 0xC0 == 0x80 }
+        return String(decoding: text.utf8.suffix(limit).drop(while: isContinuationByte), as: UTF8.self)
     }
 }

@@ -37,7 +37,7 @@ final class ScriptReportMessageScanner: Sendable {
 
     private func append(_ bytes: [UInt8], to stream: Int) {
         // The extra bytes let the mask recognize a secret that crosses the limit.
-        let capacity = Self.prefix.count + Self.maxLength + mask.longest + 1
+        let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
         let notices = state.withLock { state in
             var notices: [String] = []
             for (index, piece) in bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -47,8 +47,8 @@ final class ScriptReportMessageScanner: Sendable {
                     if let notice = notice(in: state.lines[stream], seen: &state.seen) { notices.append(notice) }
                     state.lines[stream] = []
                 }
-                let room = capacity - state.lines[stream].count
-                state.lines[stream].append(contentsOf: piece.prefix(room))
+                let remaining = capacity - state.lines[stream].count
+                state.lines[stream].append(contentsOf: piece.prefix(remaining))
             }
             return notices
         }
@@ -60,9 +60,9 @@ final class ScriptReportMessageScanner: Sendable {
         var end = min(line.count, Self.prefix.count + Self.maxLength)
         // A cut must not fall between the bytes of one character.
         while end > Self.prefix.count, end < line.count, line[end] & 0xC0 == 0x80 { end -= 1 }
-        let words = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
+        let parts = mask.text(of: line, in: Self.prefix.count..<end).unicodeScalars
             .split { $0.properties.generalCategory == .control }.map { String(Substring($0)) }
-        let text = words.joined(separator: " ") + (end < line.count ? "…" : "")
+        let text = parts.joined(separator: " ") + (end < line.count ? "…" : "")
         guard !text.allSatisfy(\.isWhitespace), seen.insert(text).inserted else { return nil }
         return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the others are not kept" : text
     }

@@ -2,16 +2,16 @@
 struct SecretMask: Sendable {
     private let secrets: [[UInt8]]
     /// The length of the longest secret, in bytes.
-    let longest: Int
+    let maxSecretBytes: Int
 
     init(_ secrets: [String]) {
         self.secrets = secrets.filter { !$0.isEmpty }.map { Array($0.utf8) }
-        longest = self.secrets.map(\.count).max() ?? 0
+        maxSecretBytes = self.secrets.map(\.count).max() ?? 0
     }
 
     /// The bytes in `range` as text. A secret is hidden even if only a part of it lies in the range.
     func text(of bytes: [UInt8], in range: Range<Int>) -> String {
-        let isSecret = marks(bytes)
+        let isSecret = secretPositions(bytes)
         var shown: [UInt8] = []
         for index in range {
             if !isSecret[index] {
@@ -23,7 +23,7 @@ struct SecretMask: Sendable {
         return String(decoding: shown, as: UTF8.self)
     }
 
-    private func marks(_ bytes: [UInt8]) -> [Bool] {
+    private func secretPositions(_ bytes: [UInt8]) -> [Bool] {
         var marks = [Bool](repeating: false, count: bytes.count)
         for secret in secrets where secret.count <= bytes.count {
             for start in 0...(bytes.count - secret.count) where bytes[start...].starts(with: secret) {

@@ -7,19 +7,25 @@ package struct AgentClusterInfo: Hashable, Sendable, Codable {
     package var identity: String
     var hasSnapshots: Bool
     /// When the agent's client certificate ends; nil where it has none.
-    var certificateEnds: Instant?
+    var certificateExpiry: Instant?
     /// Why it cannot be reached now; nil where it can.
-    package var trouble: String?
+    package var connectionError: String?
 
-    package init(name: String, identity: String, hasSnapshots: Bool, certificateEnds: Instant?) {
+    package init(name: String, identity: String, hasSnapshots: Bool, certificateExpiry: Instant?) {
         (self.name, self.identity) = (name, identity)
-        (self.hasSnapshots, self.certificateEnds) = (hasSnapshots, certificateEnds)
+        (self.hasSnapshots, self.certificateExpiry) = (hasSnapshots, certificateExpiry)
     }
 
     /// The cluster as the agent has seen it last; nil where it never has.
     ///
     /// - Parameter runs: the folder that runs are recorded in.
-    package static func last(in runs: String) throws -> AgentClusterInfo? {
+    package static func lastKnown(in runs: String) throws -> AgentClusterInfo? {
         try AgentState.read(from: SiteAgent.recordFile(in: runs)).cluster
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case name, identity, hasSnapshots
+        case certificateExpiry = "certificateEnds"
+        case connectionError = "trouble"
     }
 }

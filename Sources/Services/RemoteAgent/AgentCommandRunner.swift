@@ -18,48 +18,50 @@ package struct AgentCommandRunner: Sendable {
     /// Where they find the settings of reports.
     private let config: String?
     /// The folder that runs are recorded in.
-    package let runs: String
-    let renewal: SelfUpdate
+    package let stateFolder: String
+    let selfUpdate: SelfUpdate
     /// What the agent itself was started with.
     let arguments: [String]
-    private let tell: @Sendable (String) -> Void
+    private let log: @Sendable (String) -> Void
 
     package init(
         clusterOptions: [String],
         config: String?,
-        runs: String,
-        renewal: SelfUpdate,
+        stateFolder: String,
+        selfUpdate: SelfUpdate,
         arguments: [String],
-        tell: @escaping @Sendable (String) -> Void
+        log: @escaping @Sendable (String) -> Void
     ) {
-        (self.clusterOptions, self.config, self.runs) = (clusterOptions, config, runs)
-        (self.renewal, self.arguments, self.tell) = (renewal, arguments, tell)
+        (self.clusterOptions, self.config, self.stateFolder) = (clusterOptions, config, stateFolder)
+        (self.selfUpdate, self.arguments, self.log) = (selfUpdate, arguments, log)
     }
 
-    var stateOptions: [String] { ["--state-dir", runs] }
+    var stateOptions: [String] { ["--state-dir", stateFolder] }
     var options: [String] { clusterOptions + stateOptions }
     var reportOptions: [String] { stateOptions + (config.map { ["--config", $0] } ?? []) }
 
-    private static var own: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
+    private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
     /// Whether this program is at work, or starts from now on.
-    func isInUse(_ file: AgentOrderAttachment) -> Bool { renewal.current == file.sha256 || file.lies(at: Self.own) }
+    func isInUse(_ file: AgentOrderAttachment) -> Bool {
+        selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
+    }
 
     /// Where a program with this digest lies, or will lie.
-    func place(of digest: String) -> String { renewal.place(of: digest) }
+    func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
 
     /// How a run comes to its halt where the agent has to end: what is being serviced ends first, and where that takes too
     /// long, only the present steps. SIGUSR1 tells the run that its service has stopped it, and no person.
-    private static let halt: [TeardownStep] = [
+    private static let shutdownSequence: [TeardownStep] = [
         .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
         .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),
     ]
 
     /// - Parameter program: another program's file; by default this one's.
     func run(_ words: [String], of program: String? = nil) async throws -> CommandResult {
-        let tell = tell
+        let tell = log
         var platform = PlatformOptions()
-        platform.teardownSequence = Self.halt
+        platform.teardownSequence = Self.shutdownSequence
         if program != nil {
             // Whatever an unknown program starts ends with it.
             platform.processGroupID = 0
@@ -70,7 +72,7 @@ package struct AgentCommandRunner: Sendable {
         // Another program may be a release without the log options.
         let logOptions = program == nil ? LogDestination.childArguments : []
         let result = try await Subprocess.run(
-            .path(FilePath(program ?? Self.own)),
+            .path(FilePath(program ?? Self.currentExecutable)),
             arguments: Arguments(logOptions + words),
             platformOptions: platform,
             input: .none,
@@ -113,14 +115,19 @@ extension AgentCommandRunner {
         var nodesDone: Int
         var nodesTotal: Int
         var nodes: [Node]
-        var hands: [SessionEntry]
+        var sessions: [SessionEntry]
 
-        var stand: LastRunIDAndSessionCount { LastRunIDAndSessionCount(run: run, hands: hands.count) }
+        var marker: LastRunIDAndSessionCount { LastRunIDAndSessionCount(run: run, sessionCount: sessions.count) }
+
+        private enum CodingKeys: String, CodingKey {
+            case run, state, reason, stoppedBy, terms, nodesDone, nodesTotal, nodes
+            case sessions = "hands"
+        }
     }
 
     /// How the last run stands; nil where none was ever begun here.
     func status() async throws -> RunStatusOutput? {
-        if !FileManager.default.fileExists(atPath: "\(runs)/journal.sqlite") { return nil }
+        if !FileManager.default.fileExists(atPath: "\(stateFolder)/journal.sqlite") { return nil }
         let text = try await run(["status", "--output", "json"] + stateOptions).output
         return tryOrLog { try JSONDecoder().decode(RunStatusOutput.self, from: Data(text.utf8)) }
     }

@@ -19,31 +19,31 @@ package struct AgentOrderAttachment: Hashable, Sendable, Codable {
     /// - Parameters:
     ///   - path: as the plan names it.
     ///   - place: where it lies on this machine.
-    package init(path: String, at place: String) throws {
-        guard let input = FileHandle(forReadingAtPath: place) else {
-            throw UserError("\(place): cannot be read: the order needs it")
+    package init(path: String, at localPath: String) throws {
+        guard let input = FileHandle(forReadingAtPath: localPath) else {
+            throw UserError("\(localPath): cannot be read: the order needs it")
         }
         defer { tryOrLog { try input.close() } }
         var hash = SHA256()
         var size = 0
-        while let piece = try input.read(upToCount: Self.piece), !piece.isEmpty {
-            piece.withUnsafeBytes { hash.update($0) }
-            size += piece.count
+        while let chunk = try input.read(upToCount: Self.chunkSize), !chunk.isEmpty {
+            chunk.withUnsafeBytes { hash.update($0) }
+            size += chunk.count
         }
         self.init(path: path, sha256: hash.finish().hexadecimal, bytes: size)
     }
 
-    static let piece = 1 << 20
+    static let chunkSize = 1 << 20
 
     /// Whether it can lead nowhere but where it should.
-    var isSane: Bool {
+    var isValid: Bool {
         let isDigest = sha256.utf8.count == 64 && sha256.allSatisfy { $0.isHexDigit && !$0.isUppercase }
         return isDigest && bytes >= 0 && !path.isEmpty && !path.split(separator: "/").contains("..")
     }
 
     /// Whether this very file lies there.
-    func lies(at place: String) -> Bool {
-        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: place) }?[.size] as? Int
-        return size == bytes && tryOrLog { try AgentOrderAttachment(path: path, at: place) } == self
+    func matchesFile(at localPath: String) -> Bool {
+        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: localPath) }?[.size] as? Int
+        return size == bytes && tryOrLog { try AgentOrderAttachment(path: path, at: localPath) } == self
     }
 }

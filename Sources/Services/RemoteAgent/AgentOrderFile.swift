@@ -8,7 +8,7 @@ package struct AgentOrderFile {
     package var text: SignedDocument
 
     /// Larger ones are no orders.
-    static let limit = 256 << 20
+    static let maxBytes = 256 << 20
 
     /// - Throws: ``Ports/Objection`` where there is no such file, or something else in it.
     package init(_ path: String) throws {
@@ -16,7 +16,7 @@ package struct AgentOrderFile {
             throw UserError("\(path): there is no such order: write one with `evenkeel order make`")
         }
         self.path = path
-        do { text = try SignedDocument(file: data) } catch { throw UserError("\(path): \(error)") }
+        do { text = try SignedDocument(fileContents: data) } catch { throw UserError("\(path): \(error)") }
     }
 
     /// What was signed.
@@ -25,5 +25,5 @@ package struct AgentOrderFile {
     }
 
     /// Writes the order back, with the signatures that it has by now.
-    package func write() throws { try UserOutputFile(path).write(text.file) }
+    package func write() throws { try UserOutputFile(path).write(text.fileContents) }
 }

@@ -11,7 +11,7 @@ package enum AgentOrderSignatures {
         case report = "report@evenkeel"
     }
 
-    private static let limit = 1 << 20
+    private static let maxOutputBytes = 1 << 20
 
     /// - Parameter key: a private key's file, or a public one whose other half an agent has.
     package static func sign(
@@ -43,12 +43,12 @@ package enum AgentOrderSignatures {
         guard let plain else { return try await signersByKeygen(of: text, as: purpose, allowed: file) }
         // Nobody in a plain file has a key of another kind.
         let signatures = text.signatures.compactMap(SSHSignature.init(armour:))
-        let good = signatures.filter { $0.holds(for: text.payload, as: purpose.rawValue) }
-        return Set(good.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
+        let valid = signatures.filter { $0.isValid(for: text.payload, as: purpose.rawValue) }
+        return Set(valid.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
     }
 
     /// Whose signatures count for nothing, where nobody who may sign has signed: people wonder why theirs is missing.
-    static func strangers(of text: SignedDocument) -> String {
+    static func unknownSignersHint(of text: SignedDocument) -> String {
         let keys = Set(text.signatures.compactMap(SSHSignature.fingerprint)).sorted()
         if keys.isEmpty { return "" }
         return
@@ -56,7 +56,7 @@ package enum AgentOrderSignatures {
     }
 
     /// Why these are too few, where several people may sign by one pattern: `ssh-keygen` tells the pattern, not who it was.
-    package static func doubt(about signers: [String]) -> String {
+    package static func patternSignerHint(about signers: [String]) -> String {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"
     }
@@ -67,14 +67,14 @@ package enum AgentOrderSignatures {
         as purpose: SignatureNamespace,
         allowed file: String
     ) async throws -> [String] {
-        let scratch = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
-        defer { tryOrLog { try FileManager.default.removeItem(at: scratch) } }
+        let signatureFile = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString).sig")
+        defer { tryOrLog { try FileManager.default.removeItem(at: signatureFile) } }
         var found: Set<String> = []
         for signature in text.signatures {
-            try Data(signature.utf8).write(to: scratch)
-            let names = try await run(["-Y", "find-principals", "-s", scratch.path, "-f", file], Data())
+            try Data(signature.utf8).write(to: signatureFile)
+            let names = try await run(["-Y", "find-principals", "-s", signatureFile.path, "-f", file], Data())
             for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
-                let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", scratch.path]
+                let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", signatureFile.path]
                 guard try await run(words, text.payload).isDone else { continue }
                 // One key is one person, whatever other names stand beside it.
                 found.insert(name)
@@ -94,8 +94,8 @@ package enum AgentOrderSignatures {
             .name("ssh-keygen"),
             arguments: Arguments(arguments),
             input: try .file(of: input),
-            output: .string(limit: limit),
-            error: .string(limit: limit)
+            output: .string(limit: maxOutputBytes),
+            error: .string(limit: maxOutputBytes)
         )
         let words = result.standardError.split(whereSeparator: \.isNewline).last.map(String.init) ?? "ssh-keygen failed"
         return (result.terminationStatus.isSuccess, result.standardOutput, words)

@@ -12,9 +12,15 @@ struct AgentState: Codable {
         var name: String
         var order: Order
         /// How the last run stood before.
-        var before: LastRunIDAndSessionCount?
+        var runBefore: LastRunIDAndSessionCount?
         /// Only older releases set it: the agent had to end, and the run came to its halt for that alone.
         var isInterrupted: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case name, order
+            case runBefore = "before"
+            case isInterrupted
+        }
     }
 
     /// No orders were fetched yet.
@@ -22,50 +28,50 @@ struct AgentState: Codable {
     /// Of the last order that was taken.
     var serial = 0
     /// The digest of what was signed in it.
-    var taken: String?
+    var lastOrderDigest: String?
     /// The serial number of the last order that has started work.
-    var lastStart: Int?
+    var lastStartSerial: Int?
     /// The digests of what was signed in the orders that only stop, and that were taken.
-    var stops: Set<String>?
+    var stopOrderDigests: Set<String>?
     /// The last standing order that was revoked, until another one is taken.
     var revocation: SiteReport.Revocation?
     /// Of the last report.
-    var report = 0
+    var reportNumber = 0
     /// What the last report had in it.
-    var reported: LastAgentReportHashes?
+    var lastReportDigests: LastAgentReportHashes?
     /// The cluster as it was at the last look.
     var cluster: AgentClusterInfo?
     /// Why the standing maintenance could not do all that was due at the last look.
     var maintenanceFailure: String?
     /// The latest moment that was ever seen here.
-    var latest = Instant(milliseconds: 0)
+    var latestSeenTime = Instant(milliseconds: 0)
     /// Digests of orders that were refused.
-    var refused: Set<String> = []
+    var rejectedDigests: Set<String> = []
     var work: OrderInProgress?
     /// What was refused or has failed since the last report.
-    var refusals: [SiteReport.OrderFailure]?
+    var failures: [SiteReport.OrderFailure]?
     /// The cluster's findings, where an order asked for them since the last report.
     var findings: [String]?
     /// Orders that more people must sign.
     var unsigned: [SiteReport.OrderFailure]?
     /// Why no orders could be fetched at the last look.
-    var deafness: String?
+    var fetchError: String?
     /// A run could not even begin: a new plan needs the cluster as it is now.
-    var needsPicture: Bool?
+    var needsSnapshot: Bool?
     /// The stopped run that the last snapshot was for, also where it could not be taken.
-    var pictured: LastRunIDAndSessionCount?
+    var lastSnapshotRun: LastRunIDAndSessionCount?
 
     static func read(from file: String) throws -> AgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
             var record = AgentState()
-            (record.isNew, record.lastStart, record.stops) = (true, 0, [])
+            (record.isNew, record.lastStartSerial, record.stopOrderDigests) = (true, 0, [])
             return record
         }
         do {
             var record = try JSONDecoder().decode(AgentState.self, from: data)
             // An older release has kept only its last order.
-            record.lastStart = record.lastStart ?? record.serial
-            record.stops = record.stops ?? Set([record.taken].compactMap(\.self))
+            record.lastStartSerial = record.lastStartSerial ?? record.serial
+            record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
             return record
         } catch {
             DebugLog.dropped(error)
@@ -79,38 +85,62 @@ struct AgentState: Codable {
         try AtomicFile.write(try JSONEncoder().encode(self), to: file)
     }
 
-    mutating func tell(_ name: String, _ reason: String) {
-        refusals = (refusals ?? []) + [SiteReport.OrderFailure(order: name, reason: reason)]
+    mutating func addFailure(_ name: String, _ reason: String) {
+        failures = (failures ?? []) + [SiteReport.OrderFailure(order: name, reason: reason)]
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case isNew, serial
+        case lastOrderDigest = "taken"
+        case lastStartSerial = "lastStart"
+        case stopOrderDigests = "stops"
+        case revocation
+        case reportNumber = "report"
+        case lastReportDigests = "reported"
+        case cluster, maintenanceFailure
+        case latestSeenTime = "latest"
+        case rejectedDigests = "refused"
+        case work
+        case failures = "refusals"
+        case findings, unsigned
+        case fetchError = "deafness"
+        case needsSnapshot = "needsPicture"
+        case lastSnapshotRun = "pictured"
     }
 }
 
 extension AgentState {
     /// Whether the last order had this one's serial number, and was another: two people may have made them at once.
-    func hasAnother(_ order: Order, _ text: SignedDocument) -> Bool {
-        guard let taken, order.serial == serial else { return false }
-        return taken != text.digest
+    func hasSerialConflict(_ order: Order, _ text: SignedDocument) -> Bool {
+        guard let lastOrderDigest, order.serial == serial else { return false }
+        return lastOrderDigest != text.digest
     }
 
     /// Whether an order that only stops is still to be followed. Each is followed once, also if its serial number was used,
     /// but never against the work of a newer order.
     ///
     /// - Parameter standing: the serial number of the standing order; nil for none.
-    func awaits(stop order: Order, _ text: SignedDocument, standing: Int?) -> Bool {
-        if stops?.contains(text.digest) == true { return false }
+    func isPending(stop order: Order, _ text: SignedDocument, standing: Int?) -> Bool {
+        if stopOrderDigests?.contains(text.digest) == true { return false }
         if order.serial > serial { return true }
-        return (order.action == .revoke ? standing : lastStart).map { order.serial >= $0 } ?? false
+        return (order.action == .revoke ? standing : lastStartSerial).map { order.serial >= $0 } ?? false
     }
 
     /// Marks the order as used, so that it cannot be replayed.
-    mutating func take(_ order: Order, _ text: SignedDocument) {
-        if order.serial > serial { (serial, taken) = (order.serial, text.digest) }
-        if order.action.startsWork { lastStart = order.serial }
-        if order.action.onlyStops { stops?.insert(text.digest) }
+    mutating func markAccepted(_ order: Order, _ text: SignedDocument) {
+        if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
+        if order.action.startsWork { lastStartSerial = order.serial }
+        if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
     }
 }
 
 /// The last run, and how many processes have worked on it. Another number says that it was resumed since.
 struct LastRunIDAndSessionCount: Codable, Equatable {
     var run: String
-    var hands: Int
+    var sessionCount: Int
+
+    private enum CodingKeys: String, CodingKey {
+        case run
+        case sessionCount = "hands"
+    }
 }

@@ -15,11 +15,11 @@ struct AllowedSignersFile {
     /// - Returns: nil where the file says more.
     init?(_ text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
-            let words = line.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)
-            guard let name = words.first, !name.hasPrefix("#") else { continue }
-            guard words.count >= 3, name.allSatisfy({ !"*?!\",".contains($0) }) else { return nil }
-            let option = words[1] == "ssh-ed25519" ? nil : words[1]
-            let rest = words.dropFirst(option == nil ? 1 : 2)
+            let fields = line.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)
+            guard let name = fields.first, !name.hasPrefix("#") else { continue }
+            guard fields.count >= 3, name.allSatisfy({ !"*?!\",".contains($0) }) else { return nil }
+            let option = fields[1] == "ssh-ed25519" ? nil : fields[1]
+            let rest = fields.dropFirst(option == nil ? 1 : 2)
             guard rest.count >= 2, rest.first == "ssh-ed25519",
                 let key = Data(base64Encoded: rest[rest.startIndex + 1]),
                 signers[Array(key)] == nil

@@ -20,8 +20,8 @@ struct DoctorFindingCounts {
         }
         var counts: [Entry: Int] = [:]
         for entry in diagnosis.findings { counts[entry, default: 0] += 1 }
-        var told: Set<Entry> = []
-        lines = diagnosis.findings.filter { told.insert($0).inserted }.map { entry in
+        var seen: Set<Entry> = []
+        lines = diagnosis.findings.filter { seen.insert($0).inserted }.map { entry in
             let count = counts[entry, default: 0]
             let isPlural = count > 1 && entry.severity != "broken"
             return "\(count) \(entry.severity)\(isPlural ? "s" : ""): \(entry.check)"

@@ -16,18 +16,18 @@ struct GitOrderTransport: OrderTransport {
     private var remote: GitRemote { GitRemote(url) }
 
     /// No file that Git writes here may be longer, in bytes: a repository can be endless.
-    var largest = 2 << 30
+    var maxFileBytes = 2 << 30
 
-    private static let limit = 300 << 20
+    private static let maxOutputBytes = 300 << 20
 
     func orders() async throws -> [UnverifiedAgentOrder] {
         try await prepare()
         // Before the first order there is no such branch.
-        if try await line(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
+        if try await gitLine(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
         // Without a plus sign Git refuses a branch whose history was rewritten.
         do {
             try await git(["fetch", "--quiet", "--no-tags", remote.url, "refs/heads/\(branch):refs/heads/\(branch)"])
-        } catch let objection as UserError where "\(objection)".contains("non-fast-forward") {
+        } catch let error as UserError where "\(error)".contains("non-fast-forward") {
             throw UserError(
                 "git fetch \(url.urlWithoutSecrets): the history of the branch \(branch) was rewritten, and no order in it is "
                     + "trusted: push the old history again"
@@ -40,13 +40,13 @@ struct GitOrderTransport: OrderTransport {
             let parts = entry.split(separator: "\t", maxSplits: 1)
             let words = parts[0].split(separator: " ")
             guard parts.count == 2, words.count == 4, words[0] == "100644" || words[0] == "100755",
-                Int(words[3]) ?? .max <= AgentOrderFile.limit
+                Int(words[3]) ?? .max <= AgentOrderFile.maxBytes
             else { continue }
             let (name, blob) = (String(parts[1]), String(words[2]))
             if name.hasSuffix(".order") {
                 found.append(UnverifiedAgentOrder(name: name, text: try await git(["cat-file", "blob", blob])))
             } else if name.hasSuffix(".bundle"), let text = try await orderText(ofBundle: blob) {
-                let bundle = IncomingAgentOrderBundle { try await takeOut(blob) }
+                let bundle = IncomingAgentOrderBundle { try await extractBundle(blob) }
                 found.append(UnverifiedAgentOrder(name: name, text: text, bundle: bundle))
             }
         }
@@ -55,23 +55,23 @@ struct GitOrderTransport: OrderTransport {
 
     // MARK: Bundles
 
-    private var bundles: String { "\(folder)-bundles" }
+    private var bundleFolder: String { "\(folder)-bundles" }
 
     /// The order in a bundle, kept so that the bundle is not taken out again at each look.
     private func orderText(ofBundle blob: String) async throws -> Data? {
-        let known = "\(bundles)/\(blob).order"
-        if let text = FileManager.default.contents(atPath: known) { return text }
-        let copy = try await takeOut(blob)
+        let cachePath = "\(bundleFolder)/\(blob).order"
+        if let text = FileManager.default.contents(atPath: cachePath) { return text }
+        let copy = try await extractBundle(blob)
         defer { tryOrLog { try FileManager.default.removeItem(atPath: copy.path) } }
         guard let text = tryOrLog({ try copy.orderText() }) else { return nil }
-        try text.write(to: URL(fileURLWithPath: known), options: .atomic)
+        try text.write(to: URL(fileURLWithPath: cachePath), options: .atomic)
         return text
     }
 
-    private func takeOut(_ blob: String) async throws -> AgentOrderBundle {
-        try FileManager.default.createDirectory(atPath: bundles, withIntermediateDirectories: true)
-        var bundle = AgentOrderBundle(path: "\(bundles)/\(blob).bundle")
-        bundle.isOurs = true
+    private func extractBundle(_ blob: String) async throws -> AgentOrderBundle {
+        try FileManager.default.createDirectory(atPath: bundleFolder, withIntermediateDirectories: true)
+        var bundle = AgentOrderBundle(path: "\(bundleFolder)/\(blob).bundle")
+        bundle.isTemporaryCopy = true
         try await git(["cat-file", "blob", blob], into: bundle.path)
         return bundle
     }
@@ -85,14 +85,14 @@ struct GitOrderTransport: OrderTransport {
         for attempt in 1...3 {
             let head = "refs/heads/\(reports)"
             await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }
-            let parent = await tryOrLog { try await line(["rev-parse", "--verify", "--quiet", head]) }
+            let parent = await tryOrLog { try await gitLine(["rev-parse", "--verify", "--quiet", head]) }
             let index = ["GIT_INDEX_FILE": "\(folder)/evenkeel-index"]
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/evenkeel-index") }
             if let parent { try await git(["read-tree", parent], variables: index) }
-            let blob = try await line(["hash-object", "-w", "--stdin"], input: data)
+            let blob = try await gitLine(["hash-object", "-w", "--stdin"], input: data)
             try await git(["update-index", "--add", "--cacheinfo", "100644,\(blob),\(path)"], variables: index)
-            let tree = try await line(["write-tree"], variables: index)
-            let commit = try await line(["commit-tree", tree, "-m", path] + (parent.map { ["-p", $0] } ?? []))
+            let tree = try await gitLine(["write-tree"], variables: index)
+            let commit = try await gitLine(["commit-tree", tree, "-m", path] + (parent.map { ["-p", $0] } ?? []))
             do {
                 try await git(["push", "--quiet", remote.url, "\(commit):\(head)"])
                 return
@@ -111,7 +111,7 @@ struct GitOrderTransport: OrderTransport {
         try await git(["init", "--quiet", "--bare"])
     }
 
-    private func line(
+    private func gitLine(
         _ arguments: [String],
         input: Data = Data(),
         variables: [String: String] = [:]
@@ -139,7 +139,8 @@ struct GitOrderTransport: OrderTransport {
             environment = environment.updating([.init(stringLiteral: name): value])
         }
         // A server may send without an end, or nothing any more. The shell counts in blocks of 512 bytes.
-        let limits = "ulimit -f \(largest / 512) && exec timeout 1h git \"$@\"" + (file == nil ? "" : " >\"$OUTPUT\"")
+        let limits =
+            "ulimit -f \(maxFileBytes / 512) && exec timeout 1h git \"$@\"" + (file == nil ? "" : " >\"$OUTPUT\"")
         var platform = PlatformOptions()
         platform.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(2))]
         let result = try await Subprocess.run(
@@ -148,13 +149,13 @@ struct GitOrderTransport: OrderTransport {
             environment: environment,
             platformOptions: platform,
             input: try .file(of: input),
-            output: .bytes(limit: Self.limit),
+            output: .bytes(limit: Self.maxOutputBytes),
             error: .string(limit: 1 << 20)
         )
         guard result.terminationStatus.isSuccess else {
             let words = result.standardError.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed"
-            let place = url.urlWithoutSecrets
-            throw UserError("git \(arguments[0]) \(place): \(words.replacing(remote.url, with: place))")
+            let safeURL = url.urlWithoutSecrets
+            throw UserError("git \(arguments[0]) \(safeURL): \(words.replacing(remote.url, with: safeURL))")
         }
         return Data(result.standardOutput)
     }

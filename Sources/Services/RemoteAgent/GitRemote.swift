@@ -10,14 +10,14 @@ struct GitRemote {
     private(set) var variables: [String: String]
 
     /// Answers as gitcredentials(7) asks for it.
-    private static let helper =
+    private static let credentialHelper =
         #"!f() { test "$1" != get || printf 'username=%s\npassword=%s\n' "$EVENKEEL_USER" "$EVENKEEL_PASSWORD"; }; f"#
 
-    init(_ written: String) {
+    init(_ rawURL: String) {
         // A clean-up that Git leaves to the background would work on in the folder while the next look clears its locks.
         var settings = ["core.hooksPath=/dev/null", "gc.autoDetach=false"]
-        (url, variables) = (written, [:])
-        if var parts = URLComponents(string: written), ["http", "https"].contains(parts.scheme), let user = parts.user {
+        (url, variables) = (rawURL, [:])
+        if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
                 // The name is a token, or a user whose password one of the machine's own helpers has. Those are asked first.
@@ -26,9 +26,9 @@ struct GitRemote {
                 // The empty one forgets those that the machine's own settings name.
                 settings.append("credential.helper=")
             }
-            settings.append("credential.helper=\(Self.helper)")
+            settings.append("credential.helper=\(Self.credentialHelper)")
             (parts.user, parts.password) = (nil, nil)
-            url = parts.string ?? written
+            url = parts.string ?? rawURL
         }
         options = settings.flatMap { ["-c", $0] }
     }

@@ -19,9 +19,15 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
         /// When all of its nodes were up to date last.
         package var lastSuccess: Instant?
         /// Why nothing is done in a window that is open now.
-        package var trouble: String?
+        package var blockedReason: String?
         /// That is because a person has paused the entry or its run.
         package var isPaused = false
+
+        private enum CodingKeys: String, CodingKey {
+            case name, outcome, at, reason, nodesDone, nodesLeft, windowsWithoutProgress, lastSuccess
+            case blockedReason = "trouble"
+            case isPaused
+        }
     }
 
     package var entries: [Entry] = []
@@ -41,12 +47,12 @@ extension MaintenanceStatusReport {
 
 extension MaintenanceStatusReport.Entry {
     fileprivate init(_ name: String, in record: MaintenanceRecord) {
-        self.init(name: name, lastSuccess: record.lastSuccess?[name], trouble: record.open?[name]?.trouble)
+        self.init(name: name, lastSuccess: record.lastSuccess?[name], blockedReason: record.open?[name]?.problem)
         isPaused = record.open?[name]?.isPaused ?? false
         let outcomes = (record.outcomes ?? []).filter { $0.maintenance == name }
         guard let last = outcomes.last else { return }
         (outcome, at, nodesDone, nodesLeft) = (last.result.rawValue, last.at, last.nodesDone, last.nodesLeft)
-        reason = last.result.isTrouble ? last.text : nil
-        windowsWithoutProgress = outcomes.reversed().prefix { $0.result.isTrouble && $0.nodesDone == 0 }.count
+        reason = last.result.needsAttention ? last.text : nil
+        windowsWithoutProgress = outcomes.reversed().prefix { $0.result.needsAttention && $0.nodesDone == 0 }.count
     }
 }

@@ -17,7 +17,7 @@ package struct Order: Hashable, Sendable, Codable {
         case revoke
 
         /// Such an order starts nothing, so it is followed also when it comes late.
-        package var onlyStops: Bool { stopsRun || self == .revoke }
+        package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
 
@@ -69,13 +69,13 @@ package struct Order: Hashable, Sendable, Codable {
     fileprivate static let versionWithEnd = "evenkeel/v2"
 
     /// Gives a standing order its end.
-    package mutating func end(at moment: Instant) {
+    package mutating func setExpiry(at moment: Instant) {
         (until, notAfter, apiVersion) = (moment, min(notAfter, moment), Self.versionWithEnd)
     }
 
     /// How long the order counts, for people.
-    package var validity: String {
-        if action.onlyStops { return "valid until a later order starts work" }
+    package var validityText: String {
+        if action.isStopOrder { return "valid until a later order starts work" }
         guard action == .maintain else { return "valid until \(notAfter)" }
         return "valid until \(until.map { "\($0)" } ?? "it is revoked"), if the site takes it before \(notAfter)"
     }
@@ -85,10 +85,10 @@ package struct Order: Hashable, Sendable, Codable {
 package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
     /// The same order may be good at another time.
-    package var isForNow: Bool
+    package var isTemporary: Bool
 
-    package init(_ description: String, isForNow: Bool = false) {
-        (self.description, self.isForNow) = (description, isForNow)
+    package init(_ description: String, isTemporary: Bool = false) {
+        (self.description, self.isTemporary) = (description, isTemporary)
     }
 
     /// - Parameter last: that of the last order.
@@ -105,48 +105,48 @@ extension Order {
         package var cluster: String
         package var now: Instant
         /// The latest moment that this site has ever seen.
-        package var latest: Instant
+        package var latestSeenTime: Instant
 
-        package init(lastSerial: Int, cluster: String, now: Instant, latest: Instant) {
-            (self.lastSerial, self.cluster, self.now, self.latest) = (lastSerial, cluster, now, latest)
+        package init(lastSerial: Int, cluster: String, now: Instant, latestSeenTime: Instant) {
+            (self.lastSerial, self.cluster, self.now, self.latestSeenTime) = (lastSerial, cluster, now, latestSeenTime)
         }
     }
 
-    package static let usualTrialSeconds = 600
+    package static let defaultTrialSeconds = 600
 
     /// All files that come with it.
-    package var carried: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
+    package var allFiles: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
     /// So far a clock may be set back without being wrong.
-    private static let tolerance = Duration.seconds(300)
+    private static let clockTolerance = Duration.seconds(300)
 
     /// Of an order that only stops, the agent's record judges the serial number; see `AgentRecord.awaits`.
     ///
     /// - Throws: `OrderRefusal`.
-    package func check(_ site: ValidationContext) throws(AgentOrderRejectedError) {
+    package func validate(_ site: ValidationContext) throws(AgentOrderRejectedError) {
         guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
             throw AgentOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")
         }
-        if serial <= site.lastSerial, !action.onlyStops {
+        if serial <= site.lastSerial, !action.isStopOrder {
             throw AgentOrderRejectedError(usedSerial: site.lastSerial)
         }
         if cluster != site.cluster {
             throw AgentOrderRejectedError("is for another cluster (\(cluster), and this is \(site.cluster))")
         }
-        if site.now + Self.tolerance < site.latest, !action.onlyStops {
+        if site.now + Self.clockTolerance < site.latestSeenTime, !action.isStopOrder {
             throw AgentOrderRejectedError(
-                "the clock here says \(site.now), and it was \(site.latest) before: set it right, or start the agent once with "
+                "the clock here says \(site.now), and it was \(site.latestSeenTime) before: set it right, or start the agent once with "
                     + "--trust-clock if it is right now",
-                isForNow: true
+                isTemporary: true
             )
         }
-        if site.now >= notAfter, !action.onlyStops { throw AgentOrderRejectedError("has expired at \(notAfter)") }
+        if site.now >= notAfter, !action.isStopOrder { throw AgentOrderRejectedError("has expired at \(notAfter)") }
         if let notBefore, site.now < notBefore {
-            throw AgentOrderRejectedError("is not valid before \(notBefore)", isForNow: true)
+            throw AgentOrderRejectedError("is not valid before \(notBefore)", isTemporary: true)
         }
         if action == .run, plan == nil { throw AgentOrderRejectedError("has no plan in it") }
         if action == .renew, files?.count != 1 { throw AgentOrderRejectedError("has no program in it") }
-        if let file = carried.first(where: { !$0.isSane }) {
+        if let file = allFiles.first(where: { !$0.isValid }) {
             throw AgentOrderRejectedError("names an odd file: \(file.path)")
         }
     }

@@ -15,7 +15,7 @@ struct UnverifiedAgentOrder: Sendable {
 
 /// Files that came with an order, fetched only once the order is believed.
 struct IncomingAgentOrderBundle: Sendable {
-    var get: @Sendable () async throws -> AgentOrderBundle
+    var fetch: @Sendable () async throws -> AgentOrderBundle
 }
 
 /// Brings orders in, and reports out. Only this side ever connects.
@@ -31,7 +31,7 @@ enum OrderTransportFactory {
     /// - Parameters:
     ///   - folder: for the agent's own copies.
     ///   - authorities: a file of certificate authorities that are trusted besides the machine's; nil for none.
-    static func courier(
+    static func make(
         _ settings: RemoteAgentSettings,
         from: String,
         folder: String,
@@ -39,15 +39,15 @@ enum OrderTransportFactory {
     ) -> any OrderTransport {
         if settings.isWebFolder {
             let proxy = URL(string: from).flatMap {
-                HTTPProxyResolver.named(for: $0, in: ProcessInfo.processInfo.environment)
+                HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)
             }
-            var way = HTTPOptions.asking(trusting: authorities, by: proxy)
-            way.silence = .seconds(60)
+            var httpOptions = HTTPOptions.forQueries(trusting: authorities, proxy: proxy)
+            httpOptions.idleTimeout = .seconds(60)
             return HTTPOrderTransport(
                 url: from,
                 reports: settings.reports.map { $0.hasSuffix("/") ? $0 : "\($0)/" },
                 folder: "\(folder)/web",
-                client: HTTPClient(way)
+                client: HTTPClient(httpOptions)
             )
         }
         return settings.isRepository
@@ -85,7 +85,9 @@ struct FolderOrderTransport: OrderTransport {
     private static func order(in file: URL, size: Int) -> UnverifiedAgentOrder? {
         switch file.pathExtension {
         case "order":
-            guard size <= AgentOrderFile.limit, let data = tryOrLog({ try Data(contentsOf: file) }) else { return nil }
+            guard size <= AgentOrderFile.maxBytes, let data = tryOrLog({ try Data(contentsOf: file) }) else {
+                return nil
+            }
             return UnverifiedAgentOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = AgentOrderBundle(path: file.path)

@@ -24,7 +24,7 @@ package struct PlanUploadFiles: Sendable {
         for input in playbook.inputs where inputs[input.name] == nil { inputs[input.name] = input.default }
         var found: Set<String> = []
         for upload in playbook.distinctSteps.flatMap(\.uploads) {
-            let names = Set(upload.file.names ?? [])
+            let names = Set(upload.file.variableNames ?? [])
             guard names.isDisjoint(with: ["RUN_ID", PlaybookEnvironment.fromVersionName]) else {
                 throw UserError("\(attached.file): only the site knows which file \(upload.file.text) is")
             }
@@ -33,11 +33,11 @@ package struct PlanUploadFiles: Sendable {
                     var environment = PlaybookEnvironment(
                         node: node,
                         role: role,
-                        targetVersion: plan.campaign.installedVersion?.description ?? "",
+                        targetVersion: plan.request.installedVersion?.description ?? "",
                         runID: ""
                     )
-                    environment.upgradeStep = plan.campaign.step?.kind.rawValue ?? ""
-                    let path = upload.file.replaced(by: environment.variables(inputs: inputs))
+                    environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
+                    let path = upload.file.expanded(with: environment.variables(inputs: inputs))
                     found.formUnion(upload.isFolder ? try Self.files(inFolder: path, from: folder) : [path])
                 }
             }
@@ -47,17 +47,17 @@ package struct PlanUploadFiles: Sendable {
     }
 
     /// Where a file lies on this machine.
-    package func place(of path: String) -> String { Self.place(of: path, from: folder) }
+    package func localPath(of path: String) -> String { Self.localPath(of: path, from: folder) }
 
-    private static func place(of path: String, from folder: String) -> String {
+    private static func localPath(of path: String, from folder: String) -> String {
         path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
     /// A folder that is not on this machine stands for itself, like a file that only the site has.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
-        let place = place(of: path, from: folder)
-        guard !path.isEmpty, LocalFolder.exists(at: place) else { return [path] }
-        return try LocalFolder.files(in: place).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
+        let resolved = localPath(of: path, from: folder)
+        guard !path.isEmpty, LocalFolder.exists(at: resolved) else { return [path] }
+        return try LocalFolder.files(in: resolved).map { path.hasSuffix("/") ? path + $0 : "\(path)/\($0)" }
     }
 }
 
@@ -65,11 +65,11 @@ extension AttachedPlaybook {
     /// The same playbook on a machine where its files were laid into a folder: those with whole paths under `root`.
     func moved(to folder: String) throws -> AttachedPlaybook {
         let playbook = try Playbook.load(file: file, text: text)
-        let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.names?.first })
+        let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })
         var moved = self
         for input in playbook.inputs where leading.contains(input.name) {
             guard let path = inputs[input.name] ?? input.default, path.hasPrefix("/") else { continue }
-            moved.inputs[input.name] = Self.place(of: path, in: folder)
+            moved.inputs[input.name] = Self.unpackedPath(of: path, in: folder)
         }
         moved.file = "\(folder)/\(URL(fileURLWithPath: file).lastPathComponent)"
         moved.folder = nil
@@ -77,7 +77,7 @@ extension AttachedPlaybook {
     }
 
     /// Where ``moved(to:)`` looks for a file.
-    static func place(of path: String, in folder: String) -> String {
+    static func unpackedPath(of path: String, in folder: String) -> String {
         path.hasPrefix("/") ? "\(folder)/root\(path)" : "\(folder)/\(path)"
     }
 }

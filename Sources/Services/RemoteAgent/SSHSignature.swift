@@ -20,12 +20,12 @@ struct SSHSignature {
         var fields = SSHSignatureWireReader(Array(data))
         guard fields.take(Self.magic.count) == Self.magic, fields.number() == 1, let signer = fields.string(),
             let namespace = fields.string(), fields.string() != nil, let hash = fields.string(),
-            let signature = fields.string(), fields.isOver
+            let signature = fields.string(), fields.isAtEnd
         else { return nil }
         var (keyFields, signatureFields) = (SSHSignatureWireReader(signer), SSHSignatureWireReader(signature))
         guard keyFields.string() == Self.algorithm, let key = keyFields.string().flatMap(Ed25519PublicKey.init),
-            keyFields.isOver, signatureFields.string() == Self.algorithm, let proof = signatureFields.string(),
-            signatureFields.isOver
+            keyFields.isAtEnd, signatureFields.string() == Self.algorithm, let proof = signatureFields.string(),
+            signatureFields.isAtEnd
         else { return nil }
         (self.signer, self.key, self.namespace, self.hash, self.signature) = (signer, key, namespace, hash, proof)
     }
@@ -41,7 +41,7 @@ struct SSHSignature {
     }
 
     /// Whether it is for these bytes, and for this purpose.
-    func holds(for message: Data, as purpose: String) -> Bool {
+    func isValid(for message: Data, as purpose: String) -> Bool {
         let digest: [UInt8]
         switch String(decoding: hash, as: UTF8.self) {
         case "sha512": digest = SHA512.digest(of: Array(message))
@@ -60,7 +60,7 @@ struct SSHSignatureWireReader {
 
     init(_ bytes: [UInt8]) { rest = bytes[...] }
 
-    var isOver: Bool { rest.isEmpty }
+    var isAtEnd: Bool { rest.isEmpty }
 
     mutating func take(_ count: Int) -> [UInt8]? {
         guard rest.count >= count else { return nil }

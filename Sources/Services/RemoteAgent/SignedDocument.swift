@@ -15,12 +15,12 @@ package struct SignedDocument: Hashable, Sendable {
     package init(payload: Data, signatures: [String] = []) { (self.payload, self.signatures) = (payload, signatures) }
 
     /// - Throws: `OrderRefusal` where something else stands among the signatures.
-    package init(file: Data) throws(AgentOrderRejectedError) {
-        guard let first = file.range(of: Data(Self.begin.utf8)) else {
-            self.init(payload: file)
+    package init(fileContents: Data) throws(AgentOrderRejectedError) {
+        guard let first = fileContents.range(of: Data(Self.begin.utf8)) else {
+            self.init(payload: fileContents)
             return
         }
-        let rest = String(decoding: file[first.lowerBound...], as: UTF8.self)
+        let rest = String(decoding: fileContents[first.lowerBound...], as: UTF8.self)
         var signatures: [String] = []
         for part in rest.components(separatedBy: Self.end + "\n") where !part.isEmpty {
             guard part.hasPrefix(Self.begin) else {
@@ -28,14 +28,14 @@ package struct SignedDocument: Hashable, Sendable {
             }
             signatures.append(part + Self.end + "\n")
         }
-        self.init(payload: Data(file[..<first.lowerBound]), signatures: signatures)
+        self.init(payload: Data(fileContents[..<first.lowerBound]), signatures: signatures)
     }
 
     package mutating func add(_ signature: String) {
         signatures.append(signature.hasSuffix("\n") ? signature : signature + "\n")
     }
 
-    package var file: Data { payload + Data(signatures.joined().utf8) }
+    package var fileContents: Data { payload + Data(signatures.joined().utf8) }
 
     /// The SHA-256 of the payload identifies the text. It does not depend on the signatures.
     var digest: String { SHA256.digest(of: payload).hexadecimal }

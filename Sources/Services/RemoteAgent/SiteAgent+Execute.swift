@@ -12,27 +12,29 @@ extension SiteAgent {
 
     /// Lays the order's files down here, each checked against the signed order, and brings them to the nodes: nothing has
     /// left service yet, and everything can be done again.
-    func bringFiles(of found: VerifiedAgentOrder) async throws {
-        let (order, files) = (found.order, found.order.files ?? [])
+    func prepareFiles(of verified: VerifiedAgentOrder) async throws {
+        let (order, files) = (verified.order, verified.order.files ?? [])
         if order.action == .renew {
-            guard let bundle = found.incoming.bundle else { throw Self.lacksProgram }
-            try await bundle.get().unpack([(files[0], program.place(of: files[0].sha256))])
+            guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
+            try await bundle.fetch().unpack([(files[0], program.executablePath(of: files[0].sha256))])
             return
         }
-        if order.action == .maintain { return try keepStanding(found) }
+        if order.action == .maintain { return try savePendingStandingOrder(verified) }
         guard order.action == .run, let text = order.plan else { return }
-        var source = try withOwnNames(try Self.source(of: text, found.incoming.name))
+        var source = try restoringRealNames(try Self.source(of: text, verified.incoming.name))
         if !files.isEmpty {
-            if let bundle = found.incoming.bundle {
+            if let bundle = verified.incoming.bundle {
                 let folder = filesFolder(order.serial)
-                try await bundle.get().unpack(files.map { ($0, AttachedPlaybook.place(of: $0.path, in: folder)) })
+                try await bundle.fetch().unpack(
+                    files.map { ($0, AttachedPlaybook.unpackedPath(of: $0.path, in: folder)) }
+                )
                 source.plan.playbook = try source.plan.playbook?.moved(to: folder)
                 if let playbook = source.plan.playbook {
                     try Data(playbook.text.utf8).write(to: URL(fileURLWithPath: playbook.file), options: .atomic)
                 }
                 source.text = try source.plan.text()
-            } else if let file = files.first(where: { !$0.path.hasPrefix("/") || !$0.lies(at: $0.path) }) {
-                throw AgentOrderRejectedError("comes without \(file.path): carry it in a bundle", isForNow: true)
+            } else if let file = files.first(where: { !$0.path.hasPrefix("/") || !$0.matchesFile(at: $0.path) }) {
+                throw AgentOrderRejectedError("comes without \(file.path): carry it in a bundle", isTemporary: true)
             }
         }
         let plan = planFile(order.serial)
@@ -41,7 +43,7 @@ extension SiteAgent {
         if files.isEmpty { return }
         note("evenkeel: order \(order.serial): brings its files to the nodes")
         if let failure = try await program.run(["stage", plan, "--quiet"] + program.clusterOptions).failure {
-            throw AgentOrderRejectedError(failure, isForNow: true)
+            throw AgentOrderRejectedError(failure, isTemporary: true)
         }
     }
 
@@ -53,8 +55,8 @@ extension SiteAgent {
     }
 
     /// A plan that was made from one of this agent's snapshots gets the names back that were replaced there.
-    private func withOwnNames(_ source: LoadedPlan) throws -> LoadedPlan {
-        guard let moment = source.plan.namesReplacedAt else { return source }
+    private func restoringRealNames(_ source: LoadedPlan) throws -> LoadedPlan {
+        guard let moment = source.plan.anonymizedAt else { return source }
         if let names = try replacedNames().first(where: { $0.at == moment }) { return try source.restored(with: names) }
         throw AgentOrderRejectedError(
             "its plan was made from an anonymous snapshot that this agent did not send: plan from "
@@ -69,49 +71,49 @@ extension SiteAgent {
     // MARK: Following
 
     /// - Returns: whether the agent's program was replaced.
-    func follow(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws -> Bool {
+    func execute(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws -> Bool {
         var result: AgentCommandRunner.CommandResult?
         switch work.order.action {
         case .run:
-            result = try await whileWatching(
+            result = try await withStopOrderPolling(
                 &record,
                 ["run", planFile(work.order.serial), "--quiet"] + program.options
             )
         case .pause: result = try await pause(by: work.order)
-        case .resume: result = try await whileWatching(&record, ["resume", "--quiet"] + program.options)
+        case .resume: result = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
         case .abort:
             // A person at the site may have started the process that is at work.
             if try await status()?.state == "running" { _ = try await pause(by: work.order, waits: true) }
             result = try await program.run(["abort", "--quiet"] + program.options)
         case .check:
-            let words = ["doctor", "--output", "json"] + program.clusterOptions
-            record.findings = DoctorFindingCounts(try await program.run(words).output).lines
-            record.needsPicture = true
+            let arguments = ["doctor", "--output", "json"] + program.clusterOptions
+            record.findings = DoctorFindingCounts(try await program.run(arguments).output).lines
+            record.needsSnapshot = true
         case .renew:
             guard let file = work.order.files?.first else { return false }
-            do { try await renew(by: file, of: work.order, &record) } catch let error as UserError {
+            do { try await selfUpdate(by: file, of: work.order, &record) } catch let error as UserError {
                 note("evenkeel: \(work.name): \(error)")
-                record.tell(work.name, "\(error)")
+                record.addFailure(work.name, "\(error)")
                 return false
             }
             return true
         case .maintain:
-            try follow(standing: work.order)
+            try activate(standing: work.order)
             record.revocation = nil
         case .revoke: _ = try await stopWork(by: work.order, &record)
         }
         // How a run ended stands in its own record; one that could not even begin has none.
-        if let failure = result?.failure, try await status()?.stand == work.before {
-            record.tell(work.name, failure)
-            record.needsPicture = work.order.action == .run
+        if let failure = result?.failure, try await status()?.marker == work.runBefore {
+            record.addFailure(work.name, failure)
+            record.needsSnapshot = work.order.action == .run
         }
         return false
     }
 
     /// This process died amid an order. What a person has paused stays so.
-    func goOn(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws {
+    func resumeInterrupted(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws {
         let now = try await status()
-        let hasBegun = now?.stand != work.before
+        let hasBegun = now?.marker != work.runBefore
         // Whoever pauses the run from here on is a person.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
@@ -120,25 +122,27 @@ extension SiteAgent {
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
             // An order to stop may have come while no agent was there.
-            let stops = await stopOrders(among: await tryOrLog { try await courier.orders() } ?? [], record)
+            let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
-            _ = try await whileWatching(&record, ["resume", "--quiet"] + program.options)
+            _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
         case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:
             // The run has outlived the agent.
-            _ = try await whileWatching(&record, ["status", "--wait"] + program.stateOptions)
+            _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
             // It may have died meanwhile.
-            if let work = record.work, try await status()?.stoppedBy == "crash" { try await goOn(work, &record) }
+            if let work = record.work, try await status()?.stoppedBy == "crash" {
+                try await resumeInterrupted(work, &record)
+            }
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
-            _ = try await follow(work, &record)
+            _ = try await execute(work, &record)
             // The process of the agent before may have begun the run only now, and has kept this one from it.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
-            if after.state == "running", after.stand != work.before { try await goOn(work, &record) }
+            if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
     /// A run that has stopped may need its files once more.
-    func clearFiles() async throws {
+    func removeFilesIfRunEnded() async throws {
         guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {
             try FileManager.default.removeItem(atPath: "\(folder)/\(name)")

@@ -17,43 +17,46 @@ struct VerifiedAgentOrder {
 
     /// Among orders with one serial number, those that stop come last, so they hold. The same order may lie there alone and
     /// with its files.
-    fileprivate var rank: (Int, Int, Int) {
-        (order.serial, order.action.onlyStops ? 1 : 0, incoming.bundle == nil ? 1 : 0)
+    fileprivate var sortKey: (Int, Int, Int) {
+        (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
     }
 }
 
 extension SiteAgent {
     /// Those that enough people have signed, by their serial numbers. Old ones lie there for good and are no news.
-    func readable(_ files: [UnverifiedAgentOrder], _ record: inout AgentState) async throws -> [VerifiedAgentOrder] {
-        var found: [VerifiedAgentOrder] = []
+    func verifiedOrders(
+        _ files: [UnverifiedAgentOrder],
+        _ record: inout AgentState
+    ) async throws -> [VerifiedAgentOrder] {
+        var verified: [VerifiedAgentOrder] = []
         record.unsigned = []
-        for file in files where !record.refused.contains(Self.digest(file)) {
+        for file in files where !record.rejectedDigests.contains(Self.digest(file)) {
             do {
-                let text = try SignedDocument(file: file.text)
+                let text = try SignedDocument(fileContents: file.text)
                 let signers = try await signers(of: text)
                 // Nothing in it is believed before.
                 guard !signers.isEmpty else {
                     throw AgentOrderRejectedError(
-                        "0 of \(settings.approvals) people have signed it\(AgentOrderSignatures.strangers(of: text))"
+                        "0 of \(settings.approvals) people have signed it\(AgentOrderSignatures.unknownSignersHint(of: text))"
                     )
                 }
                 let order = try text.read(Order.self)
-                guard try isNews(order, text, record) else { continue }
+                guard try isUnprocessed(order, text, record) else { continue }
                 if signers.count >= settings.approvals {
-                    found.append(VerifiedAgentOrder(incoming: file, text: text, order: order, signers: signers))
+                    verified.append(VerifiedAgentOrder(incoming: file, text: text, order: order, signers: signers))
                 } else {
-                    wait(file, signers, &record)
+                    recordMissingSignatures(file, signers, &record)
                 }
-            } catch let refusal as AgentOrderRejectedError {
-                refuse(file, refusal, &record)
+            } catch let rejection as AgentOrderRejectedError {
+                reject(file, rejection, &record)
             }
         }
-        return found.sorted { $0.rank < $1.rank }
+        return verified.sorted { $0.sortKey < $1.sortKey }
     }
 
-    private func isNews(_ order: Order, _ text: SignedDocument, _ record: AgentState) throws -> Bool {
-        if order.action.onlyStops { return record.awaits(stop: order, text, standing: standingSerial) }
-        if record.hasAnother(order, text) { throw AgentOrderRejectedError(usedSerial: order.serial) }
+    private func isUnprocessed(_ order: Order, _ text: SignedDocument, _ record: AgentState) throws -> Bool {
+        if order.action.isStopOrder { return record.isPending(stop: order, text, standing: standingSerial) }
+        if record.hasSerialConflict(order, text) { throw AgentOrderRejectedError(usedSerial: order.serial) }
         return order.serial > record.serial
     }
 
@@ -65,18 +68,19 @@ extension SiteAgent {
     }
 
     /// More people may still sign it.
-    private func wait(_ file: UnverifiedAgentOrder, _ signers: [String], _ record: inout AgentState) {
-        let doubt = AgentOrderSignatures.doubt(about: signers)
-        let reason = "\(signers.count) of \(settings.approvals) people have signed it\(doubt)"
+    private func recordMissingSignatures(_ file: UnverifiedAgentOrder, _ signers: [String], _ record: inout AgentState)
+    {
+        let hint = AgentOrderSignatures.patternSignerHint(about: signers)
+        let reason = "\(signers.count) of \(settings.approvals) people have signed it\(hint)"
         note("evenkeel: \(file.name): waits: \(reason)")
         record.unsigned?.append(SiteReport.OrderFailure(order: file.name, reason: reason))
     }
 
     /// Told once; an order that may be good at another time is looked at again.
-    func refuse(_ file: UnverifiedAgentOrder, _ refusal: AgentOrderRejectedError, _ record: inout AgentState) {
-        note("evenkeel: \(file.name): refused: \(refusal)")
-        record.tell(file.name, "\(refusal)")
-        if !refusal.isForNow { record.refused.insert(Self.digest(file)) }
+    func reject(_ file: UnverifiedAgentOrder, _ rejection: AgentOrderRejectedError, _ record: inout AgentState) {
+        note("evenkeel: \(file.name): refused: \(rejection)")
+        record.addFailure(file.name, "\(rejection)")
+        if !rejection.isTemporary { record.rejectedDigests.insert(Self.digest(file)) }
     }
 
     private static func digest(_ file: UnverifiedAgentOrder) -> String { SHA256.digest(of: file.text).hexadecimal }

@@ -31,8 +31,13 @@ package struct SiteReport: Hashable, Sendable, Codable {
 
     package struct Revocation: Hashable, Sendable, Codable {
         /// The serial numbers of the standing order, and of the order that has revoked it.
-        package var standing: Int
-        package var by: Int
+        package var standingOrderSerial: Int
+        package var revokeOrderSerial: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case standingOrderSerial = "standing"
+            case revokeOrderSerial = "by"
+        }
     }
 
     /// What the users of the workloads have had over the last thirty days.
@@ -54,10 +59,15 @@ package struct SiteReport: Hashable, Sendable, Codable {
         package var target: Double
         package var availability: Double?
         /// Nil where nothing was observed.
-        package var kept: Bool?
+        package var isMet: Bool?
 
-        package init(target: Double, availability: Double?, kept: Bool?) {
-            (self.target, self.availability, self.kept) = (target, availability, kept)
+        package init(target: Double, availability: Double?, isMet: Bool?) {
+            (self.target, self.availability, self.isMet) = (target, availability, isMet)
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case target, availability
+            case isMet = "kept"
         }
     }
 
@@ -74,27 +84,27 @@ package struct SiteReport: Hashable, Sendable, Codable {
     /// Of the last order that was taken.
     package var serial: Int
     /// Of the order by which the site maintains itself; nil for none.
-    package var standing: Int?
+    package var standingOrderSerial: Int?
     /// When that order ends, or has ended; nil for never.
-    package var standingUntil: Instant?
+    package var standingOrderExpiry: Instant?
     /// The last standing order was revoked.
     package var revocation: Revocation?
     /// Nil where the site has never maintained itself.
     package var maintenance: MaintenanceStatusReport?
     /// When the agent's client certificate ends; nil where it has none.
-    package var certificateEnds: Instant?
+    package var certificateExpiry: Instant?
     /// Why the agent cannot reach its cluster at the moment.
-    package var clusterTrouble: String?
+    package var clusterError: String?
     package var run: Run?
-    package var service: AvailabilitySummary?
+    package var availability: AvailabilitySummary?
     /// What was refused or has failed since the report before.
-    package var refusals: [OrderFailure] = []
+    package var failures: [OrderFailure] = []
     /// What is good to know, and needs nobody.
     package var notes: [String]?
     /// Orders that more people must sign.
     package var unsigned: [OrderFailure]?
     /// Why the site gets no orders at the moment.
-    package var deafness: String?
+    package var fetchError: String?
     /// The cluster's health, without names: how often each check has found something.
     package var findings: [String]?
 
@@ -109,5 +119,20 @@ package struct SiteReport: Hashable, Sendable, Codable {
     ) {
         (self.site, self.number, self.at, self.release) = (site, number, at, release)
         (self.clusterName, self.identity, self.serial) = (clusterName, identity, serial)
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind, site, number, at, release, clusterName, identity, serial
+        case standingOrderSerial = "standing"
+        case standingOrderExpiry = "standingUntil"
+        case revocation, maintenance
+        case certificateExpiry = "certificateEnds"
+        case clusterError = "clusterTrouble"
+        case run
+        case availability = "service"
+        case failures = "refusals"
+        case notes, unsigned
+        case fetchError = "deafness"
+        case findings
     }
 }

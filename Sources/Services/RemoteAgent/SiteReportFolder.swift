@@ -9,7 +9,7 @@ package struct SiteReportFolder {
     /// By site: the file of its last report, if that is not signed by the site.
     package private(set) var unsigned: [String: String] = [:]
 
-    static let snapshotEnding = "-snapshot.json.gz"
+    static let snapshotSuffix = "-snapshot.json.gz"
 
     /// Those of one site, whose name the folder has.
     ///
@@ -24,20 +24,20 @@ package struct SiteReportFolder {
     }
 
     /// The last one; nil where there is none.
-    package func latest(now: Instant) -> SiteReport? { Self.inOrder(reports, now: now).last }
+    package func latest(now: Instant) -> SiteReport? { Self.sortedByTime(reports, now: now).last }
 
     /// The files of a site's anonymous snapshots, the newest first.
     package static func snapshots(in folder: String) -> [String] {
-        paths(in: folder).filter { $0.hasSuffix(snapshotEnding) }.reversed()
+        paths(in: folder).filter { $0.hasSuffix(snapshotSuffix) }.reversed()
     }
 
     /// Those of one site, by the time of their writing: an agent that has lost its record counts from 1 again.
-    static func inOrder(_ reports: [SiteReport], now: Instant) -> [SiteReport] {
-        reports.sorted { rank(of: $0, now: now) < rank(of: $1, now: now) }
+    static func sortedByTime(_ reports: [SiteReport], now: Instant) -> [SiteReport] {
+        reports.sorted { sortKey(of: $0, now: now) < sortKey(of: $1, now: now) }
     }
 
     /// A report from the future was written by a clock that was ahead.
-    private static func rank(of report: SiteReport, now: Instant) -> (Instant, Int) {
+    private static func sortKey(of report: SiteReport, now: Instant) -> (Instant, Int) {
         (report.at > now + .seconds(300) ? Instant(milliseconds: 0) : report.at, report.number)
     }
 
@@ -53,18 +53,18 @@ package struct SiteReportFolder {
         var last: (rank: (Instant, Int), unsigned: String?)?
         for path in Self.paths(in: folder) where path.hasSuffix(".json") {
             guard let data = FileManager.default.contents(atPath: path),
-                let text = tryOrLog({ try SignedDocument(file: data) }),
+                let text = tryOrLog({ try SignedDocument(fileContents: data) }),
                 let report = tryOrLog({ try text.read(SiteReport.self) })
             else { continue }
-            var isBelieved = true
+            var isTrusted = true
             if let signers {
                 // The key of one site must not speak for another one.
                 let names = try await AgentOrderSignatures.signers(of: text, as: .report, allowed: signers)
-                isBelieved = report.site == site && names.contains(site)
+                isTrusted = report.site == site && names.contains(site)
             }
-            if isBelieved { reports.append(report) }
-            let rank = Self.rank(of: report, now: now)
-            if last.map({ $0.rank < rank }) ?? true { last = (rank, isBelieved ? nil : path) }
+            if isTrusted { reports.append(report) }
+            let rank = Self.sortKey(of: report, now: now)
+            if last.map({ $0.rank < rank }) ?? true { last = (rank, isTrusted ? nil : path) }
         }
         unsigned[site] = last?.unsigned
     }

@@ -8,22 +8,23 @@ package struct SitesHTMLRenderer {
     private let page: HTMLPageContext
 
     package init(_ entries: [SiteStatus], now: Instant, language: ReportLanguage = .en) {
-        (self.entries, self.now, page) = (entries.inOrderOfNeed, now, HTMLPageContext(language))
+        (self.entries, self.now, page) = (entries.sortedByUrgency, now, HTMLPageContext(language))
     }
 
     package var text: String {
-        let title = page.say("Sites")
-        let open = entries.filter { !($0.troubles + $0.waiting + $0.notes).isEmpty }
+        let title = page.localize("Sites")
+        let open = entries.filter { !($0.problems + $0.waiting + $0.notes).isEmpty }
         return page.document(
             title: title,
             heading: "\(title)",
-            header: "<p class=\"soft\">\(page.say("As their reports said until … (UTC).", page.time("\(now)")))</p>",
+            header:
+                "<p class=\"soft\">\(page.localize("As their reports said until … (UTC).", page.time("\(now)")))</p>",
             main: """
-                \(tiles)\(page.section("What they need", open.map(needs).joined))\
-                \(page.section("All sites", page.table("All sites", Self.heads, left: Self.heads.count, entries.map(row))))\
+                \(tiles)\(page.section("What they need", open.map(attentionCard).joined))\
+                \(page.section("All sites", page.table("All sites", Self.columnTitles, left: Self.columnTitles.count, entries.map(row))))\
                 \(page.section("Last runs", runs))
                 """,
-            footer: "\(page.say("Made by Evenkeel. Availability is that of all workloads over the last 30 days."))"
+            footer: "\(page.localize("Made by Evenkeel. Availability is that of all workloads over the last 30 days."))"
         )
     }
 
@@ -31,17 +32,17 @@ package struct SitesHTMLRenderer {
         func tile(_ name: String, _ count: Int, _ note: String, isBad: Bool = true) -> (String, HTMLMarkup, HTMLMarkup)
         {
             let style = isBad && count > 0 ? "bad" : ""
-            return (name, "<span class=\"\(style)\">\(count)</span>", "\(page.say(note))")
+            return (name, "<span class=\"\(style)\">\(count)</span>", "\(page.localize(note))")
         }
         return page.tiles([
-            tile("Need you", entries.count { !$0.troubles.isEmpty }, "sites with trouble"),
+            tile("Need you", entries.count { !$0.problems.isEmpty }, "sites with trouble"),
             tile("Wait", entries.count { !$0.waiting.isEmpty }, "for a person or a time", isBad: false),
             tile("Silent", entries.count(where: \.isSilent), "for more than two hours"),
             tile("Sites", entries.count, "with reports", isBad: false),
         ])
     }
 
-    private static let heads = [
+    private static let columnTitles = [
         "Site", "State", "Available", "Objectives", "Last run", "Last report", "Release", "Order",
     ]
 
@@ -49,32 +50,33 @@ package struct SitesHTMLRenderer {
         let (word, style) = entry.state
         return """
             <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l">\(page.badge(word, style))</td>\
-            <td class="l">\(page.tell(entry.service?.availabilityText ?? "—"))</td>\
-            <td class="l">\(entry.service.map(objectives) ?? "—")</td>\
-            <td class="l">\(page.tell(entry.runs.first?.words ?? "none"))</td><td class="l">\(page.time("\(entry.heard)"))</td>\
+            <td class="l">\(page.translate(entry.availability?.availabilityText ?? "—"))</td>\
+            <td class="l">\(entry.availability.map(objectives) ?? "—")</td>\
+            <td class="l">\(page.translate(entry.runs.first?.summaryText ?? "none"))</td><td class="l">\(page.time("\(entry.lastReportAt)"))</td>\
             <td class="l" translate="no">\(entry.release)</td><td class="l">\(entry.serial)</td>
             """
     }
 
     /// Each promise with what came of it.
     private func objectives(_ service: SiteReport.AvailabilitySummary) -> HTMLMarkup {
-        if service.objectives.isEmpty { return "\(page.say("none"))" }
+        if service.objectives.isEmpty { return "\(page.localize("none"))" }
         return service.objectives.map { objective -> HTMLMarkup in
-            let (had, target) = (
+            let (actual, target) = (
                 ReportNumberFormatter.percent(objective.availability), ReportNumberFormatter.percent(objective.target)
             )
             let text: HTMLMarkup =
-                objective.kept == nil ? "\(page.say("not known"))" : page.say("… of …", "\(had)", "\(target)")
-            return "<span class=\"sub\(objective.kept == false ? " bad" : "")\">\(text)</span>"
+                objective.isMet == nil
+                ? "\(page.localize("not known"))" : page.localize("… of …", "\(actual)", "\(target)")
+            return "<span class=\"sub\(objective.isMet == false ? " bad" : "")\">\(text)</span>"
         }.joined
     }
 
-    private func needs(_ entry: SiteStatus) -> HTMLMarkup {
+    private func attentionCard(_ entry: SiteStatus) -> HTMLMarkup {
         let all =
-            entry.troubles.map { ("Needs you", "bad", $0) } + entry.waiting.map { ("Waits", "warn", $0) }
+            entry.problems.map { ("Needs you", "bad", $0) } + entry.waiting.map { ("Waits", "warn", $0) }
             + entry.notes.map { ("Note", "", $0) }
         let lines = all.map { word, style, text -> HTMLMarkup in
-            "<dt class=\"\(style)\">\(page.say(word))</dt><dd>\(page.tell(text))</dd>"
+            "<dt class=\"\(style)\">\(page.localize(word))</dt><dd>\(page.translate(text))</dd>"
         }
         return "<div class=\"card\"><h3 translate=\"no\">\(entry.site)</h3><dl>\(lines.joined)</dl></div>"
     }
@@ -84,12 +86,12 @@ package struct SitesHTMLRenderer {
             entry.runs.map { run -> HTMLMarkup in
                 """
                 <th class="l" scope="row" translate="no">\(entry.site)</th><td class="l" translate="no">\(run.run)</td>\
-                <td class="l">\(page.tell(run.words))</td><td class="wrap l">\(page.tell(run.reason ?? ""))</td>
+                <td class="l">\(page.translate(run.summaryText))</td><td class="wrap l">\(page.translate(run.reason ?? ""))</td>
                 """
             }
         }
         return rows.isEmpty
-            ? "<p>\(page.say("None yet."))</p>"
+            ? "<p>\(page.localize("None yet."))</p>"
             : page.table("Last runs", ["Site", "Run", "State", "Reason"], left: 4, rows)
     }
 }

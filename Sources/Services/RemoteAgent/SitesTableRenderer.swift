@@ -6,7 +6,7 @@ package struct SitesTableRenderer {
     private let entries: [SiteStatus]
     private let now: Instant
 
-    package init(_ entries: [SiteStatus], now: Instant) { (self.entries, self.now) = (entries.inOrderOfNeed, now) }
+    package init(_ entries: [SiteStatus], now: Instant) { (self.entries, self.now) = (entries.sortedByUrgency, now) }
 
     package func text(width: Int, color: Bool) -> String {
         var table = TextTable([
@@ -18,21 +18,24 @@ package struct SitesTableRenderer {
             table.add([
                 .init(entry.site),
                 .init(
-                    "\(DurationFormatter.text(.seconds(now.since(entry.heard).components.seconds))) ago",
+                    "\(DurationFormatter.text(.seconds(now.since(entry.lastReportAt).components.seconds))) ago",
                     entry.isSilent ? .bad : .plain
                 ),
-                .init(entry.release), .init("\(entry.serial)"), .init(entry.service?.availabilityText ?? "—"),
-                .init(entry.service?.promises ?? "", entry.service?.isKept == false ? .bad : .plain),
-                .init(entry.runs.first?.words ?? "none"),
+                .init(entry.release), .init("\(entry.serial)"), .init(entry.availability?.availabilityText ?? "—"),
+                .init(
+                    entry.availability?.objectivesText ?? "",
+                    entry.availability?.areObjectivesMet == false ? .bad : .plain
+                ),
+                .init(entry.runs.first?.summaryText ?? "none"),
                 .init(entry.state.word, ["bad": .bad, "good": .good][entry.state.style] ?? .plain),
             ])
         }
         // In full, as each names its fix.
         let needs = entries.flatMap { entry in
-            entry.troubles.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
+            entry.problems.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
                 + entry.notes.map { "\(entry.site): \($0)" }
         }
         return table.render(width: width, color: color)
-            + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.plain($0) + "\n" }.joined())
+            + (needs.isEmpty ? "" : "\n" + needs.map { TerminalText.sanitized($0) + "\n" }.joined())
     }
 }

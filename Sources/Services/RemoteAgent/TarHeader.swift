@@ -10,7 +10,7 @@ struct TarHeader {
     /// A header's own, and what files are filled up to.
     static let size = 512
     /// No file has more; larger numbers could not be reckoned with.
-    private static let largest = 1 << 50
+    private static let maxFileBytes = 1 << 50
 
     init(name: String, size: Int) { (self.name, self.size) = (name, size) }
 
@@ -24,20 +24,20 @@ struct TarHeader {
 
     init?(_ block: [UInt8]) {
         guard block.count == Self.size, Array(block[257..<262]) == Array("ustar".utf8),
-            block[156] == UInt8(ascii: "0") || block[156] == 0, Self.number(block[148..<156]) == Self.sum(block),
-            let size = Self.number(block[124..<136]), (0...Self.largest).contains(size)
+            block[156] == UInt8(ascii: "0") || block[156] == 0, Self.number(block[148..<156]) == Self.checksum(block),
+            let size = Self.number(block[124..<136]), (0...Self.maxFileBytes).contains(size)
         else { return nil }
         self.init(name: String(decoding: block[..<100].prefix { $0 != 0 }, as: UTF8.self), size: size)
     }
 
     var bytes: Data {
         var block = [UInt8](repeating: 0, count: Self.size)
-        func put(_ text: String, at place: Int) {
-            block.replaceSubrange(place..<place + text.utf8.count, with: text.utf8)
+        func put(_ text: String, at offset: Int) {
+            block.replaceSubrange(offset..<offset + text.utf8.count, with: text.utf8)
         }
         put(name, at: 0)
         put("0000644", at: 100)
-        for place in [108, 116] { put("0000000", at: place) }
+        for offset in [108, 116] { put("0000000", at: offset) }
         put(Self.octal(0, 11), at: 136)
         put("0", at: 156)
         put("ustar\u{0}00", at: 257)
@@ -48,17 +48,17 @@ struct TarHeader {
             for index in 0..<8 { block[135 - index] = UInt8(truncatingIfNeeded: size >> (8 * index)) }
             block[124] = 0x80
         }
-        put(Self.octal(Self.sum(block), 6) + "\u{0} ", at: 148)
+        put(Self.octal(Self.checksum(block), 6) + "\u{0} ", at: 148)
         return Data(block)
     }
 
     /// What makes a file's last block whole.
-    static func fill(after count: Int) -> Data { Data(count: (size - count % size) % size) }
+    static func padding(after count: Int) -> Data { Data(count: (size - count % size) % size) }
 
-    static func filled(_ data: Data) -> Data { data + fill(after: data.count) }
+    static func padded(_ data: Data) -> Data { data + padding(after: data.count) }
 
     /// Of all bytes, with the sum's own place taken for spaces.
-    private static func sum(_ block: [UInt8]) -> Int {
+    private static func checksum(_ block: [UInt8]) -> Int {
         block.indices.reduce(0) { $0 + ((148..<156).contains($1) ? 32 : Int(block[$1])) }
     }
 

@@ -44,9 +44,9 @@ package struct DrainForecast: Encodable, Sendable {
     var pods: [PodEntry]
     var findings: [FindingEntry]
     /// What the readers call things.
-    private let terms: OrchestratorWording
+    private let wording: OrchestratorWording
 
-    private enum CodingKeys: CodingKey {
+    private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, node, cordon, rounds, pods, findings
     }
 
@@ -56,13 +56,14 @@ package struct DrainForecast: Encodable, Sendable {
     /// - Parameter cluster: as it is; the plan was made with the node open to the scheduler.
     package init(_ plan: Plan, for node: String, in cluster: Cluster) {
         self.node = node
-        terms = cluster.terms
+        wording = cluster.wording
         let seen = cluster.node(node)
         let owner = seen?.cordonOwner.map { " by \($0)" } ?? ""
-        cordon = seen?.unschedulable == true ? "is \(terms.closed)\(owner), and stays so" : "is \(terms.closed) first"
+        cordon =
+            seen?.unschedulable == true ? "is \(wording.closed)\(owner), and stays so" : "is \(wording.closed) first"
         rounds = plan.waves.first?.rounds ?? 0
-        let judge = PodOutcomePredictor(plan, node, cluster)
-        pods = cluster.pods(on: node).sorted { $0.id < $1.id }.map { judge.entry(for: $0) }
+        let predictor = PodOutcomePredictor(plan, node, cluster)
+        pods = cluster.pods(on: node).sorted { $0.id < $1.id }.map { predictor.entry(for: $0) }
         findings = plan.findings.map { finding in
             FindingEntry(
                 rule: finding.rule.rawValue,
@@ -81,33 +82,33 @@ private struct PodOutcomePredictor {
     private let plan: Plan
     private let node: String
     private let cluster: Cluster
-    private let places: [PodID: String]
+    private let targetNodes: [PodID: String]
 
     init(_ plan: Plan, _ node: String, _ cluster: Cluster) {
         self.plan = plan
         self.node = node
         self.cluster = cluster
         let moves = plan.waves.flatMap(\.moves).map { ($0.pod, $0.to) }
-        places = Dictionary(moves, uniquingKeysWith: { first, _ in first })
+        targetNodes = Dictionary(moves, uniquingKeysWith: { first, _ in first })
     }
 
     func entry(for pod: Pod) -> DrainForecast.PodEntry {
         if let reason = reasonToStay(pod) { return entry(pod, .stays, reason) }
-        if let place = places[pod.id] { return move(pod, to: place) }
+        if let targetNode = targetNodes[pod.id] { return move(pod, to: targetNode) }
         if let finding = obstacle(to: pod) { return entry(pod, .blocked, finding.message, fix: finding.fix) }
-        if pod.role == .leavesWithNode, plan.obstacles.isEmpty {
+        if pod.drainBehavior == .leavesWithNode, plan.obstacles.isEmpty {
             let outcome =
                 pod.isAttachedDisk
                 ? "KubeVirt attaches its disk again where the virtual machine goes"
                 : "its operator makes it again right here, once \(node) is uncordoned"
             return entry(pod, .evicted, outcome)
         }
-        return entry(pod, .held, "nothing leaves while other \(cluster.terms.pod)s are blocked")
+        return entry(pod, .held, "nothing leaves while other \(cluster.wording.pod)s are blocked")
     }
 
     private func reasonToStay(_ pod: Pod) -> String? {
         if pod.isDaemon {
-            return pod.isGuard ? "OpenShift would make it again right here" : "\(cluster.terms.everywhere)"
+            return pod.isGuard ? "OpenShift would make it again right here" : "\(cluster.wording.daemonPodText)"
         }
         if pod.isMirror { return "the kubelet runs it from a file" }
         if pod.isFinished { return "has ended: nothing of it runs" }
@@ -115,11 +116,11 @@ private struct PodOutcomePredictor {
         return pod.terminating && !isStuck ? "is already terminating" : nil
     }
 
-    private func move(_ pod: Pod, to place: String) -> DrainForecast.PodEntry {
-        if place == node {
+    private func move(_ pod: Pod, to targetNode: String) -> DrainForecast.PodEntry {
+        if targetNode == node {
             return pod.owner == nil
                 ? entry(pod, .lost, "nobody makes it again (waived)")
-                : entry(pod, .waits, "has no other place, and \(returning(pod))")
+                : entry(pod, .waits, "has no other place, and \(returnText(pod))")
         }
         let budgets = cluster.budgets(of: pod)
         if let waiver = waiver(for: pod, under: budgets) {
@@ -127,33 +128,33 @@ private struct PodOutcomePredictor {
                 pod,
                 .deleted,
                 "past its budget: \(waiver.rule.rawValue) is waived: \(waiver.reason)",
-                to: place
+                to: targetNode
             )
         }
-        let why = budgets.first.map { reason($0, lets: pod) } ?? "no \(cluster.terms.budget)"
-        return entry(pod, .evicted, why + (pod.toleratesCordon ? "; may come back here" : ""), to: place)
+        let why = budgets.first.map { reason($0, allows: pod) } ?? "no \(cluster.wording.budget)"
+        return entry(pod, .evicted, why + (pod.toleratesCordon ? "; may come back here" : ""), to: targetNode)
     }
 
-    private func returning(_ pod: Pod) -> String {
+    private func returnText(_ pod: Pod) -> String {
         pod.toleratesCordon ? "comes back at once, as it tolerates a cordon" : "is away until \(node) is uncordoned"
     }
 
     /// Why the budget is no obstacle, also where it allows nothing as it stands.
-    private func reason(_ budget: DisruptionBudget, lets pod: Pod) -> String {
+    private func reason(_ budget: DisruptionBudget, allows pod: Pod) -> String {
         guard let allowed = budget.status?.disruptionsAllowed else {
-            return "within \(cluster.terms.limit) \(budget.id)"
+            return "within \(cluster.wording.limit) \(budget.id)"
         }
         if allowed > 0 { return "within budget \(budget.id), which allows \(allowed) now" }
-        if let keeper = budget.keeper {
-            return "budget \(budget.id) belongs to \(keeper.name), which \(keeper.deed)"
+        if let keeper = budget.managingOperator {
+            return "budget \(budget.id) belongs to \(keeper.name), which \(keeper.actionText)"
         }
         if pod.ready { return "once budget \(budget.id) allows it" }
-        return "is not ready: budget \(budget.id) lets such a \(cluster.terms.pod) go"
+        return "is not ready: budget \(budget.id) lets such a \(cluster.wording.pod) go"
     }
 
     private func waiver(for pod: Pod, under budgets: [DisruptionBudget]) -> Waiver? {
         let rules: Set<Finding.Rule> = [
-            .impossibleBudget, .spentBudget, .unhealthyPods, .uncountedBudget, .twoBudgets,
+            .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget, .twoBudgets,
         ]
         let subjects = ["\(pod.id)"] + budgets.map { "\($0.id)" }
         return plan.policy.waivers.first {
@@ -172,45 +173,45 @@ private struct PodOutcomePredictor {
         _ pod: Pod,
         _ fate: DrainForecast.PodOutcome,
         _ why: String,
-        to place: String? = nil,
+        to targetNode: String? = nil,
         fix: String? = nil
     ) -> DrainForecast.PodEntry {
-        DrainForecast.PodEntry(pod: "\(pod.id)", fate: fate, to: place, why: why, fix: fix)
+        DrainForecast.PodEntry(pod: "\(pod.id)", fate: fate, to: targetNode, why: why, fix: fix)
     }
 }
 
 extension DrainForecast {
     /// A table for people, and what it comes to.
     package var text: String {
-        var table = TextTable([.left(terms.pod.uppercased()), .left("WOULD BE"), .left("TO"), .left("WHY")])
+        var table = TextTable([.left(wording.pod.uppercased()), .left("WOULD BE"), .left("TO"), .left("WHY")])
         for pod in pods {
             // A waiver needs the name of the finding.
             let finding = pod.fate == .blocked ? findings.first { $0.message == pod.why } : nil
             let why = pod.why + (finding.map { " [\($0.rule)]" } ?? "")
-            table.add([pod.pod, terms.own(pod.fate.word), pod.to ?? "-", why].map { TextTable.Cell($0) })
+            table.add([pod.pod, wording.translate(pod.fate.label), pod.to ?? "-", why].map { TextTable.Cell($0) })
         }
-        let rows = pods.isEmpty ? "No \(terms.pod) runs here." : String(table.render(color: false).dropLast())
+        let rows = pods.isEmpty ? "No \(wording.pod) runs here." : String(table.render(color: false).dropLast())
         let fixes = pods.compactMap(\.fix) + findings.filter { $0.severity == "obstacle" }.map(\.fix)
         let unique = fixes.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
         let advice = unique.isEmpty ? [] : ["To do first\n" + unique.map { "  \($0)" }.joined(separator: "\n")]
-        return (["\(node) \(cordon)", rows] + advice + [verdict]).joined(separator: "\n\n")
+        return (["\(node) \(cordon)", rows] + advice + [summaryLine]).joined(separator: "\n\n")
     }
 
-    private var verdict: String {
+    private var summaryLine: String {
         let moving = pods.count { [.evicted, .deleted, .lost, .waits].contains($0.fate) }
         let blocked = pods.count { $0.fate == .blocked }
-        if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(terms.pod)s cannot leave." }
+        if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
         // Pods that wait for this node have no replacements until it is back.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""
-        return "\(moving) of \(pods.count) \(terms.pod)s would leave\(rounds). Nothing was changed."
+        return "\(moving) of \(pods.count) \(wording.pod)s would leave\(rounds). Nothing was changed."
     }
 }
 
 extension DrainForecast.PodOutcome {
-    fileprivate var word: String {
+    fileprivate var label: String {
         switch self {
         case .stays: "left alone"
         case .evicted: "evicted"

@@ -11,21 +11,21 @@ package struct NodeGanttBars: Sendable {
         package var interval: Interval
     }
 
-    private var stories: NodeTimelines
+    private var timelines: NodeTimelines
 
-    package init(of plan: Plan) { stories = NodeTimelines(of: plan) }
+    package init(of plan: Plan) { timelines = NodeTimelines(of: plan) }
 
     package mutating func add(_ events: [RecordedEvent]) {
-        for entry in events { stories.apply(entry.event, at: entry.at) }
+        for entry in events { timelines.apply(entry.event, at: entry.at) }
     }
 
     /// By node, without those that have not left service.
     package func bars(at now: Instant) -> [String: [Bar]] {
-        var stories = stories
-        stories.close(at: now)
+        var timelines = timelines
+        timelines.close(at: now)
         return Dictionary(
-            uniqueKeysWithValues: stories.all.filter { !$0.spans.isEmpty }.map { story in
-                (story.name, story.spans.map { Bar(part: $0.part, interval: $0.interval) })
+            uniqueKeysWithValues: timelines.all.filter { !$0.spans.isEmpty }.map { timeline in
+                (timeline.name, timeline.spans.map { Bar(part: $0.part, interval: $0.interval) })
             }
         )
     }

@@ -23,27 +23,27 @@ struct NodeTimeline {
 
     let name: String
     var wave: Int
-    private(set) var state = NodePhase.waiting
+    private(set) var state = NodePhase.pending
     private(set) var outOfService = Duration.zero
-    private var lengths: [Part: Duration] = [:]
+    private var durations: [Part: Duration] = [:]
     private var steps: [Int: SingleRunReport.Step] = [:]
     private(set) var spans: [(part: Part, interval: Interval)] = []
-    private(set) var absences: [OutOfServicePeriod] = []
+    private(set) var outOfServicePeriods: [OutOfServicePeriod] = []
     private(set) var stepTimes: [StepTiming] = []
 
     private var cordonedAt: Instant?
     private var part: (kind: Part, since: Instant)?
-    private var failedIn = NodePhase.waiting
+    private var failedIn = NodePhase.pending
     private var hasFailed = false
     /// When the step that is at work can have begun at the earliest.
     private var stepSince: Instant?
     private var recoveringSince: Instant?
     /// When the run had to do with it last.
-    private var lastWord: Instant?
+    private var lastEventAt: Instant?
     /// Up to when it is known to have been out, where it was found in service.
-    private var openSince: Instant?
-    private var moved: Set<String> = []
-    private(set) var wasOut = false
+    private var lastKnownCordonedAt: Instant?
+    private var evictedPodUIDs: Set<String> = []
+    private(set) var wasCordoned = false
     /// The node had no probe pod, and no other pod has started on it since its maintenance.
     var awaitsFirstPod = false
 
@@ -55,7 +55,7 @@ struct NodeTimeline {
     /// A node that comes again in another wave, for a further version, starts anew; its times add up. After a pause its own
     /// wave is admitted once more, and what is done there stays done.
     mutating func admit(to wave: Int) {
-        guard state == .waiting || state == .recovered && wave != self.wave else { return }
+        guard state == .pending || state == .recovered && wave != self.wave else { return }
         self.wave = wave
         state = .admitted
     }
@@ -68,22 +68,22 @@ struct NodeTimeline {
     }
 
     /// A pod was asked to leave; one that is asked twice moves once. From a node that is back, it moves for another reason.
-    mutating func move(_ uid: String) { if state != .recovered { moved.insert(uid) } }
+    mutating func recordEviction(_ uid: String) { if state != .recovered { evictedPodUIDs.insert(uid) } }
 
     mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
 
     /// Nobody saw it come back: what is certain ends with the last word on it.
-    mutating func findOpen() { openSince = lastWord }
+    mutating func markFoundUncordoned() { lastKnownCordonedAt = lastEventAt }
 
-    mutating func touch(at instant: Instant) { lastWord = instant }
+    mutating func touch(at instant: Instant) { lastEventAt = instant }
 
     mutating func cordon(at instant: Instant) {
-        if let openSince { close(at: openSince) }
-        openSince = nil
+        if let lastKnownCordonedAt { close(at: lastKnownCordonedAt) }
+        lastKnownCordonedAt = nil
         // A node that failed after its uncordon is cordoned again, and stays failed.
         let isIsolated = state == .failed && failedIn == .verifying
         if !isIsolated { state = .draining }
-        wasOut = true
+        wasCordoned = true
         if cordonedAt != nil { return }
         cordonedAt = instant
         hasFailed = isIsolated
@@ -91,7 +91,7 @@ struct NodeTimeline {
     }
 
     mutating func drained(at instant: Instant) {
-        enter(.service, .servicing, at: instant)
+        enter(.service, .inMaintenance, at: instant)
         stepSince = instant
     }
 
@@ -103,10 +103,10 @@ struct NodeTimeline {
 
     /// One that was serviced is back; one that was not waits for its turn again.
     mutating func uncordon(at instant: Instant) {
-        close(at: openSince ?? instant)
-        openSince = nil
+        close(at: lastKnownCordonedAt ?? instant)
+        lastKnownCordonedAt = nil
         if state == .returning { recoveringSince = instant }
-        if state != .failed { state = state == .returning ? .returned : .waiting }
+        if state != .failed { state = state == .returning ? .returned : .pending }
     }
 
     /// It left for good: from then on it is not missed.
@@ -128,7 +128,7 @@ struct NodeTimeline {
     }
 
     /// What failed is tried again from where it stood; what was given back waits.
-    mutating func resume() { if state == .failed { state = cordonedAt == nil ? .waiting : failedIn } }
+    mutating func resume() { if state == .failed { state = cordonedAt == nil ? .pending : failedIn } }
 
     mutating func add(_ report: StepReport, as step: Int, at instant: Instant) {
         stepTimes.append(
@@ -157,7 +157,7 @@ struct NodeTimeline {
         closePart(at: instant)
         if let since = cordonedAt {
             outOfService += instant.since(since)
-            absences.append(
+            outOfServicePeriods.append(
                 OutOfServicePeriod(interval: Interval(from: since, to: instant), failed: hasFailed, isOver: isOver)
             )
         }
@@ -171,22 +171,22 @@ struct NodeTimeline {
         add(.recovery, Interval(from: since, to: instant))
     }
 
-    private func length(_ part: Part) -> Double { lengths[part, default: .zero].seconds }
+    private func length(_ part: Part) -> Double { durations[part, default: .zero].seconds }
 
     var summary: SingleRunReport.Node {
-        let (reboot, verify) = (lengths[.reboot, default: .zero], lengths[.verify, default: .zero])
+        let (reboot, verify) = (durations[.reboot, default: .zero], durations[.verify, default: .zero])
         return SingleRunReport.Node(
             node: name,
             wave: wave,
             state: state,
             outOfService: outOfService.seconds,
             drain: length(.drain),
-            service: (lengths[.service, default: .zero] + reboot + verify).seconds,
+            service: (durations[.service, default: .zero] + reboot + verify).seconds,
             reboot: reboot.seconds,
             verify: verify.seconds,
             return: length(.return),
             recovery: length(.recovery),
-            evictions: moved.count,
+            evictions: evictedPodUIDs.count,
             steps: steps.sorted { $0.key < $1.key }.map(\.value)
         )
     }
@@ -204,7 +204,7 @@ struct NodeTimeline {
     }
 
     private mutating func add(_ kind: Part, _ interval: Interval) {
-        lengths[kind, default: .zero] += interval.duration
+        durations[kind, default: .zero] += interval.duration
         if !interval.isEmpty { spans.append((kind, interval)) }
     }
 }

@@ -53,7 +53,7 @@ extension [NotReadyPeriod] {
             (node: node, seconds: periods.reduce(0) { $0 + $1.seconds }, isOpen: periods.contains { $0.to == nil })
         }
         let names = totals.sorted { ($1.seconds, $0.node) < ($0.seconds, $1.node) }.prefix(5).map {
-            "\($0.node) (\($0.isOpen ? "\u{2265} " : "")\(ReportNumberFormatter.length($0.seconds)))"
+            "\($0.node) (\($0.isOpen ? "\u{2265} " : "")\(ReportNumberFormatter.duration($0.seconds)))"
         }
         let rest = totals.count > names.count ? " (+\(totals.count - names.count))" : ""
         return "NotReady \(inMaintenance ? "during" : "outside") their maintenance: "

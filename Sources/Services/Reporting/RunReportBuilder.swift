@@ -20,7 +20,7 @@ package struct RunReportBuilder: Sendable {
     }
 
     /// What `evenkeel report --output json` prints of a run.
-    package var facts: SingleRunReport {
+    package var jsonReport: SingleRunReport {
         SingleRunReport(
             run: entry.run,
             plan: entry.plan,
@@ -29,7 +29,7 @@ package struct RunReportBuilder: Sendable {
             watch: watch,
             probes: probes,
             now: now,
-            isAtWork: entry.isAtWork
+            isActive: entry.isActive
         )
     }
 

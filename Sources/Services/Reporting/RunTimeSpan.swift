@@ -10,31 +10,33 @@ struct RunTimeSpan {
     /// From when on nobody looked, because no process ran; each lasts until something is looked at again.
     private(set) var pauses: [Instant] = []
     /// The first look of all, where the run had begun before it: another machine had it then, and what that saw stayed there.
-    private var lateLook: Instant?
+    private var firstLocalSampleAt: Instant?
 
     private var interruptedFirst = false
     private var failedFirst = false
 
     /// - Parameter isAtWork: false where no process goes on with it: a run without an end then ends with its last entry.
-    init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isAtWork: Bool = true) {
+    init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true) {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = Interval(from: start, to: max(start, now))
         var lastSeen = start
-        var isWoken = false
+        var followsTakeUp = false
         for entry in events {
             let isTakenUp = if case .takenUp = entry.event { true } else { false }
             // A process that goes on with the run says first who has started it.
-            if isTakenUp || entry.event == .resumed && !isWoken {
-                pauses.append(max(lastSeen, Self.lastLook(samples, before: entry.at) ?? lastSeen))
+            if isTakenUp || entry.event == .resumed && !followsTakeUp {
+                pauses.append(max(lastSeen, Self.lastSampleTime(samples, before: entry.at) ?? lastSeen))
             }
-            if isTakenUp || entry.event == .resumed { isWoken = isTakenUp }
+            if isTakenUp || entry.event == .resumed { followsTakeUp = isTakenUp }
             apply(entry)
             lastSeen = max(lastSeen, entry.at)
         }
         let admission = events.first { if case .waveAdmitted = $0.event { true } else { false } }
-        if let admission, let look = samples.lazy.map(\.at).min(), admission.at < look { lateLook = look }
+        if let admission, let firstSampleAt = samples.lazy.map(\.at).min(), admission.at < firstSampleAt {
+            firstLocalSampleAt = firstSampleAt
+        }
         guard state == .running else { return }
-        if isAtWork {
+        if isActive {
             interval.end = max(start, now)
         } else {
             end(.crashed, reason: nil, at: max(lastSeen, samples.lazy.map(\.at).max() ?? lastSeen))
@@ -49,7 +51,7 @@ struct RunTimeSpan {
             HealthTimeline.Step(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
         }
         guard let first = seen.map(\.at).min() else { return [] }
-        let gaps = pauses.filter { first <= $0 } + (first == lateLook ? [interval.start] : [])
+        let gaps = pauses.filter { first <= $0 } + (first == firstLocalSampleAt ? [interval.start] : [])
         return seen + gaps.map { HealthTimeline.Step(at: $0, healthy: 0, wanted: 0, observed: false) }
     }
 
@@ -81,7 +83,7 @@ struct RunTimeSpan {
         interval.end = max(interval.start, instant)
     }
 
-    private static func lastLook(_ samples: [RunHealthSample], before instant: Instant) -> Instant? {
+    private static func lastSampleTime(_ samples: [RunHealthSample], before instant: Instant) -> Instant? {
         samples.lazy.map(\.at).filter { $0 < instant }.max()
     }
 }

@@ -19,35 +19,35 @@ extension SingleRunReport {
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeRecord] = [],
         now: Instant,
-        isAtWork: Bool = true
+        isActive: Bool = true
     ) {
         var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
-        entry.isAtWork = isAtWork
-        let ledger = AvailabilityHistory(cluster: run.cluster, watch: watch, runs: [entry], now: now)
-        let (window, stories) = (ledger.runs[0].window, ledger.runs[0].stories)
+        entry.isActive = isActive
+        let history = AvailabilityHistory(cluster: run.cluster, watch: watch, runs: [entry], now: now)
+        let (window, timelines) = (history.runs[0].window, history.runs[0].nodeTimelines)
         let time = window.interval
         self.run = Run(run, window)
-        nodes = stories.map(\.summary)
-        let maintenance = stories.flatMap { $0.absences.map(\.interval) }.compactMap {
+        nodes = timelines.map(\.summary)
+        let maintenance = timelines.flatMap { $0.outOfServicePeriods.map(\.interval) }.compactMap {
             $0.intersection(window.interval)
         }.union
         self.probes = probes.sorted { $0.id < $1.id }.map { record in
-            let ready = ledger.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
+            let ready = history.workloads.first { "\($0.key.namespace)/\($0.key.name)" == record.id.workload }
                 .map { AvailabilityTotals(own: $0.value, window: time, maintenance: maintenance) }
             return PeriodReport.Probe(record, in: time, maintenance: maintenance, ready: ready)
         }
-        workloads = ledger.workloads(in: time)
+        workloads = history.workloads(in: time)
         let firstCordon = events.first { if case .cordoned = $0.event { true } else { false } }?.at
-        before = ledger.trouble(since: firstCordon ?? time.end, in: time)
+        before = history.preexistingDowntime(since: firstCordon ?? time.end, in: time)
         leftOut = SkippedNodeEntry.all(of: plan, events)
-        nodesNotReady = ledger.runs[0].nodesNotReady(about: .everything) ?? []
-        nodesUnproven = stories.unprovenNodes ?? []
+        nodesNotReady = history.runs[0].nodesNotReady(about: .everything) ?? []
+        nodesUnproven = timelines.unprovenNodes ?? []
         notices = ScriptReportMessage.all(in: events)
         evictions = Self.evictions(events)
         refusals = events.count { if case .evictionRefused = $0.event { true } else { false } }
-        mttr = OutageMeanTimes.toRepair(ledger.outages(in: time))?.seconds
+        mttr = OutageMeanTimes.toRepair(history.outages(in: time))?.seconds
         movesPerPod = window.state == .finished ? Self.movesPerPod(plan, evictions) : nil
-        nodeMeanTimeOut = OutageMeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds
+        nodeMeanTimeOut = OutageMeanTimes.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds
         rebalance = events.lazy.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }.first
         totals = Totals(
             nodes: nodes.count,

@@ -112,7 +112,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         /// Its last outage was not seen to end.
         package var stillDown: Bool
 
-        package var feltSomething: Bool { secondsBelowBudget > 0 || secondsDown > 0 }
+        package var wasAffected: Bool { secondsBelowBudget > 0 || secondsDown > 0 }
     }
 
     /// Trouble that began before the first cordon, and so is none of the run's; the figures of workloads and the totals have it

@@ -40,9 +40,9 @@ extension [SkippedNodeEntry] {
     /// For people: every name, and the reasons of the first ones. Nil where there is none.
     package var words: String? {
         if isEmpty { return nil }
-        let told = 5
-        let first = prefix(told).map { "\($0.node) (\($0.reason))" }.joined(separator: "; ")
-        let others = dropFirst(told).map(\.node)
+        let maxReasons = 5
+        let first = prefix(maxReasons).map { "\($0.node) (\($0.reason))" }.joined(separator: "; ")
+        let others = dropFirst(maxReasons).map(\.node)
         return "left out: \(first)" + (others.isEmpty ? "" : "; and \(others.joined(separator: ", "))")
     }
 }

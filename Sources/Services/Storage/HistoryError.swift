@@ -7,7 +7,7 @@ package enum HistoryError: Error, Hashable, Sendable {
     /// A later release of this program has written the file.
     case newerSchema(file: String)
     /// A SQLite file, but another program's.
-    case foreign(file: String)
+    case foreignFile(file: String)
     /// No SQLite file, or one with damaged pages.
     case damaged(file: String)
     /// The folder or the file cannot be made or opened.
@@ -17,7 +17,7 @@ package enum HistoryError: Error, Hashable, Sendable {
     /// A line of the record that this release cannot read.
     case unreadable(file: String, run: String, sequence: Int64)
     /// An entry that is not as it was written, or whose predecessor is missing.
-    case broken(file: String, run: String, sequence: Int64)
+    case checksumMismatch(file: String, run: String, sequence: Int64)
     /// Another run has this id.
     case runExists(file: String, run: String)
     /// There is no such run.
@@ -31,7 +31,7 @@ extension HistoryError: CustomStringConvertible {
             "no runs are recorded in \(file): run one first or name another with --state-dir"
         case .newerSchema(let file):
             "\(file) was written by a newer evenkeel: use that release, or name another folder with --state-dir"
-        case .foreign(let file):
+        case .foreignFile(let file):
             "\(file) belongs to another program: name another folder with --state-dir"
         case .damaged(let file):
             "\(file) is damaged or not an SQLite file: restore it from a copy, or move it away and start again"
@@ -41,7 +41,7 @@ extension HistoryError: CustomStringConvertible {
             "cannot use \(file): \(reason); check the free disk space and the file's permissions"
         case .unreadable(let file, let run, let sequence):
             "\(file) holds an entry that cannot be read (run \(run), entry \(sequence)): use the release that wrote it"
-        case .broken(let file, let run, let sequence):
+        case .checksumMismatch(let file, let run, let sequence):
             "\(file) is damaged: entry \(sequence) of run \(run) is not as it was written, or the one before it is missing: "
                 + "restore the file from a copy, or check the cluster's nodes before you move it away and plan again"
         case .runExists(let file, let run):

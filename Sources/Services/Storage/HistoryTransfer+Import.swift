@@ -11,7 +11,7 @@ extension HistoryTransfer {
         case noHistory
         case newer(version: Int)
         case badLine(Int)
-        case cutOff(after: Int)
+        case truncated(after: Int)
         /// Two machines had the run, and an earlier release exported it.
         case mixed(run: String)
 
@@ -26,7 +26,7 @@ extension HistoryTransfer {
                     + "nothing was taken in"
             case .mixed(let run):
                 "\(run) is recorded here as another machine had it: export it there with this release; nothing was imported"
-            case .cutOff(let number):
+            case .truncated(let number):
                 "the history is truncated after line \(number): export or copy it again; nothing was imported"
             }
         }
@@ -43,7 +43,7 @@ extension HistoryTransfer {
         check: (String?) throws -> Void = { _ in }
     ) async throws -> Counts {
         var reader = ExportParser()
-        for line in lines where !line.isEmpty { try reader.take(line) }
+        for line in lines where !line.isEmpty { try reader.parse(line) }
         try reader.finish()
         let history = reader
         try check(history.cluster)
@@ -56,9 +56,9 @@ extension HistoryTransfer {
     }
 
     private static func store(_ history: ExportParser, observationsIn db: Database) throws {
-        let beginnings = ObservationMerger(
-            kept: try ObservationDatabase.spans(db),
-            taken: history.spans.map {
+        let merger = ObservationMerger(
+            existing: try ObservationDatabase.spans(db),
+            imported: history.spans.map {
                 Interval(from: Instant(milliseconds: $0.at ?? 0), to: Instant(milliseconds: $0.ended ?? 0))
             }
         )
@@ -84,24 +84,24 @@ extension HistoryTransfer {
                     arguments: [id, String(workload)]
                 )
             }
-            try store(subject.observations, of: id, beginnings, db)
+            try store(subject.observations, of: id, merger, db)
             others.remove(id)
         }
-        for id in others.sorted() { try store([], of: id, beginnings, db) }
+        for id in others.sorted() { try store([], of: id, merger, db) }
     }
 
     private static func store(
-        _ taken: [ExportLine],
+        _ imported: [ExportLine],
         of id: Int64,
-        _ beginnings: ObservationMerger,
+        _ merger: ObservationMerger,
         _ db: Database
     ) throws {
-        let steps = taken.compactMap { line -> HealthTimeline.Step? in
+        let steps = imported.compactMap { line -> HealthTimeline.Step? in
             guard let at = line.at, let healthy = line.healthy, let wanted = line.wanted else { return nil }
             return HealthTimeline.Step(at: Instant(milliseconds: at), healthy: healthy, wanted: wanted)
         }
-        let kept = beginnings.isEmpty ? [] : try ObservationDatabase.steps(of: id, db)
-        let more = beginnings.rows(kept: HealthTimeline(kept), taken: HealthTimeline(steps))
+        let existing = merger.isEmpty ? [] : try ObservationDatabase.steps(of: id, db)
+        let more = merger.extraRows(existing: HealthTimeline(existing), imported: HealthTimeline(steps))
         let insertion = try db.cachedStatement(sql: "INSERT OR IGNORE INTO observations VALUES (?, ?, ?, ?)")
         for step in steps + more {
             try insertion.execute(arguments: [id, step.at.milliseconds, step.healthy, step.wanted])
@@ -135,11 +135,11 @@ extension HistoryTransfer {
         private(set) var subjects: [(line: ExportLine, observations: [ExportLine])] = []
         private(set) var probes: [(line: ExportLine, spans: [ExportLine], looks: [ExportLine])] = []
         private(set) var labels: [ExportLine] = []
-        private(set) var promises: ExportLine?
+        private(set) var objectives: ExportLine?
         private(set) var counts = Counts()
         private var number = 0
 
-        mutating func take(_ text: String) throws {
+        mutating func parse(_ text: String) throws {
             number += 1
             guard let line = tryOrLog({ try JSONDecoder().decode(ExportLine.self, from: Data(text.utf8)) }) else {
                 throw hasHeader ? ImportError.badLine(number) : ImportError.noHistory
@@ -150,7 +150,7 @@ extension HistoryTransfer {
 
         func finish() throws {
             guard hasHeader else { throw ImportError.noHistory }
-            guard hasEnd else { throw ImportError.cutOff(after: number) }
+            guard hasEnd else { throw ImportError.truncated(after: number) }
         }
 
         private mutating func begin(_ line: ExportLine) throws {
@@ -168,8 +168,8 @@ extension HistoryTransfer {
             case "run" where line.id != nil && line.plan != nil:
                 if !runs.contains(where: { $0.id == line.id }) { counts.runs += 1 }
                 runs.append(line)
-            case "event" where line.sequence != nil && holds(RunEvent.self, line),
-                "intent" where line.sequence != nil && holds(RunEffect.self, line):
+            case "event" where line.sequence != nil && canDecode(RunEvent.self, line),
+                "intent" where line.sequence != nil && canDecode(RunEffect.self, line):
                 entries.append(line)
                 counts.entries += 1
             case "sample" where line.run != nil:
@@ -183,7 +183,7 @@ extension HistoryTransfer {
             case "probe" where line.workloads != nil && line.interval != nil: probes.append((line, [], []))
             case "probed" where !probes.isEmpty && line.ended != nil: probes[probes.count - 1].spans.append(line)
             case "looks" where !probes.isEmpty && line.body != nil: probes[probes.count - 1].looks.append(line)
-            case "promises" where line.at != nil && line.body != nil: promises = line
+            case "promises" where line.at != nil && line.body != nil: objectives = line
             case "labels" where line.name != nil && line.body != nil: labels.append(line)
             case "end": hasEnd = true
             default: throw ImportError.badLine(number)
@@ -191,7 +191,7 @@ extension HistoryTransfer {
         }
 
         /// One entry that cannot be read would make the whole record unreadable.
-        private func holds<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
+        private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }
     }

@@ -76,8 +76,8 @@ extension HistoryTransfer {
                 )
             }
         }
-        if let line = history.promises, let at = line.at, let text = line.body {
-            try ObservationDatabase.insert(promises: text, at: at, db)
+        if let line = history.objectives, let at = line.at, let text = line.body {
+            try ObservationDatabase.insert(objectives: text, at: at, db)
         }
         for line in history.labels {
             try db.execute(sql: "INSERT OR IGNORE INTO labels VALUES (?, ?)", arguments: [line.name, line.body])

@@ -41,49 +41,55 @@ package enum HistoryTransfer {
         let terms =
             "SELECT terms.*, \(runColumns) FROM terms JOIN runs ON runs.id = terms.key ORDER BY terms.run, terms.id"
         for row in try Row.fetchAll(db, sql: terms) {
-            let term = RunOwnership(row)
+            let ownership = RunOwnership(row)
             let sql = "SELECT count(*) FROM samples WHERE run = ?"
-            let samples = try Int.fetchOne(db, sql: sql, arguments: [term.key]) ?? 0
+            let samples = try Int.fetchOne(db, sql: sql, arguments: [ownership.key]) ?? 0
             try write(
                 line(
                     "run",
                     [
-                        "id": term.run, "at": row["started_at"], "by": row["started_by"], "cluster": row["cluster"],
-                        "plan": row["plan"], "samples": samples, "term": term.id, "sequence": term.adopted,
-                        "ended": term.adoptedAt, "from": term.adoptedFrom,
+                        "id": ownership.run, "at": row["started_at"], "by": row["started_by"],
+                        "cluster": row["cluster"],
+                        "plan": row["plan"], "samples": samples, "term": ownership.id, "sequence": ownership.adopted,
+                        "ended": ownership.adoptedAt, "from": ownership.adoptedFrom,
                     ]
                 )
             )
-            counts.runs += term.key == term.run ? 1 : 0
+            counts.runs += ownership.key == ownership.run ? 1 : 0
             counts.samples += samples
-            counts.entries += try entries(of: term, db, write)
+            counts.entries += try entries(of: ownership, db, write)
         }
         return counts
     }
 
     private static let runColumns = "started_at, started_by, cluster, plan"
 
-    private static func entries(of term: RunOwnership, _ db: Database, _ write: (String) throws -> Void) throws -> Int {
-        var count = try dump(db, "SELECT sequence, at, effect FROM intents WHERE run = ?", term.key) {
-            try write(line("intent", ["run": term.id, "sequence": $0[0], "at": $0[1], "body": $0[2]]))
+    private static func entries(
+        of ownership: RunOwnership,
+        _ db: Database,
+        _ write: (String) throws -> Void
+    ) throws -> Int {
+        var count = try dump(db, "SELECT sequence, at, effect FROM intents WHERE run = ?", ownership.key) {
+            try write(line("intent", ["run": ownership.id, "sequence": $0[0], "at": $0[1], "body": $0[2]]))
         }
-        count += try dump(db, "SELECT sequence, at, kind, node, event FROM events WHERE run = ?", term.key) {
+        count += try dump(db, "SELECT sequence, at, kind, node, event FROM events WHERE run = ?", ownership.key) {
             try write(
                 line(
                     "event",
-                    ["run": term.id, "sequence": $0[0], "at": $0[1], "kind": $0[2], "node": $0[3], "body": $0[4]]
+                    ["run": ownership.id, "sequence": $0[0], "at": $0[1], "kind": $0[2], "node": $0[3], "body": $0[4]]
                 )
             )
         }
         let samples = """
             SELECT at, kind, subject, healthy, wanted, workloads, observed FROM samples WHERE run = ? ORDER BY sequence
             """
-        _ = try dump(db, samples, term.key) {
+        _ = try dump(db, samples, ownership.key) {
             try write(
                 line(
                     "sample",
                     [
-                        "run": term.id, "at": $0[0], "kind": $0[1], "name": $0[2], "healthy": $0[3], "wanted": $0[4],
+                        "run": ownership.id, "at": $0[0], "kind": $0[1], "name": $0[2], "healthy": $0[3],
+                        "wanted": $0[4],
                         "workloads": $0[5], "observed": $0[6],
                     ]
                 )

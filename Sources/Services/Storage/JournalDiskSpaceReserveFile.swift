@@ -11,26 +11,26 @@ final class JournalDiskSpaceReserveFile: Sendable {
     private static let suffix = ".reserve"
 
     private let file: String
-    private let isWhole = Mutex(false)
+    private let isComplete = Mutex(false)
 
     /// - Parameter record: the file that the room is kept for.
     init(for record: String) { file = record + Self.suffix }
 
     /// Whether the disk had no room for the reserve when it was last needed or made.
-    var isSpent: Bool { isWhole.withLock { !$0 } }
+    var isSpent: Bool { isComplete.withLock { !$0 } }
 
     /// Makes the reserve where it is missing. A disk without room for it is no error.
     func fill() {
-        isWhole.withLock { isWhole in
-            if isWhole { return }
-            isWhole = Self.size(of: file) == Self.size || make()
+        isComplete.withLock { isComplete in
+            if isComplete { return }
+            isComplete = Self.size(of: file) == Self.size || make()
         }
     }
 
     /// Gives the room to others; false where there was nothing to give.
     func release() -> Bool {
-        isWhole.withLock { isWhole in
-            isWhole = false
+        isComplete.withLock { isComplete in
+            isComplete = false
             return unlink(file) == 0
         }
     }
@@ -61,7 +61,7 @@ final class JournalDiskSpaceReserveFile: Sendable {
 extension DatabaseError {
     /// Whether room on the disk may help. SQLite reports a spent quota, and a missing page beside the log, as errors of
     /// the disk.
-    var mayLackRoom: Bool {
+    var mayBeDiskFull: Bool {
         switch extendedResultCode {
         case .SQLITE_FULL, .SQLITE_IOERR_WRITE, .SQLITE_IOERR_FSYNC, .SQLITE_IOERR_SHMSIZE: true
         default: false

@@ -8,8 +8,8 @@ enum JournalSchema {
     static var migrator: DatabaseMigrator {
         var migrator = DatabaseMigrator()
         migrator.registerMigration("1 runs, intents, events, samples", migrate: createTables)
-        migrator.registerMigration("2 seals of events", migrate: addSeals)
-        migrator.registerMigration("3 terms of runs", migrate: createTerms)
+        migrator.registerMigration("2 seals of events", migrate: addChecksums)
+        migrator.registerMigration("3 terms of runs", migrate: createOwnerships)
         return migrator
     }
 
@@ -19,18 +19,18 @@ enum JournalSchema {
         // A process that died early may have left the list of migrations and nothing else.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
-        guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreign(file: file) }
+        guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreignFile(file: file) }
         if try migrator.hasBeenSuperseded(db) { throw HistoryError.newerSchema(file: file) }
     }
 
     /// Entries of earlier releases have none.
-    private static func addSeals(_ db: Database) throws {
+    private static func addChecksums(_ db: Database) throws {
         try db.execute(sql: "ALTER TABLE events ADD COLUMN seal INTEGER")
     }
 
     /// Who had a run, and when. A record has an identity of its own, and counts its terms, so that a run which somebody
     /// removes is missed.
-    private static func createTerms(_ db: Database) throws {
+    private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """
                 CREATE TABLE records (

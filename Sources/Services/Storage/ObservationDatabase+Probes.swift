@@ -41,13 +41,13 @@ extension ObservationDatabase: ProbeLog {
             }
             return try sessions.sorted { $0.key < $1.key }.compactMap { id, rows -> ProbeRecord? in
                 var spans = try rows.map { try Self.spans(of: $0[0], in: window, db) }.filter { !$0.isEmpty }
-                let looks = try rows.flatMap { try Self.looks(of: $0[0], in: window, db) }
+                let looks = try rows.flatMap { try Self.resultCounts(of: $0[0], in: window, db) }
                 if spans.isEmpty, looks.isEmpty { return nil }
                 // Only so it shows that the window begins in a gap.
                 let before = try rows.compactMap { try Self.lastSpan(of: $0[0], before: window.start, db) }
                 if !spans.isEmpty, let last = before.max(by: { $0.end < $1.end }) { spans.append([last]) }
                 let sum = looks.dropFirst().reduce(looks.first) { sum, next in sum.map { $0 + next } }
-                return ProbeRecord(id, sources: spans, looks: sum)
+                return ProbeRecord(id, sources: spans, counts: sum)
             }
         }
     }
@@ -56,7 +56,7 @@ extension ObservationDatabase: ProbeLog {
         try db.execute(
             sql: "INSERT OR REPLACE INTO probe_spans VALUES (?, ?, ?, ?, ?)",
             arguments: [
-                session, span.start.milliseconds, span.end.milliseconds, span.isUp, span.lead.milliseconds,
+                session, span.start.milliseconds, span.end.milliseconds, span.isUp, span.sinceLastSuccess.milliseconds,
             ]
         )
     }
@@ -84,7 +84,11 @@ extension ObservationDatabase: ProbeLog {
     }
 
     /// Minutes belong to the time in which they begin.
-    private static func looks(of session: Int64, in window: Interval, _ db: Database) throws -> [ProbeResultCounts] {
+    private static func resultCounts(
+        of session: Int64,
+        in window: Interval,
+        _ db: Database
+    ) throws -> [ProbeResultCounts] {
         let sql = """
             SELECT started, good, failed, missed, latency FROM probe_looks
             WHERE session = ? AND started >= ? AND started < ? ORDER BY started
@@ -103,18 +107,18 @@ extension ObservationDatabase: ProbeLog {
     // MARK: Promises
 
     /// Writes down what the site's settings promise; what was noted later stays.
-    package func note(promises text: String, at instant: Instant) async throws {
-        try await write { db in try Self.insert(promises: text, at: instant.milliseconds, db) }
+    package func save(objectives text: String, at instant: Instant) async throws {
+        try await write { db in try Self.insert(objectives: text, at: instant.milliseconds, db) }
     }
 
     /// What was noted last; nil where nobody promised anything.
-    package func promises() async throws -> String? {
+    package func objectives() async throws -> String? {
         try await read { db in
             try db.tableExists("promises") ? try String.fetchOne(db, sql: "SELECT text FROM promises") : nil
         }
     }
 
-    static func insert(promises text: String, at milliseconds: Int64, _ db: Database) throws {
+    static func insert(objectives text: String, at milliseconds: Int64, _ db: Database) throws {
         try db.execute(
             sql: """
                 INSERT INTO promises (id, at, text) VALUES (1, ?, ?)
@@ -162,7 +166,7 @@ extension ProbeUpOrDownPeriod {
             start: Instant(milliseconds: row[0]),
             end: Instant(milliseconds: row[1]),
             isUp: row[2],
-            lead: .milliseconds(row[3] as Int64)
+            sinceLastSuccess: .milliseconds(row[3] as Int64)
         )
     }
 }

@@ -19,10 +19,10 @@ extension ObservationDatabase {
             for row in try Row.fetchAll(db, sql: "SELECT id, kind, name, zone FROM subjects") {
                 guard let subject = WatchedHealthSample.Subject(kind: row[1], name: row[2]) else { continue }
                 let id: Int64 = row[0]
-                var timeline = HealthTimeline(try Self.steps(of: id, in: window, db)).withoutEchoes(in: shared)
+                var timeline = HealthTimeline(try Self.steps(of: id, in: window, db)).withoutFalseRecoveries(in: shared)
                 if timeline.steps.isEmpty { continue }
                 if case .node = subject { timeline = timeline.countingAbsence }
-                timeline = timeline.seen(in: timeline.isDown(atBorderOf: window) ? around : near)
+                timeline = timeline.restricted(to: timeline.isDown(atBorderOf: window) ? around : near)
                 switch subject {
                 case .workload(let workload): record.workloads[workload] = timeline
                 case .budget(let budget):
@@ -46,8 +46,8 @@ extension ObservationDatabase {
             for workload in workloads {
                 let sql = "SELECT id FROM subjects WHERE kind = 'workload' AND name = ?"
                 guard let id = try Int64.fetchOne(db, sql: sql, arguments: [workload.description]) else { continue }
-                let timeline = HealthTimeline(try Self.steps(of: id, db)).withoutEchoes(in: spans.overlaps)
-                seen[workload] = timeline.seen(in: spans)
+                let timeline = HealthTimeline(try Self.steps(of: id, db)).withoutFalseRecoveries(in: spans.overlaps)
+                seen[workload] = timeline.restricted(to: spans)
             }
             return seen
         }

@@ -21,7 +21,7 @@ package final class ObservationDatabase: Sendable {
     /// Opens the file for writing; makes it, and its folder, where they are missing.
     package static func open(path: String) throws -> ObservationDatabase {
         try StateFile.prepare(path)
-        return try guarded(path) {
+        return try mappingErrors(path) {
             let pool = try DatabasePool(path: path, configuration: configuration())
             try pool.writeWithoutTransaction { db in
                 try ObservationSchema.check(db, file: path)
@@ -35,7 +35,7 @@ package final class ObservationDatabase: Sendable {
     /// Opens the file for reading, and changes nothing in it; nil where there is none.
     package static func openForReading(path: String) throws -> ObservationDatabase? {
         guard StateFile.exists(path) else { return nil }
-        return try guarded(path) {
+        return try mappingErrors(path) {
             let queue = try ReadOnlySQLite.open(path, configuration())
             let isReady = try queue.read { db in
                 try ObservationSchema.check(db, file: path)
@@ -45,7 +45,7 @@ package final class ObservationDatabase: Sendable {
         }
     }
 
-    package func close() throws { try Self.guarded(file) { try database.close() } }
+    package func close() throws { try Self.mappingErrors(file) { try database.close() } }
 
     private static func configuration() -> Configuration {
         var configuration = Configuration()
@@ -54,7 +54,7 @@ package final class ObservationDatabase: Sendable {
         return configuration
     }
 
-    static func guarded<Value>(_ file: String, _ body: () throws -> Value) throws -> Value {
+    static func mappingErrors<Value>(_ file: String, _ body: () throws -> Value) throws -> Value {
         do {
             return try body()
         } catch let error as DatabaseError {

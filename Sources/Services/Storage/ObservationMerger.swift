@@ -12,22 +12,22 @@ struct ObservationMerger {
     /// - Parameters:
     ///   - kept: the times of observation that the file has already.
     ///   - taken: the times of observation in the history that is imported.
-    init(kept: [Interval], taken: [Interval]) {
-        guard !kept.isEmpty, !taken.isEmpty else {
+    init(existing: [Interval], imported: [Interval]) {
+        guard !existing.isEmpty, !imported.isEmpty else {
             begins = []
             return
         }
         let all =
-            Self.begins(of: kept, outside: taken).map { (at: $0, isKept: true) }
-            + Self.begins(of: taken, outside: kept).map { (at: $0, isKept: false) }
+            Self.begins(of: existing, outside: imported).map { (at: $0, isKept: true) }
+            + Self.begins(of: imported, outside: existing).map { (at: $0, isKept: false) }
         begins = all.sorted { $0.at < $1.at }
     }
 
     private static func begins(of spans: [Interval], outside others: [Interval]) -> [Instant] {
-        var looks = others.union[...]
+        var remaining = others.union[...]
         return spans.map(\.start).sorted().filter { start in
-            while let next = looks.first, next.end <= start { looks.removeFirst() }
-            return looks.first.map { start <= $0.start } ?? true
+            while let next = remaining.first, next.end <= start { remaining.removeFirst() }
+            return remaining.first.map { start <= $0.start } ?? true
         }
     }
 
@@ -35,15 +35,15 @@ struct ObservationMerger {
     var isEmpty: Bool { begins.isEmpty }
 
     /// The rows about one thing that the common history needs besides those of both.
-    func rows(kept: HealthTimeline, taken: HealthTimeline) -> [HealthTimeline.Step] {
+    func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.Step] {
         // Of two rows of the same moment the kept one stays.
-        let common = HealthTimeline(taken.steps + kept.steps)
+        let common = HealthTimeline(imported.steps + existing.steps)
         var rows: [HealthTimeline.Step] = []
         for begin in begins {
             guard var present = common.step(at: begin.at) else { continue }
             if let last = rows.last, last.at > present.at { present = last }
             // Each span begins with a look at everything: what that machine has never seen was not there.
-            let own = (begin.isKept ? kept : taken).step(at: begin.at)
+            let own = (begin.isKept ? existing : imported).step(at: begin.at)
             let (healthy, wanted) = (own?.healthy ?? 0, own?.wanted ?? 0)
             if present.at == begin.at || present.healthy == healthy && present.wanted == wanted { continue }
             rows.append(HealthTimeline.Step(at: begin.at, healthy: healthy, wanted: wanted))

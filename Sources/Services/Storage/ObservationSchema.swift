@@ -11,7 +11,7 @@ enum ObservationSchema {
         var migrator = DatabaseMigrator()
         migrator.registerMigration(first, migrate: createTables)
         migrator.registerMigration("2 probes, labels", migrate: createProbes)
-        migrator.registerMigration("3 promises", migrate: createPromises)
+        migrator.registerMigration("3 promises", migrate: createObjectives)
         return migrator
     }
 
@@ -22,7 +22,7 @@ enum ObservationSchema {
         let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
-        guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreign(file: file) }
+        guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreignFile(file: file) }
         if try migrator.hasBeenSuperseded(db) { throw HistoryError.newerSchema(file: file) }
     }
 
@@ -48,7 +48,7 @@ enum ObservationSchema {
     }
 
     /// One row: what the site's settings promise, as a settings file has it.
-    private static func createPromises(_ db: Database) throws {
+    private static func createObjectives(_ db: Database) throws {
         try db.execute(
             sql:
                 "CREATE TABLE promises (id INTEGER PRIMARY KEY CHECK (id = 1), at INTEGER NOT NULL, text TEXT NOT NULL)"

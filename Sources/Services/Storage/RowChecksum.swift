@@ -22,7 +22,7 @@ enum RowChecksum {
 struct EventRowWriter {
     /// The last event's; 0 before the first.
     private(set) var sequence: Int64 = 0
-    private var seal: Int64 = 0
+    private var checksum: Int64 = 0
 
     init() {}
 
@@ -31,7 +31,7 @@ struct EventRowWriter {
         let last = "SELECT sequence, seal FROM events WHERE run = ? ORDER BY sequence DESC LIMIT 1"
         guard let row = try Row.fetchOne(db, sql: last, arguments: [run]) else { return }
         sequence = row[0]
-        seal = row[1] ?? 0
+        checksum = row[1] ?? 0
     }
 
     mutating func insert(
@@ -43,11 +43,11 @@ struct EventRowWriter {
         of run: String,
         _ db: Database
     ) throws {
-        seal = RowChecksum.of(sequence: next, at: milliseconds, text: text, after: seal)
+        checksum = RowChecksum.of(sequence: next, at: milliseconds, text: text, after: checksum)
         sequence = next
         let statement = try db.cachedStatement(
             sql: "INSERT INTO events (run, sequence, at, kind, node, event, seal) VALUES (?, ?, ?, ?, ?, ?, ?)"
         )
-        try statement.execute(arguments: [run, next, milliseconds, kind ?? "", node, text, seal])
+        try statement.execute(arguments: [run, next, milliseconds, kind ?? "", node, text, checksum])
     }
 }

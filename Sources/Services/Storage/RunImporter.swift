@@ -31,35 +31,35 @@ struct RunImporter {
     private func store(_ run: HistoryTransfer.ExportLine, _ db: Database) throws {
         let id = run.id ?? ""
         let lines = entries[run.term ?? id, default: []].sorted { ($0.sequence ?? 0) < ($1.sequence ?? 0) }
-        var term = RunOwnership(id: run.term ?? "\(Self.earlier) \(id)", run: id, key: id)
-        (term.adopted, term.adoptedAt, term.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
+        var ownership = RunOwnership(id: run.term ?? "\(Self.legacyPrefix) \(id)", run: id, key: id)
+        (ownership.adopted, ownership.adoptedAt, ownership.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
         let known = try RunOwnership.all(of: id, db)
         if run.term == nil, let present = known.first(where: { $0.key == id }) {
             // What an earlier release has exported may be this very term.
             guard try isSame(lines, as: present.key, db) else { throw HistoryTransfer.ImportError.mixed(run: id) }
-            term.id = present.id
+            ownership.id = present.id
         }
-        if let present = known.first(where: { $0.id == term.id }) {
-            guard try goesFurther(lines, than: present, adopted: term.adopted, db) else { return }
-            term.key = present.key
+        if let present = known.first(where: { $0.id == ownership.id }) {
+            guard try hasMoreEntries(lines, than: present, adopted: ownership.adopted, db) else { return }
+            ownership.key = present.key
             for table in ["intents", "events", "samples"] {
                 try db.execute(sql: "DELETE FROM \(table) WHERE run = ?", arguments: [present.key])
             }
             try db.execute(sql: "DELETE FROM terms WHERE id = ?", arguments: [present.id])
         } else if !known.isEmpty {
-            term.key = RunOwnership.key(for: term)
+            ownership.key = RunOwnership.key(for: ownership)
         }
         try db.execute(
             sql: "INSERT OR IGNORE INTO runs (id, started_at, started_by, cluster, plan) VALUES (?, ?, ?, ?, ?)",
-            arguments: [term.key, run.at, run.by, run.cluster, run.plan]
+            arguments: [ownership.key, run.at, run.by, run.cluster, run.plan]
         )
-        try term.insert(db)
-        try insert(lines, under: term.key, db)
+        try ownership.insert(db)
+        try insert(lines, under: ownership.key, db)
         for sample in samples[run.term ?? id, default: []] {
             try db.execute(
                 sql: HealthSampleRow.insertion,
                 arguments: [
-                    term.key, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted, sample.workloads,
+                    ownership.key, sample.at, sample.kind, sample.name, sample.healthy, sample.wanted, sample.workloads,
                     sample.observed,
                 ]
             )
@@ -67,10 +67,10 @@ struct RunImporter {
     }
 
     /// Terms of exports that do not name them.
-    private static let earlier = "earlier"
+    private static let legacyPrefix = "earlier"
 
     private func insert(_ lines: [HistoryTransfer.ExportLine], under key: String, _ db: Database) throws {
-        var sealing = EventRowWriter()
+        var writer = EventRowWriter()
         for line in lines {
             let (sequence, at, body) = (line.sequence ?? 0, line.at ?? 0, line.body ?? "")
             if line.type == "intent" {
@@ -79,7 +79,7 @@ struct RunImporter {
                     arguments: [key, sequence, at, body]
                 )
             } else {
-                try sealing.insert(body, kind: line.kind, node: line.node, at: at, sequence: sequence, of: key, db)
+                try writer.insert(body, kind: line.kind, node: line.node, at: at, sequence: sequence, of: key, db)
             }
         }
     }
@@ -94,16 +94,16 @@ struct RunImporter {
     }
 
     /// Whether the lines know more of the term than this record does, which may hold what the cluster has kept of it only.
-    private func goesFurther(
+    private func hasMoreEntries(
         _ lines: [HistoryTransfer.ExportLine],
-        than term: RunOwnership,
+        than ownership: RunOwnership,
         adopted: Int64,
         _ db: Database
     ) throws -> Bool {
         let sql = "SELECT coalesce(max(sequence), 0) FROM events WHERE run = ?"
-        let known = try Int64.fetchOne(db, sql: sql, arguments: [term.key]) ?? 0
+        let known = try Int64.fetchOne(db, sql: sql, arguments: [ownership.key]) ?? 0
         let last = lines.last?.sequence ?? 0
-        return (last > adopted, last) > (known > term.adopted, known)
+        return (last > adopted, last) > (known > ownership.adopted, known)
     }
 }
 

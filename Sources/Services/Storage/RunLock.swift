@@ -15,7 +15,7 @@ package struct RunLock: ~Copyable {
         guard descriptor >= 0 else {
             throw UserError("cannot open \(path): \(String(cString: strerror(errno))); name another --state-dir")
         }
-        guard Self.take(descriptor) else {
+        guard Self.acquire(descriptor) else {
             let holder = Self.holder(descriptor)
             close(descriptor)
             throw UserError(
@@ -36,12 +36,12 @@ package struct RunLock: ~Copyable {
         guard descriptor >= 0 else { return nil }
         defer { close(descriptor) }
         if flock(descriptor, LOCK_SH | LOCK_NB) == 0 { return nil }
-        return number(descriptor)
+        return processID(descriptor)
     }
 
     /// Whoever only looks whether somebody is at work holds the lock for a moment too, so it is asked for again. The
     /// pauses block, 80 ms in all: nothing else is at work yet, and the kernel tells nobody when a lock is given back.
-    private static func take(_ descriptor: Int32) -> Bool {
+    private static func acquire(_ descriptor: Int32) -> Bool {
         for attempt in 1...5 {
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }
             if attempt < 5 { usleep(20_000) }
@@ -49,9 +49,9 @@ package struct RunLock: ~Copyable {
         return false
     }
 
-    private static func holder(_ descriptor: Int32) -> String { number(descriptor).map { " (process \($0))" } ?? "" }
+    private static func holder(_ descriptor: Int32) -> String { processID(descriptor).map { " (process \($0))" } ?? "" }
 
-    private static func number(_ descriptor: Int32) -> Int? {
+    private static func processID(_ descriptor: Int32) -> Int? {
         var bytes = [UInt8](repeating: 0, count: 16)
         let count = pread(descriptor, &bytes, bytes.count, 0)
         let text = String(decoding: bytes.prefix(max(0, count)), as: UTF8.self)

@@ -19,7 +19,7 @@ struct RunOwnership: Hashable {
     var adoptedFrom: String?
 
     /// The record that it belongs to, and which of that one's terms it is.
-    var place: (record: String, number: Int)? {
+    var idParts: (record: String, number: Int)? {
         let parts = id.split(separator: "/")
         return parts.count == 2 ? Int(parts[1]).map { (String(parts[0]), $0) } : nil
     }
@@ -58,7 +58,7 @@ extension RunOwnership {
     }
 
     /// Lets the present term of the run go to a key of its own, so that another one can take its place.
-    static func stepAside(_ run: String, _ db: Database) throws {
+    static func archiveCurrent(_ run: String, _ db: Database) throws {
         let sql = "SELECT * FROM terms WHERE key = ?"
         guard var term = try Row.fetchOne(db, sql: sql, arguments: [run]).map(RunOwnership.init) else { return }
         term.key = key(for: term)
@@ -91,9 +91,9 @@ struct RunOwnershipChain {
 
     private(set) var parts: [JournalEntryRange] = []
     /// Where the last term only tells how another machine has ended the run: the terms before, which hold what was measured.
-    private(set) var retold: [JournalEntryRange] = []
+    private(set) var sampleOnlyParts: [JournalEntryRange] = []
     /// The last of the terms.
-    private(set) var term: String?
+    private(set) var lastOwnershipID: String?
 
     /// How far a term has come: its last entry's time, and whether it has any of its own.
     private struct OwnershipLastEntryInfo {
@@ -103,27 +103,29 @@ struct RunOwnershipChain {
 
     init(of run: String, _ db: Database) throws {
         let terms = try RunOwnership.all(of: run, db)
-        var reaches: [String: OwnershipLastEntryInfo] = [:]
+        var extents: [String: OwnershipLastEntryInfo] = [:]
         for term in terms {
             let sql = "SELECT max(at), max(sequence) FROM events WHERE run = ?"
             let row = try Row.fetchOne(db, sql: sql, arguments: [term.key])
             let sequence: Int64 = row?[1] ?? 0
-            reaches[term.id] = OwnershipLastEntryInfo(last: row?[0] ?? 0, hasOwn: sequence > term.adopted)
+            extents[term.id] = OwnershipLastEntryInfo(last: row?[0] ?? 0, hasOwn: sequence > term.adopted)
         }
-        let last = Self.last(of: terms, reaches)
-        term = last?.id
+        let last = Self.last(of: terms, extents)
+        lastOwnershipID = last?.id
         parts = last.map { Self.parts(to: $0, among: terms) } ?? []
-        if let last, last.adoptedFrom == nil, last.adopted > 0, reaches[last.id]?.hasOwn == false {
-            retold = terms.filter { $0.id != last.id }.map { JournalEntryRange(key: $0.key, after: 0, until: nil) }
+        if let last, last.adoptedFrom == nil, last.adopted > 0, extents[last.id]?.hasOwn == false {
+            sampleOnlyParts = terms.filter { $0.id != last.id }.map {
+                JournalEntryRange(key: $0.key, after: 0, until: nil)
+            }
         }
     }
 
-    private static func last(of terms: [RunOwnership], _ reaches: [String: OwnershipLastEntryInfo]) -> RunOwnership? {
+    private static func last(of terms: [RunOwnership], _ extents: [String: OwnershipLastEntryInfo]) -> RunOwnership? {
         // A machine that took over and did nothing has succeeded nobody.
-        let passed = Set(terms.filter { reaches[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))
+        let passed = Set(terms.filter { extents[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))
         let candidates = terms.filter { !passed.contains($0.id) }
         return candidates.max { left, right in
-            let (one, other) = (reaches[left.id], reaches[right.id])
+            let (one, other) = (extents[left.id], extents[right.id])
             return (one?.last ?? 0, one?.hasOwn == true ? 1 : 0, left.id)
                 < (other?.last ?? 0, other?.hasOwn == true ? 1 : 0, right.id)
         }

@@ -15,7 +15,7 @@ package struct JournalPosition: Hashable, Sendable {
 /// What a run has recorded since somebody last read it.
 package struct JournalTail: Sendable {
     /// True where it is the run from its beginning, and what was read before is void.
-    package var isWhole: Bool
+    package var isFromStart: Bool
     package var events: [RecordedEvent]
     /// Of a whole run, the last of each workload and budget.
     package var samples: [RunHealthSample]
@@ -25,8 +25,8 @@ extension SQLiteJournal {
     /// Reads on from `place`, which moves to the end.
     ///
     /// A run that another machine has taken over meanwhile is read from its beginning.
-    package func follow(_ run: String, from place: inout JournalPosition) async throws -> JournalTail {
-        let old = place
+    package func follow(_ run: String, from position: inout JournalPosition) async throws -> JournalTail {
+        let old = position
         let (tail, new) = try await read { [file] db in
             let key = try RunOwnershipChain(of: run, db).parts.last?.key ?? run
             var new = JournalPosition()
@@ -36,29 +36,29 @@ extension SQLiteJournal {
             new.sample = try Int64.fetchOne(db, sql: "SELECT max(sequence) FROM samples") ?? 0
             if old.key != key {
                 let events = try Self.story(of: run, db, file)
-                return (JournalTail(isWhole: true, events: events, samples: try Self.lastSamples(of: run, db)), new)
+                return (JournalTail(isFromStart: true, events: events, samples: try Self.lastSamples(of: run, db)), new)
             }
             let events = new.event > old.event ? try Self.events(under: key, behind: old.event, db, file) : []
             let samples = new.sample > old.sample ? try Self.samples(under: key, after: old.sample, db) : []
-            return (JournalTail(isWhole: false, events: events, samples: samples), new)
+            return (JournalTail(isFromStart: false, events: events, samples: samples), new)
         }
-        place = new
+        position = new
         return tail
     }
 
     /// Reads only what follows; its seals go on from the entry before.
     private static func events(
         under key: String,
-        behind place: Int64,
+        behind position: Int64,
         _ db: Database,
         _ file: String
     ) throws -> [RecordedEvent] {
         let last = "SELECT seal FROM events WHERE run = ? AND sequence = ?"
-        var previous = try Int64.fetchOne(db, sql: last, arguments: [key, place]) ?? 0
+        var previous = try Int64.fetchOne(db, sql: last, arguments: [key, position]) ?? 0
         let sql =
             "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? AND sequence > ? ORDER BY sequence"
-        return try Row.fetchAll(db, sql: sql, arguments: [key, place]).map { row in
-            previous = try checkedSeal(of: row, after: previous, key, file)
+        return try Row.fetchAll(db, sql: sql, arguments: [key, position]).map { row in
+            previous = try verifiedChecksum(of: row, after: previous, key, file)
             return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
         }
     }

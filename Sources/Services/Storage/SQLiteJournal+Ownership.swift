@@ -4,7 +4,7 @@ package import Rollout
 
 /// Runs that several machines had.
 extension SQLiteJournal: TransferableRunJournal {
-    package func term(of run: String) async throws -> String? {
+    package func ownershipID(of run: String) async throws -> String? {
         try await read { db in
             guard try Self.isOwn(run, db) else { return nil }
             return try String.fetchOne(db, sql: "SELECT id FROM terms WHERE key = ?", arguments: [run])
@@ -17,15 +17,15 @@ extension SQLiteJournal: TransferableRunJournal {
     /// - Parameters:
     ///   - term: that the story tells of; nil where the machine before did not say.
     ///   - instant: up to when it tells.
-    package func adopt(
+    package func takeOver(
         _ run: RunRecord,
-        story: [RecordedEvent],
+        events: [RecordedEvent],
         from term: String?,
         until instant: Instant
     ) async throws {
-        let texts = try story.map { (entry: $0, text: try Self.text($0.event)) }
+        let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
         try await write { db in
-            try RunOwnership.stepAside(run.id, db)
+            try RunOwnership.archiveCurrent(run.id, db)
             try Self.insert(run, db)
             var own = try RunOwnership.next(of: run.id, key: run.id, db)
             own.adopted = try Self.insert(texts, key: run.id, db)
@@ -35,13 +35,13 @@ extension SQLiteJournal: TransferableRunJournal {
     }
 
     /// Writes down how another machine has ended a run that this record had: its story, as the cluster has kept it.
-    package func note(
+    package func recordRemoteEnd(
         _ run: RunRecord,
-        story: [RecordedEvent],
+        events: [RecordedEvent],
         of term: String,
         until instant: Instant
     ) async throws {
-        let texts = try story.map { (entry: $0, text: try Self.text($0.event)) }
+        let texts = try events.map { (entry: $0, text: try Self.text($0.event)) }
         try await write { db in
             let known = try RunOwnership.all(of: run.id, db)
             if known.contains(where: { $0.id == term }) { return }

@@ -23,7 +23,7 @@ extension SQLiteJournal: RunJournal {
         )
     }
 
-    package func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {
+    package func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {
         let text = try Self.text(effect)
         try await write { [file] db in
             try Self.require(run, db, file)
@@ -38,8 +38,8 @@ extension SQLiteJournal: RunJournal {
         let text = try Self.text(event)
         try await write { [file] db in
             try Self.require(run, db, file)
-            var sealing = try EventRowWriter(after: run, db)
-            try sealing.insert(
+            var writer = try EventRowWriter(after: run, db)
+            try writer.insert(
                 text,
                 kind: Self.kind(in: text),
                 node: event.node,
@@ -51,7 +51,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func observe(_ samples: [RunHealthSample], run: String) async throws {
+    package func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
         if samples.isEmpty { return }
         try await writeUnsynced { [file] db in
             try Self.require(run, db, file)
@@ -64,7 +64,7 @@ extension SQLiteJournal: RunJournal {
         try await read { db in
             // The terms of other machines stand under keys of their own.
             let sql = """
-                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownTerms)) AS own ON own.key = runs.id
+                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
                 WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
                 ORDER BY own.number IS NULL, own.number DESC, started_at DESC, id DESC
                 """
@@ -75,7 +75,7 @@ extension SQLiteJournal: RunJournal {
     package func lastRun() async throws -> RunRecord? {
         try await read { db in
             let sql = """
-                SELECT runs.* FROM runs JOIN (\(Self.ownTerms)) AS own ON own.key = runs.id
+                SELECT runs.* FROM runs JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
                 ORDER BY own.number DESC LIMIT 1
                 """
             return try Row.fetchOne(db, sql: sql).map(Self.run)
@@ -83,20 +83,20 @@ extension SQLiteJournal: RunJournal {
     }
 
     /// This record's present terms, with their numbers. These tell what came last, whatever the clock said at the time.
-    private static let ownTerms = """
+    private static let ownOwnerships = """
         SELECT terms.key, CAST(substr(terms.id, length(records.id) + 2) AS INTEGER) AS number
         FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE is_own AND terms.key = terms.run
         """
 
     /// As this record goes on with the run; where it is open for reading, as all machines that had it tell.
     package func events(of run: String) async throws -> [RecordedEvent] {
-        if isReader { return try await story(of: run) }
+        if isReadOnly { return try await fullHistory(of: run) }
         return try await read { [file] db in
             try Self.isOwn(run, db) ? Self.events(under: run, after: 0, db, file) : Self.story(of: run, db, file)
         }
     }
 
-    package func story(of run: String) async throws -> [RecordedEvent] {
+    package func fullHistory(of run: String) async throws -> [RecordedEvent] {
         try await read { [file] db in try Self.story(of: run, db, file) }
     }
 
@@ -112,10 +112,10 @@ extension SQLiteJournal: RunJournal {
             let marks = names.map { $0.map { _ in "?" }.joined(separator: ", ") }
             let choice = marks.map { "AND kind = 'workload' AND subject IN (\($0))" } ?? ""
             let sql = "SELECT * FROM samples WHERE run = ? AND at <= ? \(choice) ORDER BY sequence"
-            let succession = try RunOwnershipChain(of: run, db)
-            return try (succession.retold + succession.parts).flatMap { part in
-                let place: StatementArguments = [part.key, part.until ?? .max]
-                return try Row.fetchAll(db, sql: sql, arguments: place + StatementArguments(names ?? [])).map { row in
+            let chain = try RunOwnershipChain(of: run, db)
+            return try (chain.sampleOnlyParts + chain.parts).flatMap { part in
+                let bounds: StatementArguments = [part.key, part.until ?? .max]
+                return try Row.fetchAll(db, sql: sql, arguments: bounds + StatementArguments(names ?? [])).map { row in
                     guard let sample = HealthSampleRow.sample(row) else {
                         throw HistoryError.unreadable(file: file, run: run, sequence: row["sequence"])
                     }
@@ -142,7 +142,7 @@ extension SQLiteJournal: RunJournal {
         let sql = "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? ORDER BY sequence"
         var previous: Int64 = 0
         return try Row.fetchAll(db, sql: sql, arguments: [key]).compactMap { row in
-            previous = try checkedSeal(of: row, after: previous, key, file)
+            previous = try verifiedChecksum(of: row, after: previous, key, file)
             guard row["sequence"] > first else { return nil }
             return RecordedEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
         }
@@ -233,11 +233,11 @@ extension SQLiteJournal {
     }
 
     /// The row's seal, or 0 where an earlier release has written the row.
-    static func checkedSeal(of row: Row, after previous: Int64, _ run: String, _ file: String) throws -> Int64 {
+    static func verifiedChecksum(of row: Row, after previous: Int64, _ run: String, _ file: String) throws -> Int64 {
         guard let seal = row["seal"] as Int64? else { return 0 }
         let sequence: Int64 = row["sequence"]
         guard seal == RowChecksum.of(sequence: sequence, at: row["at"], text: row["body"], after: previous) else {
-            throw HistoryError.broken(file: file, run: run, sequence: sequence)
+            throw HistoryError.checksumMismatch(file: file, run: run, sequence: sequence)
         }
         return seal
     }

@@ -20,16 +20,16 @@ package final class SQLiteJournal: Sendable {
         self.reserve = reserve
     }
 
-    var isReader: Bool { reserve == nil }
+    var isReadOnly: Bool { reserve == nil }
 
     /// Opens the file for writing; makes it, and its folder, where they are missing.
     package static func open(path: String) throws(HistoryError) -> SQLiteJournal {
         try StateFile.prepare(path)
         let reserve = JournalDiskSpaceReserveFile(for: path)
-        return try guarded(path) {
+        return try mappingErrors(path) {
             do {
                 return try open(path, reserve)
-            } catch let error as DatabaseError where error.mayLackRoom && reserve.release() {
+            } catch let error as DatabaseError where error.mayBeDiskFull && reserve.release() {
                 DebugLog.dropped(error)
                 return try open(path, reserve)
             }
@@ -56,7 +56,7 @@ package final class SQLiteJournal: Sendable {
     /// One of an earlier release is read from a copy in memory that has the tables of this one.
     package static func openForReading(path: String) throws(HistoryError) -> SQLiteJournal {
         guard StateFile.exists(path) else { throw .noRuns(file: path) }
-        return try guarded(path) {
+        return try mappingErrors(path) {
             let queue = try ReadOnlySQLite.open(path, configuration())
             let isReady = try queue.read { db in
                 try JournalSchema.check(db, file: path)
@@ -74,7 +74,7 @@ package final class SQLiteJournal: Sendable {
 
     /// Ends the use of the file; what was recorded is in it whether this is called or not.
     package func close() throws(HistoryError) {
-        try Self.guarded(file) { try database.close() }
+        try Self.mappingErrors(file) { try database.close() }
     }
 
     /// Whether any run was ever written down.
@@ -123,9 +123,9 @@ extension SQLiteJournal {
             try await database.writeWithoutTransaction { [reserve] db in
                 do {
                     try transaction(db)
-                } catch let error as DatabaseError where error.mayLackRoom && reserve?.release() == true {
+                } catch let error as DatabaseError where error.mayBeDiskFull && reserve?.release() == true {
                     DebugLog.dropped(error)
-                    try Self.saveRoom(db)
+                    try Self.limitLogGrowth(db)
                     try transaction(db)
                 }
                 if let reserve, reserve.isSpent { reserve.fill() }
@@ -136,14 +136,14 @@ extension SQLiteJournal {
     }
 
     /// Merges the log early from now on, so that it is written over in place of growing.
-    private static func saveRoom(_ db: Database) throws {
+    private static func limitLogGrowth(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_autocheckpoint = 16")
         // It fails where another process reads, or the file would grow: the next one may do better.
         tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 
     /// Whether the disk has no room for the reserve. What happens next still fits, but no long work.
-    package var isShortOfRoom: Bool { reserve?.isSpent ?? false }
+    package var isLowOnSpace: Bool { reserve?.isSpent ?? false }
 
     func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws -> Value {
         do {
@@ -153,7 +153,7 @@ extension SQLiteJournal {
         }
     }
 
-    private static func guarded<Value>(_ file: String, _ body: () throws -> Value) throws(HistoryError) -> Value {
+    private static func mappingErrors<Value>(_ file: String, _ body: () throws -> Value) throws(HistoryError) -> Value {
         do {
             return try body()
         } catch let error as HistoryError {

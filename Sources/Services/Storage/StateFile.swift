@@ -39,7 +39,7 @@ enum StateFile {
     }
 
     /// What this program keeps in a state folder begins so.
-    private static let names = [
+    private static let ownPrefixes = [
         "journal.", "drains.", "observations.", "cluster", "origin.json", "agent", "maintenance",
     ]
 
@@ -48,7 +48,7 @@ enum StateFile {
         var status = stat()
         guard stat(folder, &status) == 0, status.st_mode & 0o077 != 0 else { return }
         let entries = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []
-        let isOwn = entries.allSatisfy { entry in names.contains { entry.hasPrefix($0) } }
+        let isOwn = entries.allSatisfy { entry in ownPrefixes.contains { entry.hasPrefix($0) } }
         if isOwn, chmod(folder, 0o700) == 0 { return }
         guard status.st_mode & 0o002 != 0, status.st_mode & S_ISVTX == 0 else { return }
         throw .cannotOpen(file: path, reason: "every user may replace files in \(folder): run chmod o-w \(folder)")

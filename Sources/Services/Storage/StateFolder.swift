@@ -19,7 +19,7 @@ package enum StateFolder {
     private static let drains = "drains.sqlite"
     private static let observations = "observations.sqlite"
     /// Holds the cluster's identity.
-    private static let mark = "cluster"
+    private static let identityFile = "cluster"
 
     /// The file for drains by hand; they are no runs that another one could take up.
     package static func drains(state: String?, cluster: ClusterName) throws -> String {
@@ -55,23 +55,23 @@ package enum StateFolder {
     /// Writes down whose runs the folder has, where nobody has yet.
     package static func claim(_ file: String, for identity: String?) throws {
         // Earlier releases let others read it.
-        chmod("\(folder(of: file))/\(mark)", 0o600)
+        chmod("\(folder(of: file))/\(identityFile)", 0o600)
         guard let identity, self.identity(of: folder(of: file)) == nil else { return }
-        try write(Data((identity + "\n").utf8), as: mark, beside: file)
+        try write(Data((identity + "\n").utf8), as: identityFile, beside: file)
     }
 
     /// Writes a file that only its owner may read, whole or not at all.
     package static func write(_ data: Data, as name: String, beside file: String) throws {
-        let place = "\(folder(of: file))/\(name)"
-        let next = "\(place).\(ProcessInfo.processInfo.processIdentifier)"
+        let path = "\(folder(of: file))/\(name)"
+        let next = "\(path).\(ProcessInfo.processInfo.processIdentifier)"
         let isMade = FileManager.default.createFile(
             atPath: next,
             contents: data,
             attributes: [.posixPermissions: 0o600]
         )
-        guard isMade, rename(next, place) == 0 else {
+        guard isMade, rename(next, path) == 0 else {
             unlink(next)
-            throw HistoryError.cannotOpen(file: place, reason: "it cannot be written")
+            throw HistoryError.cannotOpen(file: path, reason: "it cannot be written")
         }
     }
 
@@ -84,7 +84,7 @@ package enum StateFolder {
     }
 
     package static func identity(of folder: String) -> String? {
-        let text = tryOrLog { try String(contentsOfFile: "\(folder)/\(mark)", encoding: .utf8) }
+        let text = tryOrLog { try String(contentsOfFile: "\(folder)/\(identityFile)", encoding: .utf8) }
         return text?.split(separator: "\n").first.map(String.init)
     }
 
@@ -110,7 +110,7 @@ package enum StateFolder {
         }
         guard let only = names.first else {
             throw UserError(
-                "no run is recorded in \(root): run one first, or name another folder with --state-dir\(elsewhere)"
+                "no run is recorded in \(root): run one first, or name another folder with --state-dir\(otherHomeHint)"
             )
         }
         if names.count > 1 {
@@ -141,7 +141,7 @@ package enum StateFolder {
     private static func recorded(in folder: String, _ fix: String) throws -> String {
         let files = [journal, drains, observations].map { "\(folder)/\($0)" }
         if files.contains(where: FileManager.default.fileExists) { return files[0] }
-        throw UserError("nothing is recorded in \(folder): \(fix)\(elsewhere)")
+        throw UserError("nothing is recorded in \(folder): \(fix)\(otherHomeHint)")
     }
 
     /// - Throws: where no run was ever recorded in the file.
@@ -149,13 +149,13 @@ package enum StateFolder {
         guard FileManager.default.fileExists(atPath: file) else {
             throw UserError(
                 "no run is recorded in \(file): begin one with `evenkeel run PLAN`, or name the --state-dir and --config "
-                    + "that it was begun with\(elsewhere)"
+                    + "that it was begun with\(otherHomeHint)"
             )
         }
     }
 
     /// Where the account's own home has records, and `$HOME` names another one, as with sudo and in containers.
-    private static var elsewhere: String {
+    private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
         guard other != root, ProcessInfo.processInfo.environment["XDG_STATE_HOME"] == nil,

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// The way to the API breaks under a drain, and another one leads on.
-    @Suite(.wholeLab) struct APIRouteFailoverTests {
+    @Suite(.resetsLab) struct APIRouteFailoverTests {
         @Test func `a drain goes on with the other API server when the one it speaks to is killed`() async throws {
             let lab = try LabCluster.required()
             let other = try await lab.startAnotherAPIServer(port: 6444)
@@ -16,8 +16,8 @@ extension Conformance {
             let outcome = try await drain.run { _ in kill(other, SIGKILL) }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
-            #expect(try await lab.podsThatMove(on: "node-5").isEmpty)
+            #expect(outcome.violations.isEmpty)
+            #expect(try await lab.evictablePods(on: "node-5").isEmpty)
         }
 
         @Test func `a drain through a node's SSH outlives a restart of that sshd, and of the API server behind it`()
@@ -38,8 +38,8 @@ extension Conformance {
             }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
-            #expect(try await lab.podsThatMove(on: "node-6").isEmpty)
+            #expect(outcome.violations.isEmpty)
+            #expect(try await lab.evictablePods(on: "node-6").isEmpty)
         }
     }
 }

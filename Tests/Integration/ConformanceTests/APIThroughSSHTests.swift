@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// The API behind a jump host and a control-plane node, seen from a machine that reaches nothing but the jump host.
-    @Suite(.wholeLab) struct APIThroughSSHTests {
+    @Suite(.resetsLab) struct APIThroughSSHTests {
         /// The operator's machine.
         private struct IsolatedMachine {
             let lab: LabCluster
@@ -58,13 +58,13 @@ extension Conformance {
         {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                let there = try IsolatedMachine(lab, scratch)
-                let direct = try await there.run("curl", ["--insecure", "--max-time", "5", "\(lab.server)/readyz"])
+                let machine = try IsolatedMachine(lab, scratch)
+                let direct = try await machine.run("curl", ["--insecure", "--max-time", "5", "\(lab.server)/readyz"])
                 try #require(direct.status != 0, "the API can be reached from the operator's machine")
                 let marks = scratch.path("marks")
                 try FileManager.default.createDirectory(atPath: marks, withIntermediateDirectories: true)
                 let playbook = try lab.writePlaybook(in: scratch, marks: marks)
-                let plan = try await there.evenkeel(
+                let plan = try await machine.evenkeel(
                     "plan",
                     "service",
                     "--playbook",
@@ -82,7 +82,7 @@ extension Conformance {
                 try #require(planned.contains("node-1") && planned.count > 1, "\(planned)")
                 let file = try scratch.write("plan.json", plan.output)
 
-                let run = try await there.evenkeel("run", file, "--state-dir", scratch.path("state"))
+                let run = try await machine.evenkeel("run", file, "--state-dir", scratch.path("state"))
                 try #require(run.status == 0, "run: \(run.errors)\(run.output)")
                 let marked = try FileManager.default.contentsOfDirectory(atPath: marks)
                 #expect(marked.sorted() == planned.sorted())
@@ -90,16 +90,16 @@ extension Conformance {
                     let lines = try String(contentsOfFile: "\(marks)/\(node)", encoding: .utf8).split(separator: "\n")
                     #expect(lines.count == 1, "\(node)")
                 }
-                let lock = try await there.evenkeel("lock", "show")
+                let lock = try await machine.evenkeel("lock", "show")
                 #expect(lock.output == "no run is active on this cluster\n", "\(lock.errors)")
-                #expect(try there.copiesOfCredentials() == [])
+                #expect(try machine.copiesOfCredentials() == [])
             }
         }
 
         @Test func `what stands in the way is told in one line`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                let there = try IsolatedMachine(lab, scratch)
+                let machine = try IsolatedMachine(lab, scratch)
                 let settings = try scratch.text("evenkeel.yaml")
                 let cases = [
                     (lab.kubeconfig("admin"), lab.path("nothing"), "node-1: there is no \(lab.path("nothing"))"),
@@ -111,7 +111,7 @@ extension Conformance {
                 ]
                 for (right, wrong, line) in cases {
                     try scratch.write("evenkeel.yaml", settings.replacing(right, with: wrong))
-                    let result = try await there.evenkeel("lock", "show")
+                    let result = try await machine.evenkeel("lock", "show")
                     #expect(result.status == 1)
                     #expect(result.errors.contains(line), "\(result.errors)")
                     #expect(result.errors.split(separator: "\n").count == 1, "\(result.errors)")

@@ -39,10 +39,10 @@ final class AdmissionWebhook: Sendable {
                     try await body(webhook)
                 }
             } catch {
-                await lab.forgetWebhook()
+                await lab.removeWebhook()
                 throw error
             }
-            await lab.forgetWebhook()
+            await lab.removeWebhook()
         }
     }
 
@@ -72,7 +72,7 @@ final class AdmissionWebhook: Sendable {
 
 extension LabCluster {
     /// Whether or not there is one.
-    func forgetWebhook() async {
+    func removeWebhook() async {
         try? await remove("\(AdmissionWebhook.resource)/guard")
     }
 }

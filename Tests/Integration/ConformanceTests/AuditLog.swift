@@ -72,11 +72,11 @@ struct AuditLog: Sendable {
     }
 
     /// What is wrong with a user's evictions, and with deletions beside them.
-    func faults(of user: User, in seen: ClusterRecording) throws -> [String] {
+    func violations(of user: User, in seen: ClusterRecording) throws -> [String] {
         let requests = try requests(of: user)
         let evicted = requests.filter { $0.resource == "pods/eviction" && $0.code == 201 }.map(\.object)
         let deleted = requests.filter { $0.verb.hasPrefix("delete") && $0.resource == "pods" }
-        return EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user)).faults
+        return EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user)).violations
             + deleted.map { "\($0.object) was deleted past its budget" }
     }
 }

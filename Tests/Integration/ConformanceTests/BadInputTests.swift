@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// What cannot work is said in one line, and leaves the cluster as it was.
-    @Suite(.wholeLab) struct BadInputTests {
+    @Suite(.resetsLab) struct BadInputTests {
         enum BrokenKubeconfig: String, CaseIterable, Sendable {
             case missing
             case withoutCurrentContext

@@ -11,7 +11,7 @@ struct ChildProcessCommand: Sendable {
 
     /// Held while a child and its pipes are made. Foundation notices a child's end by a socket that only the child holds;
     /// another one born at the same moment may inherit it, and the first would seem to run as long as the second.
-    static let launching = Mutex(())
+    static let launchLock = Mutex(())
 
     let executable: String
     let arguments: [String]
@@ -37,7 +37,7 @@ struct ChildProcessCommand: Sendable {
                 try await withCheckedThrowingContinuation { continuation in
                     process.terminationHandler = { continuation.resume(returning: $0.terminationStatus) }
                     do {
-                        try Self.launching.withLock { _ in try process.run() }
+                        try Self.launchLock.withLock { _ in try process.run() }
                         // What was cancelled before there was a process.
                         if Task.isCancelled { kill(process.processIdentifier, SIGKILL) }
                     } catch {

@@ -44,7 +44,7 @@ struct ClusterRecording: Sendable {
     /// What workloads ask for, by `NAMESPACE/NAME`.
     let replicas: [String: Int]
     let budgets: [ObservedPDB]
-    private(set) var moments: [TimedEvent] = []
+    private(set) var events: [TimedEvent] = []
     /// The pods as last seen, by their UID.
     private(set) var lastPods: [String: ObservedPod]
     /// What each gap in the watches was; what went on during it is unknown.
@@ -68,7 +68,7 @@ struct ClusterRecording: Sendable {
     }
 
     mutating func add(_ event: Event, at time: ContinuousClock.Instant, revision: Int = 0) {
-        moments.append(TimedEvent(time: time, revision: revision, event: event))
+        events.append(TimedEvent(time: time, revision: revision, event: event))
         Self.apply(event, to: &lastPods)
     }
 
@@ -99,7 +99,7 @@ extension ClusterRecording {
     }
 
     /// The workloads of which pods are missing, and how many are ready; more than are wanted are no fault.
-    var shortcomings: [String] {
+    var degradedWorkloads: [String] {
         replicas.sorted { $0.key < $1.key }.compactMap { workload, wanted in
             let ready = lastPods.values.count { $0.workload == workload && $0.ready && !$0.terminating }
             return ready < wanted ? "\(workload) has \(ready) of \(wanted)" : nil
@@ -124,7 +124,7 @@ extension ClusterRecording {
 
     /// The turns of a node between schedulable and cordoned, the first one as it was found.
     func cordons(of node: String) -> [Bool] {
-        let later = moments.compactMap { moment in
+        let later = events.compactMap { moment in
             if case .node(let fact) = moment.event { fact } else { nil }
         }
         return (nodes + later).filter { $0.name == node }.map(\.cordoned).reduce(into: []) { turns, cordoned in
@@ -133,10 +133,10 @@ extension ClusterRecording {
     }
 
     /// The most nodes that were cordoned at the same time.
-    var mostCordoned: Int {
+    var maxCordoned: Int {
         var cordoned = Set(nodes.filter(\.cordoned).map(\.name))
         var most = cordoned.count
-        for case .node(let node) in moments.map(\.event) {
+        for case .node(let node) in events.map(\.event) {
             if node.cordoned { cordoned.insert(node.name) } else { cordoned.remove(node.name) }
             most = max(most, cordoned.count)
         }
@@ -146,7 +146,7 @@ extension ClusterRecording {
     /// The UIDs of the pods that were told to go.
     var ended: Set<String> {
         var ended: Set<String> = []
-        for case .pod(let pod) in moments.map(\.event) where pod.terminating { ended.insert(pod.uid) }
+        for case .pod(let pod) in events.map(\.event) where pod.terminating { ended.insert(pod.uid) }
         return ended
     }
 
@@ -154,7 +154,7 @@ extension ClusterRecording {
     private func podStates() -> [(time: ContinuousClock.Instant, pods: [String: ObservedPod])] {
         var pods = Dictionary(uniqueKeysWithValues: pods.map { ($0.uid, $0) })
         var states = [(start, pods)]
-        for moment in moments {
+        for moment in events {
             switch moment.event {
             case .node, .budget, .replicas: continue
             case .pod, .podGone: Self.apply(moment.event, to: &pods)

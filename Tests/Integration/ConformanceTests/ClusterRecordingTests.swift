@@ -96,7 +96,7 @@ struct ClusterRecordingTests {
             then: [(1, try node(false)), (2, try node(true)), (3, try node(true)), (4, try node(false))]
         )
         #expect(seen.cordons(of: "n") == [false, true, false])
-        #expect(seen.mostCordoned == 1)
+        #expect(seen.maxCordoned == 1)
     }
 
     @Test func `a pod ends once, however often it is seen to`() {

@@ -4,7 +4,7 @@ import Testing
 
 extension Conformance {
     /// The main job, with all that can come in its way in one night.
-    @Suite(.wholeLab) struct CombinedFaultTests {
+    @Suite(.resetsLab) struct CombinedFaultTests {
         /// As a user whose rights come from RBAC: an API server that starts refuses it for a moment.
         private static let user = "powerless"
 
@@ -13,41 +13,41 @@ extension Conformance {
             try await TestTempFolder.with { scratch in
                 try await RBACTests().withRights(on: lab) {
                     let nodes = ["node-1", "node-3", "node-6", "node-7"]
-                    let campaign = try await KillableRun(lab, nodes, scratch, width: 1)
-                    let killed = try await campaign.begin(state: "a", with: Self.user) { $0.contains(": drained") }
+                    let run = try await KillableRun(lab, nodes, scratch, width: 1)
+                    let killed = try await run.begin(state: "a", with: Self.user) { $0.contains(": drained") }
                     try #require(killed.wasKilled, "\(killed.errors)")
 
                     // The first machine stands still after its first node, and lives.
-                    let still = Mutex<LabProcess?>(nil)
-                    async let first = campaign.resume(state: "a", with: Self.user) { line in
-                        guard line.contains("back in service"), still.withLock({ $0 == nil }) else { return false }
+                    let paused = Mutex<LabProcess?>(nil)
+                    async let first = run.resume(state: "a", with: Self.user) { line in
+                        guard line.contains("back in service"), paused.withLock({ $0 == nil }) else { return false }
                         let process = try? LabProcess.named("evenkeel")
                         process?.signal(SIGSTOP)
-                        still.withLock { $0 = process }
+                        paused.withLock { $0 = process }
                         return false
                     }
                     try await lab.until("the first machine stands still") { _ in
-                        still.withLock { $0 == nil ? ["its process"] : [] }
+                        paused.withLock { $0 == nil ? ["its process"] : [] }
                     }
-                    async let second = campaign.resume(["--from-cluster"], state: "b", with: Self.user)
-                    try await giveBackOne(on: lab)
+                    async let second = run.resume(["--from-cluster"], state: "b", with: Self.user)
+                    try await uncordonFirstNode(on: lab)
                     let server = try LabProcess.named("kube-apiserver")
                     server.signal(SIGKILL)
                     try await server.startAgain(after: .seconds(5))
                     let end = try await second
                     #expect(end.status == 0, "\(end.errors)")
 
-                    still.withLock { $0?.signal(SIGCONT) }
+                    paused.withLock { $0?.signal(SIGCONT) }
                     let late = try await first
                     #expect(late.status == 1, "\(late.errors)")
                     #expect(late.errors.contains("this run stopped at once") || late.errors.contains("was taken over"))
-                    try await campaign.expectDoneOnce()
+                    try await run.expectDoneOnce()
                 }
             }
         }
 
         /// A colleague uncordons whichever node the second machine takes out first.
-        private func giveBackOne(on lab: LabCluster) async throws {
+        private func uncordonFirstNode(on lab: LabCluster) async throws {
             let before = Set(try await lab.cordonedNodes())
             var out: String?
             try await lab.until("the second machine has a node out") { lab in

@@ -3,18 +3,18 @@ import Testing
 
 extension Conformance {
     /// Colleagues who work on the same cluster while a campaign is on its way.
-    @Suite(.wholeLab) struct ConcurrentUserTests {
+    @Suite(.resetsLab) struct ConcurrentUserTests {
         /// Each has another one of its zone and pool, so that its pods find a place whoever else is gone.
         private static let nodes = ["node-4", "node-5", "node-6"]
 
         @Test func `a later node that a colleague cordons is passed by and named, and stays theirs`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                let campaign = try await KillableRun(lab, Self.nodes, scratch)
-                async let life = campaign.begin(state: "a") { _ in false }
+                let run = try await KillableRun(lab, Self.nodes, scratch)
+                async let process = run.begin(state: "a") { _ in false }
                 let theirs = try await laterNode(lab)
                 try await lab.cordon(theirs, true)
-                let end = try await life
+                let end = try await process
                 #expect(end.status == 0, "\(end.errors)")
                 #expect(end.errors.contains("\(theirs): skipped: was cordoned by somebody else"), "\(end.errors)")
                 #expect(try await lab.cordonedNodes() == [theirs])
@@ -29,15 +29,15 @@ extension Conformance {
             let apart = "/apis/apps/v1/namespaces/rules/deployments/apart/scale"
             try await lab.patch(apart, #"{"spec":{"replicas":3}}"#)
             try await TestTempFolder.with { scratch in
-                let campaign = try await KillableRun(lab, Self.nodes, scratch, width: 1)
-                async let life = campaign.begin(state: "a") { _ in false }
+                let run = try await KillableRun(lab, Self.nodes, scratch, width: 1)
+                async let process = run.begin(state: "a") { _ in false }
                 let theirs = try await laterNode(lab)
                 try await lab.remove("/api/v1/nodes/\(theirs)")
-                let end = try await life
+                let end = try await process
                 try await lab.registerMissingNodes()
                 #expect(end.status == 0, "\(end.errors)")
                 #expect(end.errors.contains("\(theirs): skipped: is no longer in the cluster"), "\(end.errors)")
-                try await campaign.expectDoneOnce(but: [theirs])
+                try await run.expectDoneOnce(but: [theirs])
             }
             try await lab.patch(apart, #"{"spec":{"replicas":4}}"#)
         }

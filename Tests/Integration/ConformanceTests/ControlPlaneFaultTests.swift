@@ -4,7 +4,7 @@ import Testing
 extension Conformance {
     /// What goes wrong in a control plane while a node is drained: no budget breaks, nothing is forgotten, and each ends in
     /// the state that `docs/nodes.md` describes.
-    @Suite(.wholeLab) struct ControlPlaneFaultTests {
+    @Suite(.resetsLab) struct ControlPlaneFaultTests {
         @Test(arguments: [("etcd", 40), ("kube-controller-manager", 20), ("kube-scheduler", 10)])
         func `a server that stands still for a while delays a drain and breaks nothing`(
             server: String,
@@ -18,7 +18,7 @@ extension Conformance {
                 try await process.whileStopped { try await ContinuousClock().sleep(for: .seconds(seconds)) }
             }
             // While etcd stands still kubelets cannot report, and their pods count as not ready: that is no eviction's doing.
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
             // Done, or given up in good order with the node given back.
             let (status, errors) = (outcome.result.status, outcome.result.errors)
             #expect(status == 0 && outcome.isCordoned || status == 4 && !outcome.isCordoned, "\(errors)")
@@ -33,8 +33,8 @@ extension Conformance {
             }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
-            #expect(try await lab.podsThatMove(on: "node-3").isEmpty)
+            #expect(outcome.violations.isEmpty)
+            #expect(try await lab.evictablePods(on: "node-3").isEmpty)
         }
 
         @Test func `a drain whose lease is taken stops at once and says by whom`() async throws {
@@ -47,7 +47,7 @@ extension Conformance {
             if outcome.result.status == 1 {
                 #expect(outcome.result.errors.contains("run-thief"), "\(outcome.result.errors)")
             }
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
         }
 
         @Test func `budgets that become tight for a while hold a drain up, and no longer`() async throws {
@@ -68,7 +68,7 @@ extension Conformance {
             }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
         }
 
         /// One field of a budget as JSON.
@@ -93,7 +93,7 @@ extension Conformance {
             let outcome = try await DrainWithInjectedFault(of: "node-7", on: lab).run { _ in try await scale(by: 1) }
             try await scale(by: 0)
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
         }
 
         @Test func `connections that are cut again and again do not keep a drain from its end`() async throws {
@@ -106,8 +106,8 @@ extension Conformance {
             }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
-            #expect(try await lab.podsThatMove(on: "node-3").isEmpty)
+            #expect(outcome.violations.isEmpty)
+            #expect(try await lab.evictablePods(on: "node-3").isEmpty)
         }
 
         /// The run's picture of the cluster stays as it was, while others move pods and workloads.
@@ -115,7 +115,7 @@ extension Conformance {
             let lab = try LabCluster.required()
             let outcome = try await DrainWithInjectedFault(of: "node-6", on: lab).run { relay in
                 relay.freeze()
-                for pod in try await lab.podsThatMove(on: "node-6").prefix(2) {
+                for pod in try await lab.evictablePods(on: "node-6").prefix(2) {
                     _ = try await lab.request("DELETE", "/api/v1/namespaces/\(pod.place)")
                 }
                 try? await ContinuousClock().sleep(for: .seconds(6))
@@ -123,7 +123,7 @@ extension Conformance {
             }
             #expect(outcome.result.status == 0, "\(outcome.result.errors)")
             #expect(outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
         }
 
         @Test func `a node whose heartbeat stops is given back, and its pods are named`() async throws {
@@ -139,7 +139,7 @@ extension Conformance {
             #expect(outcome.result.status == 4, "\(outcome.result.errors)")
             #expect(outcome.result.errors.contains("kubelet does not report"), "\(outcome.result.errors)")
             #expect(!outcome.isCordoned)
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
         }
     }
 }
@@ -149,7 +149,7 @@ struct DrainWithInjectedFault {
     struct FaultDrainOutcome {
         let result: ChildProcessCommand.Result
         /// Evictions that a budget did not allow, and deletions beside them.
-        let faults: [String]
+        let violations: [String]
         let isCordoned: Bool
     }
 
@@ -170,8 +170,10 @@ struct DrainWithInjectedFault {
     }
 
     /// - Parameter whole: whether all workloads must be whole again in the end.
-    func run(whole: Bool = true, _ harm: (InterruptibleTCPRelay) async throws -> Void) async throws -> FaultDrainOutcome
-    {
+    func run(
+        whole: Bool = true,
+        _ injectFault: (InterruptibleTCPRelay) async throws -> Void
+    ) async throws -> FaultDrainOutcome {
         try await TestTempFolder.with { scratch in
             try await InterruptibleTCPRelay.with(to: lab.port) { relay in
                 let evenkeel = try EvenkeelExecutable()
@@ -181,14 +183,14 @@ struct DrainWithInjectedFault {
                 let seen = try await IndependentClusterObserver.watching(lab) { observer in
                     async let drained = evenkeel.run(["drain", node] + options)
                     try await observer.wait("\(node) is cordoned") { $0.cordons(of: node).contains(true) }
-                    try await harm(relay)
+                    try await injectFault(relay)
                     result = try await drained
-                    if whole { try await observer.waitUntilWhole() }
+                    if whole { try await observer.waitUntilWorkloadsReady() }
                 }
                 let object = try await lab.request("GET", "/api/v1/nodes/\(node)")
                 return FaultDrainOutcome(
                     result: try #require(result),
-                    faults: try audit.faults(of: .token, in: seen),
+                    violations: try audit.violations(of: .token, in: seen),
                     isCordoned: object.object("spec").flag("unschedulable")
                 )
             }
@@ -198,7 +200,7 @@ struct DrainWithInjectedFault {
 
 extension LabCluster {
     /// Pods of the node that a drain moves, with their places as `shop/pods/web-1`.
-    func podsThatMove(on node: String) async throws -> [(name: String, place: String)] {
+    func evictablePods(on node: String) async throws -> [(name: String, place: String)] {
         let pods = try await request("GET", "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)").objects("items")
         return pods.filter { pod in
             pod.object("metadata").objects("ownerReferences").first?.string("kind") != "DaemonSet"

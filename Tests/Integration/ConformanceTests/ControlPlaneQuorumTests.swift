@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// A control plane of three nodes, each with a member of etcd, which the API server itself depends on.
-    @Suite(.enabled(if: LabCluster.hasQuorum, "start the lab with --members 3"), .wholeLab)
+    @Suite(.enabled(if: LabCluster.hasQuorum, "start the lab with --members 3"), .resetsLab)
     struct ControlPlaneQuorumTests {
         private static let nodes = ["node-1", "node-2", "node-3"]
 
@@ -13,19 +13,19 @@ extension Conformance {
             let lab = try LabCluster.required()
             let member = try LabProcess.etcd(of: "node-3")
             try await TestTempFolder.with { scratch in
-                let campaign = try await KillableRun(lab, Self.nodes, scratch)
+                let run = try await KillableRun(lab, Self.nodes, scratch)
                 member.signal(SIGKILL)
                 // It waits with its first node, for as long as it takes, and is killed in the middle of that.
-                let halted = try await campaign.begin(state: "a", killing: .seconds(5)) { line in
+                let halted = try await run.begin(state: "a", killing: .seconds(5)) { line in
                     line.contains("etcd does not answer on node-3")
                 }
                 #expect(halted.wasKilled, "\(halted.errors)")
                 // The third member's own node may leave: it takes nobody's vote along.
                 #expect(try await lab.cordonedNodes().allSatisfy { $0 == "node-3" })
                 try await member.startAgain(after: .zero)
-                let end = try await campaign.resume(state: "a")
+                let end = try await run.resume(state: "a")
                 #expect(end.status == 0, "\(end.errors)")
-                try await campaign.expectDoneOnce()
+                try await run.expectDoneOnce()
             }
         }
     }

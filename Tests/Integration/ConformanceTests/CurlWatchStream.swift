@@ -18,7 +18,7 @@ struct CurlWatchStream: ~Copyable {
         process.standardInput = FileHandle.nullDevice
         // Whoever reads the tests' output waits for all who could still write to it.
         process.standardError = FileHandle.nullDevice
-        let pipe = try ChildProcessCommand.launching.withLock { _ in
+        let pipe = try ChildProcessCommand.launchLock.withLock { _ in
             let pipe = Pipe()
             process.standardOutput = pipe
             try process.run()

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// An operator of databases, which keeps the eviction of a primary at zero and hands its role over once the node is cordoned.
-    @Suite(.wholeLab) struct DatabaseOperatorTests {
+    @Suite(.resetsLab) struct DatabaseOperatorTests {
         private static let namespace = "random-operator"
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
         private static let role = "cnpg.io/instanceRole"
@@ -25,7 +25,7 @@ extension Conformance {
                 let still = try await lab.request("GET", "\(Self.pods)/pg-0").object("metadata")
                 #expect(still.string("uid") == primary.object("metadata").string("uid"))
                 #expect(!still.has("deletionTimestamp"))
-                try await give(["pg-0": "replica", "pg-1": "primary"], on: lab)
+                try await assignRoles(["pg-0": "replica", "pg-1": "primary"], on: lab)
                 let result = try await drain
                 #expect(result.status == 0, "\(result.errors)")
             }
@@ -33,7 +33,7 @@ extension Conformance {
             #expect(successor.object("spec").string("nodeName") != node)
         }
 
-        private func give(_ roles: [String: String], on lab: LabCluster) async throws {
+        private func assignRoles(_ roles: [String: String], on lab: LabCluster) async throws {
             for (pod, role) in roles.sorted(by: { $0.key < $1.key }) {
                 let labels = JSONObject(["metadata": ["labels": [Self.role: role]]])
                 try await lab.patch("\(Self.pods)/\(pod)", labels.text)
@@ -57,7 +57,7 @@ extension Conformance {
                 let sets = "/apis/apps/v1/namespaces/\(Self.namespace)/statefulsets/pg"
                 return try await lab.request("GET", sets).object("status").integer("readyReplicas") == 2 ? [] : ["pg"]
             }
-            try await give(["pg-0": "primary", "pg-1": "replica"], on: lab)
+            try await assignRoles(["pg-0": "primary", "pg-1": "replica"], on: lab)
             let selector = ["matchLabels": ["cnpg.io/cluster": "pg", Self.role: "primary"]]
             let budget = JSONObject([
                 "metadata": ["name": "pg-primary"], "spec": ["minAvailable": 1, "selector": selector],

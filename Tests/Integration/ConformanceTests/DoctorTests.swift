@@ -2,7 +2,7 @@ import Testing
 
 extension Conformance {
     /// `evenkeel doctor` on a control plane with a real etcd and machines to log in to.
-    @Suite(.wholeLab) struct DoctorTests {
+    @Suite(.resetsLab) struct DoctorTests {
         @Test func `it finds etcd well, and looks at every machine`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in

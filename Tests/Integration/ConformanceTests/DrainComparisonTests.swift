@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// A node with 100 pods under 20 budgets, drained by `evenkeel drain` and by `kubectl drain` on the same cluster.
-    @Suite(.wholeLab, .enabled(if: KubectlComparison.isWanted, "set EVENKEEL_SOAK, and install kubectl"))
+    @Suite(.resetsLab, .enabled(if: KubectlComparison.isEnabled, "set EVENKEEL_SOAK, and install kubectl"))
     struct DrainComparisonTests {
         /// Takes only pods that tolerate its taint, so that few others are in the way.
         private static let node = "node-8"
@@ -38,7 +38,7 @@ extension Conformance {
             _ namespace: String,
             _ command: (TestTempFolder) async throws -> ChildProcessCommand.Result
         ) async throws -> (time: Duration, requests: Int) {
-            try await lab.mend()
+            try await lab.reset()
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(true, node) }
             try await create(namespace, on: lab)
             for node in lab.nodes where node != Self.node { try await lab.setUnschedulable(false, node) }
@@ -47,7 +47,7 @@ extension Conformance {
             let result = try await TestTempFolder.with { try await command($0) }
             let time = start.duration(to: .now)
             #expect(result.status == 0, "\(result.errors)")
-            let left = try await lab.podsThatMove(on: Self.node)
+            let left = try await lab.evictablePods(on: Self.node)
             #expect(left.isEmpty)
             let requests = try audit.requests(of: user)
             try await lab.setUnschedulable(false, Self.node)
@@ -84,7 +84,7 @@ extension Conformance {
 }
 
 private enum KubectlComparison {
-    static var isWanted: Bool {
+    static var isEnabled: Bool {
         let soaks = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
         let path = ProcessInfo.processInfo.environment["PATH"] ?? ""
         return soaks > 0

@@ -1,9 +1,9 @@
 /// Holds one client's evictions against the budgets as they stood when each was granted. The cluster's revisions give the
 /// order, so that no clock and no delay of a watch matters.
 struct EvictionAuditor {
-    private(set) var faults: [String] = []
+    private(set) var violations: [String] = []
     /// How many evictions were looked at.
-    private(set) var judged = 0
+    private(set) var checkedCount = 0
 
     /// Grants that are still to be met with a pod's end.
     private var evicted: [String: Int]
@@ -28,10 +28,10 @@ struct EvictionAuditor {
         pods = Dictionary(seen.pods.map { ($0.uid, $0) }) { first, _ in first }
         budgets = Dictionary(seen.budgets.map { ($0.name, $0) }) { first, _ in first }
         replicas = seen.replicas
-        let ordered = seen.moments.enumerated().sorted {
+        let ordered = seen.events.enumerated().sorted {
             ($0.element.revision, $0.offset) < ($1.element.revision, $1.offset)
         }
-        for moment in ordered.map(\.element) { take(moment.event, at: moment.revision) }
+        for moment in ordered.map(\.element) { apply(moment.event, at: moment.revision) }
         // A StatefulSet's pods have their names again and again, and others may end them too.
         var deleted = deleted.reduce(into: [:]) { $0[$1, default: 0] += 1 }
         for end in ungranted {
@@ -39,23 +39,23 @@ struct EvictionAuditor {
                 deleted[end.pod, default: 0] -= 1
             } else if self.evicted[end.pod, default: 0] > 0 {
                 self.evicted[end.pod, default: 0] -= 1
-                faults.append("\(end.pod) went though \(end.budget) allowed nothing (revision \(end.revision))")
+                violations.append("\(end.pod) went though \(end.budget) allowed nothing (revision \(end.revision))")
             }
         }
     }
 
-    private mutating func take(_ event: ClusterRecording.Event, at revision: Int) {
+    private mutating func apply(_ event: ClusterRecording.Event, at revision: Int) {
         switch event {
         case .node: break
         case .replicas(let workload, let count): replicas[workload] = count
-        case .budget(let budget): take(budget)
+        case .budget(let budget): apply(budget)
         case .podGone(let uid):
             guard let pod = pods.removeValue(forKey: uid) else { return }
             if pod.ready, !pod.terminating { uncounted.insert(pod.workload) }
         case .pod(let pod):
             let before = pods.updateValue(pod, forKey: pod.uid)
             guard let before, before.ready, !before.terminating else { return }
-            if pod.terminating, evicted[pod.id, default: 0] > 0, judge(pod, at: revision) {
+            if pod.terminating, evicted[pod.id, default: 0] > 0, checkTermination(pod, at: revision) {
                 evicted[pod.id, default: 0] -= 1
             } else if pod.terminating || !pod.ready {
                 uncounted.insert(pod.workload)
@@ -63,7 +63,7 @@ struct EvictionAuditor {
         }
     }
 
-    private mutating func take(_ budget: ObservedPDB) {
+    private mutating func apply(_ budget: ObservedPDB) {
         let before = budgets.updateValue(budget, forKey: budget.name)
         let granted = budget.ledger.disrupted.filter { before?.ledger.disrupted[$0.key] != $0.value }.keys
         guard granted.isEmpty else {
@@ -79,9 +79,9 @@ struct EvictionAuditor {
     }
 
     /// Whether the pod's budgets granted its end.
-    private mutating func judge(_ pod: ObservedPod, at revision: Int) -> Bool {
+    private mutating func checkTermination(_ pod: ObservedPod, at revision: Int) -> Bool {
         if gaps.contains(where: { $0.contains(revision) }) { return true }
-        judged += 1
+        checkedCount += 1
         for budget in budgets.values.sorted(by: { $0.name < $1.name }) where budget.workload == pod.workload {
             guard let allowed = grants[budget.name]?.removeValue(forKey: pod.name), allowed > 0 else {
                 ungranted.append((pod.id, budget.name, revision))
@@ -93,7 +93,7 @@ struct EvictionAuditor {
             let desired = min(rule, budget.ledger.desired)
             let left = healthy(pod.workload)
             if left < desired {
-                faults.append(
+                violations.append(
                     "\(pod.id) left \(budget.name) with \(left) healthy pods of \(desired) (revision \(revision))"
                 )
             }

@@ -40,12 +40,12 @@ struct EvictionAuditorTests {
 
     @Test func `an eviction that the budget granted is in order`() {
         let judge = judge([.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)])
-        #expect(judge.faults.isEmpty)
-        #expect(judge.judged == 1)
+        #expect(judge.violations.isEmpty)
+        #expect(judge.checkedCount == 1)
     }
 
     @Test func `a pod that goes without a grant is a fault`() {
-        #expect(judge([Self.pod("a", terminating: true)]).faults.count == 1)
+        #expect(judge([Self.pod("a", terminating: true)]).violations.count == 1)
     }
 
     @Test(arguments: [
@@ -53,7 +53,7 @@ struct EvictionAuditorTests {
     ])
     func `a grant by a budget that allows nothing, or that is not counted, is a fault`(ledger: ObservedPDB.PDBStatus) {
         let changes = [.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]
-        #expect(judge(changes, ledger: ledger).faults.count == 1)
+        #expect(judge(changes, ledger: ledger).violations.count == 1)
     }
 
     @Test func `too few healthy pods are a fault whatever the budget's status says`() {
@@ -67,13 +67,13 @@ struct EvictionAuditorTests {
             ledger: PDBStatus(allowed: 2, healthy: 3, desired: 2),
             evicted: ["shop/a", "shop/b"]
         )
-        #expect(judge.faults == ["shop/a left shop/web with 1 healthy pods of 2 (revision 4)"])
+        #expect(judge.violations == ["shop/a left shop/web with 1 healthy pods of 2 (revision 4)"])
     }
 
     @Test(arguments: [pod("b", ready: false), pod("b", terminating: true), .podGone(uid: "b")])
     func `what others took and the controller has not counted is not the eviction's fault`(loss: ClusterRecording.Event)
     {
-        #expect(judge([loss, .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]).faults.isEmpty)
+        #expect(judge([loss, .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]).violations.isEmpty)
     }
 
     @Test func `what others took counts once the controller knows`() {
@@ -82,7 +82,7 @@ struct EvictionAuditorTests {
             Self.pod("b", ready: false), .budget(Self.budget(counted)), .budget(Self.budget(Self.granted)),
             Self.pod("a", terminating: true),
         ]
-        #expect(judge(changes).faults.count == 1)
+        #expect(judge(changes).violations.count == 1)
     }
 
     @Test func `a workload that asks for less needs less`() {
@@ -91,11 +91,11 @@ struct EvictionAuditorTests {
             .budget(Self.budget(PDBStatus(allowed: 1, healthy: 2, desired: 2))),
             .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true),
         ]
-        #expect(judge(changes).faults.isEmpty)
+        #expect(judge(changes).violations.isEmpty)
     }
 
     @Test func `a pod that another has ended a moment before its eviction is not the eviction's fault`() {
-        #expect(judge([Self.pod("a", terminating: true)], deleted: ["shop/a"]).faults.isEmpty)
+        #expect(judge([Self.pod("a", terminating: true)], deleted: ["shop/a"]).violations.isEmpty)
     }
 
     @Test func `a pod's second end by another's hand is not the eviction's fault`() {
@@ -103,8 +103,8 @@ struct EvictionAuditorTests {
             .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true), .podGone(uid: "a"), Self.pod("a"),
             Self.pod("a", terminating: true),
         ]
-        #expect(judge(changes).faults.isEmpty)
-        #expect(judge(changes, evicted: ["shop/a", "shop/a"]).faults.count == 1)
+        #expect(judge(changes).violations.isEmpty)
+        #expect(judge(changes, evicted: ["shop/a", "shop/a"]).violations.count == 1)
     }
 
     @Test func `a pod that is back under its name before the controller looks is granted anew`() {
@@ -121,12 +121,12 @@ struct EvictionAuditorTests {
             .budget(Self.budget(stale)), .budget(Self.budget(again)), gone,
         ]
         let judge = judge(changes, evicted: ["shop/a", "shop/a"])
-        #expect(judge.faults.isEmpty)
-        #expect(judge.judged == 2)
+        #expect(judge.violations.isEmpty)
+        #expect(judge.checkedCount == 2)
     }
 
     @Test func `what happened in a gap, or by others' hands, is not judged`() {
-        #expect(judge([Self.pod("a", terminating: true)], gap: 0...5).judged == 0)
-        #expect(judge([Self.pod("a", terminating: true)], evicted: []).judged == 0)
+        #expect(judge([Self.pod("a", terminating: true)], gap: 0...5).checkedCount == 0)
+        #expect(judge([Self.pod("a", terminating: true)], evicted: []).checkedCount == 0)
     }
 }

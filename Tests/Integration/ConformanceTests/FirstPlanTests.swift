@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// What a new user types, with a kubeconfig and an SSH key.
-    @Suite(.wholeLab) struct FirstPlanTests {
+    @Suite(.resetsLab) struct FirstPlanTests {
         @Test func `three commands lead from a kubeconfig to a plan of one's own cluster`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// A whole campaign by the command itself, judged by the observer alone.
-    @Suite(.wholeLab) struct FullRunTests {
+    @Suite(.resetsLab) struct FullRunTests {
         /// How far the report may be from what the observer saw, in seconds.
         private static let tolerance = 1.0
         private static let maxOut = 2
@@ -13,17 +13,17 @@ extension Conformance {
         {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                let campaign = try MaintenanceDriver(lab, scratch)
+                let driver = try MaintenanceDriver(lab, scratch)
                 let seen = try await IndependentClusterObserver.watching(lab) { observer in
-                    try await campaign.planAndRun()
-                    try await observer.waitUntilWhole()
+                    try await driver.planAndRun()
+                    try await observer.waitUntilWorkloadsReady()
                 }
                 let end = ContinuousClock.now
-                let report = try await campaign.report()
+                let report = try await driver.report()
 
                 #expect(seen.interruptions.isEmpty)
                 #expect(seen.violations.isEmpty)
-                try expectEveryNodeServed(lab, campaign, seen)
+                try expectEveryNodeMaintained(lab, driver, seen)
                 try await expectNothingLeft(in: lab)
                 expectAgreement(of: report, with: seen, until: end)
                 #expect((report.integer("evictions") ?? report.objects("evictions").count) == seen.ended.count)
@@ -31,16 +31,16 @@ extension Conformance {
             }
         }
 
-        private func expectEveryNodeServed(
+        private func expectEveryNodeMaintained(
             _ lab: LabCluster,
-            _ campaign: MaintenanceDriver,
+            _ driver: MaintenanceDriver,
             _ seen: ClusterRecording
         ) throws {
             for node in lab.nodes {
                 #expect(seen.cordons(of: node) == [false, true, false], "\(node)")
-                #expect(try campaign.marks(of: node).count == 1, "\(node)")
+                #expect(try driver.marks(of: node).count == 1, "\(node)")
             }
-            #expect(seen.mostCordoned <= Self.maxOut)
+            #expect(seen.maxCordoned <= Self.maxOut)
         }
 
         private func expectNothingLeft(in lab: LabCluster) async throws {

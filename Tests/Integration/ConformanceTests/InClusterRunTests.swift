@@ -4,7 +4,7 @@ import Testing
 
 extension Conformance {
     /// Evenkeel in a pod of the cluster that it maintains.
-    @Suite(.wholeLab) struct InClusterRunTests {
+    @Suite(.resetsLab) struct InClusterRunTests {
         private static let pods = "/api/v1/namespaces/evenkeel/pods"
 
         @Test func `it leaves its own node for last, and its next pod ends the run`() async throws {
@@ -115,7 +115,7 @@ private final class FakeContainerRuntime: Sendable {
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = FileHandle.nullDevice
         process.standardError = try scratch.create("\(uid).log")
-        try ChildProcessCommand.launching.withLock { _ in try process.run() }
+        try ChildProcessCommand.launchLock.withLock { _ in try process.run() }
         return process
     }
 }

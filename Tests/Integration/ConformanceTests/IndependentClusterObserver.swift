@@ -7,7 +7,7 @@ actor IndependentClusterObserver {
     private var lastListener = 0
     private var finished = false
     /// Why nothing more will be seen.
-    private var blindness: String?
+    private var watchFailure: String?
 
     private init(_ observation: ClusterRecording) { self.observation = observation }
 
@@ -64,20 +64,20 @@ actor IndependentClusterObserver {
         continuation.yield()
         for await _ in changes {
             if condition(observation) { return }
-            if blindness != nil { break }
+            if watchFailure != nil { break }
         }
-        let seen = observation.shortcomings + observation.interruptions + [blindness].compactMap { $0 }
+        let seen = observation.degradedWorkloads + observation.interruptions + [watchFailure].compactMap { $0 }
         Issue.record("waited in vain until \(what): \(seen)")
         throw CancellationError()
     }
 
     /// Tries what is waited for once more, as something beside the cluster has changed.
-    func lookAgain() {
+    func recheckConditions() {
         for listener in listeners.values { listener.yield() }
     }
 
-    func waitUntilWhole() async throws {
-        try await wait("the workloads are whole again") { $0.shortcomings.isEmpty }
+    func waitUntilWorkloadsReady() async throws {
+        try await wait("the workloads are whole again") { $0.degradedWorkloads.isEmpty }
     }
 
     // MARK: Watching
@@ -92,21 +92,23 @@ actor IndependentClusterObserver {
                 resource: "\(watched.path(in: lab))?watch=1&resourceVersion=\(version)"
             )
             var cutter = ChunkedLineSplitter()
-            var isForgotten = false
+            var isExpired = false
             for await piece in stream.pieces {
                 failures = 0
                 for line in cutter.lines(adding: piece.data) {
                     guard let revision = await add(line, from: watched, at: piece.arrived) else {
-                        isForgotten = true
+                        isExpired = true
                         break
                     }
                     version = revision
                 }
-                if isForgotten { break }
+                if isExpired { break }
             }
-            if isForgotten { version = try await relist(lab, watched, since: version) ?? version }
+            if isExpired { version = try await relist(lab, watched, since: version) ?? version }
             failures += 1
-            guard failures < 300 else { return await goBlind("\(watched.path(in: lab)) could not be watched any more") }
+            guard failures < 300 else {
+                return await failWatching("\(watched.path(in: lab)) could not be watched any more")
+            }
             try await ContinuousClock().sleep(for: .milliseconds(200))
         }
     }
@@ -115,11 +117,11 @@ actor IndependentClusterObserver {
     private func add(_ line: String, from watched: WatchedResourceType, at time: ContinuousClock.Instant) -> Int? {
         guard let event = JSONObject(text: line), let type = event.string("type"), type != "ERROR" else { return nil }
         let object = event.object("object")
-        note(watched.event(type, object), at: time, object.revision)
+        record(watched.event(type, object), at: time, object.revision)
         return object.revision
     }
 
-    private func note(_ event: ClusterRecording.Event?, at time: ContinuousClock.Instant, _ revision: Int) {
+    private func record(_ event: ClusterRecording.Event?, at time: ContinuousClock.Instant, _ revision: Int) {
         guard let event, !finished else { return }
         observation.add(event, at: time, revision: revision)
         for listener in listeners.values { listener.yield() }
@@ -138,18 +140,18 @@ actor IndependentClusterObserver {
             missing: version...max(version, list.revision)
         )
         let items = list.objects("items")
-        for item in items { note(watched.event("MODIFIED", item), at: now, item.revision) }
+        for item in items { record(watched.event("MODIFIED", item), at: now, item.revision) }
         if watched == .pods {
             let left = Set(items.compactMap { ObservedPod($0)?.uid })
             for uid in observation.lastPods.keys where !left.contains(uid) {
-                note(.podGone(uid: uid), at: now, list.revision)
+                record(.podGone(uid: uid), at: now, list.revision)
             }
         }
         return list.revision
     }
 
-    private func goBlind(_ reason: String) {
-        blindness = reason
+    private func failWatching(_ reason: String) {
+        watchFailure = reason
         for listener in listeners.values { listener.yield() }
     }
 

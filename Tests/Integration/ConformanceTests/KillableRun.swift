@@ -97,7 +97,7 @@ struct KillableRun {
     func journal(state: String) async throws -> [String] {
         let status = try await evenkeel.run("status", "--state-dir", scratch.path(state), "--output", "json")
         guard let run = JSONObject(text: status.output)?.string("run") else { return [] }
-        let story = try await evenkeel.run(
+        let history = try await evenkeel.run(
             "history",
             "show",
             run,
@@ -106,8 +106,8 @@ struct KillableRun {
             "--output",
             "json"
         )
-        try #require(story.status == 0, "history: \(story.errors)")
-        let chapters = try #require(JSONObject(text: "{\"chapters\":\(story.output)}")).objects("chapters")
+        try #require(history.status == 0, "history: \(history.errors)")
+        let chapters = try #require(JSONObject(text: "{\"chapters\":\(history.output)}")).objects("chapters")
         return chapters.flatMap { $0.objects("entries") }.map {
             "\($0.string("at") ?? "") \($0.string("text") ?? "")"
         }

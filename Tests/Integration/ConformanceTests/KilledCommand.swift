@@ -17,7 +17,7 @@ extension ChildProcessCommand {
         process.standardInput = FileHandle.nullDevice
         process.standardOutput = FileHandle.nullDevice
         let (pieces, continuation) = AsyncStream.makeStream(of: Data.self)
-        let pipe = try Self.launching.withLock { _ in
+        let pipe = try Self.launchLock.withLock { _ in
             let pipe = Pipe()
             process.standardError = pipe
             try process.run()
@@ -35,12 +35,12 @@ extension ChildProcessCommand {
         defer { kill(process.processIdentifier, SIGKILL) }
         var cutter = ChunkedLineSplitter()
         var lines: [String] = []
-        var isDoomed = false
+        var isKilled = false
         for await piece in pieces {
             let fresh = cutter.lines(adding: piece)
             lines += fresh
-            if !isDoomed, fresh.contains(where: isMoment) {
-                isDoomed = true
+            if !isKilled, fresh.contains(where: isMoment) {
+                isKilled = true
                 try await ContinuousClock().sleep(for: pause)
                 kill(process.processIdentifier, SIGKILL)
             }

@@ -12,24 +12,24 @@ struct LabResetTrait: SuiteTrait, TestTrait, TestScoping {
         performing function: @concurrent @Sendable () async throws -> Void
     ) async throws {
         guard let lab = LabCluster.current else { return try await function() }
-        try await lab.mend()
+        try await lab.reset()
         try await function()
     }
 }
 
 extension Trait where Self == LabResetTrait {
-    static var wholeLab: Self { LabResetTrait() }
+    static var resetsLab: Self { LabResetTrait() }
 }
 
 extension LabCluster {
     static let lease = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"
 
     /// Undoes what a test may have left, and waits until everything runs again.
-    func mend() async throws {
+    func reset() async throws {
         try LabProcess.continueAll()
         try await until("the API server answers") { try await $0.isAnswering() ? [] : ["no answer"] }
         try await remove(Self.lease)
-        await forgetWebhook()
+        await removeWebhook()
         try await registerMissingNodes()
         for namespace in try await request("GET", "/api/v1/namespaces").objects("items") {
             guard let name = namespace.object("metadata").string("name"), name.hasPrefix("random-") else { continue }

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// The planner's word against the real scheduler and the real Eviction API, wave by wave and without the runner.
-    @Suite(.wholeLab) struct PlannedPlacementTests {
+    @Suite(.resetsLab) struct PlannedPlacementTests {
         @Test func `what the ledger allows is never refused, and what the witness places never stays Pending`()
             async throws
         {
@@ -16,7 +16,7 @@ extension Conformance {
                     #expect(plan.object("totals").integer("nodes") == remaining.count, "\(plan.objects("findings"))")
                     let wave = try PlannedWave(#require(plan.objects("waves").first, "the plan has no wave"))
                     try #require(!wave.nodes.isEmpty && wave.nodes.isSubset(of: remaining))
-                    try await wave.carryOut(on: lab, observer)
+                    try await wave.execute(on: lab, observer)
                     remaining.subtract(wave.nodes)
                 }
             }
@@ -42,7 +42,7 @@ extension Conformance {
                     let plan = try await lab.plan(for: workloads.someNodes())
                     // Where nothing may leave, the next nodes may.
                     guard let first = plan.objects("waves").first else { continue }
-                    try await PlannedWave(first).carryOut(on: lab, observer)
+                    try await PlannedWave(first).execute(on: lab, observer)
                     done += 1
                 }
                 #expect(done == Self.waves)

@@ -43,13 +43,13 @@ struct PlannedWave {
     }
 
     /// Cordons the nodes, evicts their pods round by round, and gives the nodes back.
-    func carryOut(on lab: LabCluster, _ observer: IndependentClusterObserver) async throws {
+    func execute(on lab: LabCluster, _ observer: IndependentClusterObserver) async throws {
         for node in nodes.sorted() { try await lab.setUnschedulable(true, node) }
         var left = moves
         var away: [String: Int] = [:]
         for _ in 0..<rounds {
             // While a pod waits for its node, its budget is not whole, and lets nobody else go.
-            try await lab.waitUntilBudgetsAreWhole(but: away)
+            try await lab.waitUntilBudgetsAreHealthy(but: away)
             let (leaving, later) = round(of: left)
             for pod in await observer.observation.lastPods.values
             where waiting.contains(pod.id) && leaving.contains(pod.id) { away[pod.workload, default: 0] += 1 }
@@ -62,7 +62,7 @@ struct PlannedWave {
         }
         #expect(left.isEmpty, "more rounds than the \(rounds) of the plan would be needed")
         for node in nodes.sorted() { try await lab.setUnschedulable(false, node) }
-        try await observer.waitUntilWhole()
+        try await observer.waitUntilWorkloadsReady()
     }
 
     private func waitForReplacements(
@@ -125,7 +125,7 @@ extension LabCluster {
     /// The controller counts a little later than the pods become ready.
     ///
     /// - Parameter away: how many pods of a workload wait for their node.
-    fileprivate func waitUntilBudgetsAreWhole(but away: [String: Int]) async throws {
+    fileprivate func waitUntilBudgetsAreHealthy(but away: [String: Int]) async throws {
         try await until("the budgets' pods are all healthy") { lab in
             let budgets = try await lab.request("GET", lab.budgets()).objects("items")
             return budgets.compactMap(ObservedPDB.init).filter { budget in

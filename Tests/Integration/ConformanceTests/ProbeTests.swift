@@ -6,7 +6,7 @@ extension Conformance {
     ///
     /// The pods are pretended, so none has a port; each probe asks the API server for ready pods with `curl`, which is
     /// another way to know it than both the observer's watch and the product's.
-    @Suite(.wholeLab) struct ProbeTests {
+    @Suite(.resetsLab) struct ProbeTests {
         private static let interval = 1.0
 
         @Test func `probes measure the downtime that was within an interval, and none where there was none`()
@@ -16,7 +16,7 @@ extension Conformance {
             try await TestTempFolder.with { scratch in
                 var text = ""
                 let seen = try await IndependentClusterObserver.watching(lab) { observer in
-                    text = try await Self.service(nodeOf: "shop/solo", lab, scratch, observer)
+                    text = try await Self.maintain(nodeOf: "shop/solo", lab, scratch, observer)
                 }
                 let end = ContinuousClock.now
                 let report = try #require(JSONObject(text: text), "run printed no JSON")
@@ -45,7 +45,7 @@ extension Conformance {
         }
 
         /// Services the node that the workload's only pod is on, and answers the run's report.
-        private static func service(
+        private static func maintain(
             nodeOf workload: String,
             _ lab: LabCluster,
             _ scratch: TestTempFolder,

@@ -4,7 +4,7 @@ import Testing
 
 extension Conformance {
     /// `kill -9` of the real process at random instants, on a real control plane with real sshd.
-    @Suite(.wholeLab) struct ProcessKillTests {
+    @Suite(.resetsLab) struct ProcessKillTests {
         /// At least so many kills in each campaign.
         private static let kills = 5
         /// `EVENKEEL_SOAK=N` makes it N campaigns.
@@ -19,10 +19,10 @@ extension Conformance {
                 // In a zone that the campaign leaves alone, and cordoned before it is planned: nothing has to wait for it.
                 let foreign = "node-8"
                 try await lab.cordon(foreign, true)
-                let campaign = try await KillableRun(lab, ["node-1", "node-3", "node-6", "node-7"], scratch)
+                let run = try await KillableRun(lab, ["node-1", "node-3", "node-6", "node-7"], scratch)
                 let seen = try await IndependentClusterObserver.watching(lab) { observer in
-                    try await kill(campaign, seed: seed)
-                    try await observer.wait("the workloads are whole again") { $0.isWhole }
+                    try await kill(run, seed: seed)
+                    try await observer.wait("the workloads are whole again") { $0.allWorkloadsReady }
                 }
                 let isStill = try await lab.request("GET", "/api/v1/nodes/\(foreign)").object("spec")
                     .flag("unschedulable")
@@ -32,16 +32,16 @@ extension Conformance {
                 #expect(seen.interruptions.isEmpty)
                 #expect(seen.violations.isEmpty)
                 // One that was only being emptied may go back until its new proof holds.
-                for node in campaign.nodes {
+                for node in run.nodes {
                     let cordons = seen.cordons(of: node)
                     #expect(cordons.first == false && cordons.contains(true) && cordons.last == false, "\(node)")
                 }
-                try await campaign.expectDoneOnce()
+                try await run.expectDoneOnce()
             }
         }
 
         /// Kills and takes up, over and over, then lets the campaign come to its end.
-        private func kill(_ campaign: KillableRun, seed: Int) async throws {
+        private func kill(_ run: KillableRun, seed: Int) async throws {
             var random = SplitMix(seed: UInt64(seed))
             var acknowledged: [String] = []
             for kill in 1...Self.kills {
@@ -52,24 +52,24 @@ extension Conformance {
                     left -= 1
                     return left == 0
                 }
-                let life =
+                let process =
                     acknowledged.isEmpty
-                    ? try await campaign.begin(state: "state", killing: pause, after: moment)
-                    : try await campaign.resume(state: "state", killing: pause, after: moment)
-                try #require(life.wasKilled, "seed \(seed), kill \(kill): \(life.errors)")
-                let journal = try await campaign.journal(state: "state")
+                    ? try await run.begin(state: "state", killing: pause, after: moment)
+                    : try await run.resume(state: "state", killing: pause, after: moment)
+                try #require(process.wasKilled, "seed \(seed), kill \(kill): \(process.errors)")
+                let journal = try await run.journal(state: "state")
                 #expect(Array(journal.prefix(acknowledged.count)) == acknowledged, "seed \(seed), kill \(kill)")
                 // What a node waits for is told only while it lasts.
-                for line in life.lines where line.contains("  node-") && !line.contains(" waits: ") {
+                for line in process.lines where line.contains("  node-") && !line.contains(" waits: ") {
                     let text = line.components(separatedBy: "  ").dropFirst().joined(separator: "  ")
                     #expect(journal.contains { $0.hasSuffix(text) }, "seed \(seed), kill \(kill): \(line)")
                 }
                 acknowledged = journal
-                try await campaign.lab.expireInterruptedEvictions()
+                try await run.lab.expireInterruptedEvictions()
             }
-            let last = try await campaign.resume(state: "state")
+            let last = try await run.resume(state: "state")
             try #require(last.status == 0 && !last.wasKilled, "seed \(seed): \(last.errors)")
-            let journal = try await campaign.journal(state: "state")
+            let journal = try await run.journal(state: "state")
             #expect(Array(journal.prefix(acknowledged.count)) == acknowledged, "seed \(seed)")
         }
 
@@ -78,26 +78,26 @@ extension Conformance {
         {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
-                let campaign = try await KillableRun(lab, Array(lab.nodes[4..<6]), scratch)
-                let first = try await campaign.begin(state: "a") { $0.contains("drained") }
+                let run = try await KillableRun(lab, Array(lab.nodes[4..<6]), scratch)
+                let first = try await run.begin(state: "a") { $0.contains("drained") }
                 try #require(first.wasKilled, "\(first.errors)")
-                try campaign.copyState("a", to: "copy")
-                try campaign.loseState("a")
+                try run.copyState("a", to: "copy")
+                try run.loseState("a")
                 // Waits until the lease of the machine that is gone has run out, and is killed amid its work.
-                let second = try await campaign.resume(["--from-cluster"], state: "b") { $0.contains(": verified") }
+                let second = try await run.resume(["--from-cluster"], state: "b") { $0.contains(": verified") }
                 try #require(second.wasKilled, "\(second.errors)")
                 #expect(second.errors.contains("takes over run-"), "\(second.errors)")
-                try campaign.copyState("copy", to: "a")
+                try run.copyState("copy", to: "a")
                 let audit = AuditLog(lab)
-                let back = try await campaign.resume(state: "a", with: "admin-token")
+                let back = try await run.resume(state: "a", with: "admin-token")
                 #expect(back.status == 1 && back.errors.contains("was taken over by"), "\(back.errors)")
                 let requests = try audit.requests(of: .token)
                 #expect(!requests.isEmpty && requests.allSatisfy { !$0.isWrite }, "\(requests.filter(\.isWrite))")
-                let last = try await campaign.resume(state: "b")
+                let last = try await run.resume(state: "b")
                 #expect(last.status == 0, "\(last.errors)")
-                let late = try await campaign.resume(state: "a")
+                let late = try await run.resume(state: "a")
                 #expect(late.status == 1 && late.errors.contains("was taken over by"), "\(late.errors)")
-                try await campaign.expectDoneOnce()
+                try await run.expectDoneOnce()
             }
         }
     }
@@ -120,7 +120,7 @@ extension LabCluster {
 
 extension ClusterRecording {
     /// Every workload has as many ready pods as it asks for.
-    fileprivate var isWhole: Bool {
+    fileprivate var allWorkloadsReady: Bool {
         replicas.allSatisfy { workload, replicas in
             lastPods.values.count { $0.workload == workload && $0.ready && !$0.terminating } == replicas
         }

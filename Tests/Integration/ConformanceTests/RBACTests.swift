@@ -4,9 +4,9 @@ import Testing
 
 extension Conformance {
     /// `docs/rbac.yaml` is enough for a campaign, and what is missing of it is named.
-    @Suite(.wholeLab) struct RBACTests {
+    @Suite(.resetsLab) struct RBACTests {
         /// Where the API keeps objects of the kind of a YAML document, and the document's own name.
-        private static func place(of document: String) throws -> (collection: String, name: String) {
+        private static func apiLocation(of document: String) throws -> (collection: String, name: String) {
             let kind = try #require(document.firstMatch(of: /(?m)^kind: (\w+)$/)).1
             let metadata = try #require(document.firstMatch(of: /(?m)^metadata:\n((?: .*\n?)+)/)).1
             let name = try #require(metadata.firstMatch(of: /(?m)^  name: (\S+)/)).1
@@ -28,7 +28,7 @@ extension Conformance {
             let outcome: Result<Void, any Error>
             do {
                 for document in text.components(separatedBy: "\n---\n") {
-                    let (collection, name) = try Self.place(of: document)
+                    let (collection, name) = try Self.apiLocation(of: document)
                     let curl = lab.curl("POST", collection, body: document, type: "application/yaml")
                     let result = try await ChildProcessCommand("curl", curl + ["--fail"]).run()
                     try #require(result.status == 0, "\(collection): \(result.errors)")

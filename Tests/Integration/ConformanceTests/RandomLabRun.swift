@@ -10,10 +10,10 @@ struct RandomLabRun {
         /// What the last command that ran the campaign ended with.
         let result: ChildProcessCommand.Result
         /// Evictions that a budget did not allow, and deletions beside them.
-        let faults: [String]
+        let violations: [String]
         let evictions: Int
         /// How often each node was serviced.
-        let services: [String: Int]
+        let maintenanceCounts: [String: Int]
         /// Nodes that are not as they were found.
         let leftovers: [String]
         let story: [String]
@@ -76,7 +76,7 @@ struct RandomLabRun {
             let running = Task { [work] in
                 let result = try await work.run()
                 ended.withLock { $0 = true }
-                await observer.lookAgain()
+                await observer.recheckConditions()
                 return result
             }
             try await observer.wait("the first node is cordoned") { seen in
@@ -85,7 +85,7 @@ struct RandomLabRun {
             for _ in 0..<2 where !ended.withLock({ $0 }) {
                 let fault = script.fault()
                 tell("\(fault)")
-                try await happen(fault, relay)
+                try await inject(fault, relay)
             }
             if isKilled, !ended.withLock({ $0 }) {
                 tell("killed")
@@ -102,9 +102,9 @@ struct RandomLabRun {
         let requests = try audit.requests(of: .token).filter { $0.resource == "pods/eviction" && $0.code == 201 }
         return RandomRunResult(
             result: try #require(result),
-            faults: try audit.faults(of: .token, in: seen),
+            violations: try audit.violations(of: .token, in: seen),
             evictions: requests.count,
-            services: try work.services(),
+            maintenanceCounts: try work.maintenanceCounts(),
             leftovers: try await leftovers(),
             story: story
         )
@@ -118,23 +118,23 @@ struct RandomLabRun {
 
     // MARK: Faults
 
-    private func happen(_ fault: RandomRunScenario.InjectedFault, _ relay: InterruptibleTCPRelay) async throws {
+    private func inject(_ fault: RandomRunScenario.InjectedFault, _ relay: InterruptibleTCPRelay) async throws {
         func pass(_ seconds: Double) async throws { try await ContinuousClock().sleep(for: .seconds(seconds)) }
         switch fault {
-        case .loss(let number):
+        case .nodeLoss(let number):
             let kubelet = try LabProcess.kubelet(of: nodes[(number - 1) % nodes.count])
             try await kubelet.whileStopped { try await pass(3) }
         case .scale(let replicas):
             let plural = script.apps[0].isOrdered ? "statefulsets" : "deployments"
             let path = "/apis/apps/v1/namespaces/\(namespace)/\(plural)/app0/scale"
             try await lab.patch(path, #"{"spec":{"replicas":\#(replicas)}}"#)
-        case .tighten:
+        case .tightenBudget:
             let path = "\(lab.budgets(in: namespace))/app0"
             try await lab.patch(path, #"{"spec":{"minAvailable":null,"maxUnavailable":1}}"#)
         case .controllersStop:
             try await LabProcess.named("kube-controller-manager").whileStopped { try await pass(4) }
-        case .blind: relay.cut()
-        case .late:
+        case .watchLost: relay.cut()
+        case .staleWatch:
             relay.freeze()
             try await pass(3)
             relay.cut()
@@ -236,7 +236,7 @@ struct RandomLabRun {
             return try await evenkeel.run(words + options + ["--pace", pace])
         }
 
-        func services() throws -> [String: Int] {
+        func maintenanceCounts() throws -> [String: Int] {
             var services: [String: Int] = [:]
             for node in nodes {
                 services[node] = (try? scratch.text(node))?.split(separator: "\n").count ?? 0

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// Random workloads, budgets and faults, and an observer who knows nothing of the run.
-    @Suite(.wholeLab) struct RandomLabRunTests {
+    @Suite(.resetsLab) struct RandomLabRunTests {
         /// `EVENKEEL_SEED` begins elsewhere; `make soak` asks for more of them.
         private static let start = environment("EVENKEEL_SEED") ?? 1
         private static let seeds = (0..<(environment("EVENKEEL_CAMPAIGNS") ?? 3)).map { start + $0 }
@@ -13,30 +13,30 @@ extension Conformance {
         }
 
         /// At once, also into a file: thirty campaigns take a quarter of an hour.
-        private static func tell(_ line: String) { FileHandle.standardError.write(Data("\(line)\n".utf8)) }
+        private static func log(_ line: String) { FileHandle.standardError.write(Data("\(line)\n".utf8)) }
 
         @Test(arguments: seeds)
         func `no random campaign exceeds a budget by an eviction, or forgets a node`(seed: UInt64) async throws {
             let lab = try LabCluster.required()
-            var campaign = RandomLabRun(seed: seed, on: lab)
-            Self.tell(
-                "seed \(seed): \(campaign.nodes.joined(separator: " and ")), pace \(campaign.pace)"
-                    + (campaign.isKilled ? ", killed once" : "")
+            var scenario = RandomLabRun(seed: seed, on: lab)
+            Self.log(
+                "seed \(seed): \(scenario.nodes.joined(separator: " and ")), pace \(scenario.pace)"
+                    + (scenario.isKilled ? ", killed once" : "")
             )
-            let outcome = try await campaign.run()
+            let outcome = try await scenario.run()
             let story = outcome.story.joined(separator: ", ")
-            Self.tell(
+            Self.log(
                 "seed \(seed): exit code \(outcome.result.status), \(outcome.evictions) evictions, "
-                    + "\(outcome.faults.count) past a budget, \(outcome.leftovers.count) nodes left behind: \(story)"
+                    + "\(outcome.violations.count) past a budget, \(outcome.leftovers.count) nodes left behind: \(story)"
             )
             #expect(outcome.result.status == 0, "\(outcome.result.errors)\(outcome.result.output)")
-            #expect(outcome.faults.isEmpty)
+            #expect(outcome.violations.isEmpty)
             #expect(outcome.leftovers.isEmpty)
             #expect(outcome.evictions > 0)
-            for node in campaign.nodes {
-                let count = outcome.services[node] ?? 0
+            for node in scenario.nodes {
+                let count = outcome.maintenanceCounts[node] ?? 0
                 // A run that dies between a step and its word for it does the step again.
-                #expect(campaign.isKilled ? count >= 1 : count == 1, "\(node): \(count)")
+                #expect(scenario.isKilled ? count >= 1 : count == 1, "\(node): \(count)")
             }
         }
     }

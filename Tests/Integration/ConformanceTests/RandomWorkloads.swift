@@ -60,7 +60,7 @@ struct RandomWorkloads {
                 let volume = volume("\(workload.name)-\(number)", on: home)
                 try await lab.create("/api/v1/persistentvolumes", volume.text)
             }
-            try await lab.create(place(of: workload), object(workload).text)
+            try await lab.create(apiPath(of: workload), object(workload).text)
             try await lab.create(
                 lab.budgets(in: namespace),
                 JSONObject([
@@ -73,7 +73,7 @@ struct RandomWorkloads {
         let selector = JSONObject(["nodeSelector": ["topology.kubernetes.io/zone": zone]]).text
         for workload in workloads where workload.rule == .changed {
             try await lab.patch(
-                "\(place(of: workload))/\(workload.name)",
+                "\(apiPath(of: workload))/\(workload.name)",
                 "{\"spec\":{\"template\":{\"spec\":\(selector)}}}"
             )
         }
@@ -84,7 +84,7 @@ struct RandomWorkloads {
         for volume in volumes { try await lab.remove("/api/v1/persistentvolumes/\(namespace)-\(volume)") }
     }
 
-    private func place(of workload: Workload) -> String {
+    private func apiPath(of workload: Workload) -> String {
         "/apis/apps/v1/namespaces/\(namespace)/\(workload.rule.isOrdered ? "statefulsets" : "deployments")"
     }
 

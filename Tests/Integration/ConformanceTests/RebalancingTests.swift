@@ -3,31 +3,31 @@ import Testing
 
 extension Conformance {
     /// A campaign that ends with moves of pods from full nodes to emptier ones.
-    @Suite(.wholeLab) struct RebalancingTests {
+    @Suite(.resetsLab) struct RebalancingTests {
         private static let namespace = "random-uneven"
 
         @Test func `after the last node, pods move from full nodes to emptier ones, and nobody notices`() async throws {
             let lab = try LabCluster.required()
             try await crowd(["node-5", "node-6"], on: lab)
             try await TestTempFolder.with { scratch in
-                let campaign = try await KillableRun(lab, ["node-7"], scratch, options: ["--rebalance"])
-                let before = try await mostPods(on: lab)
+                let run = try await KillableRun(lab, ["node-7"], scratch, options: ["--rebalance"])
+                let before = try await maxPodsPerNode(on: lab)
                 let seen = try await IndependentClusterObserver.watching(lab) { observer in
-                    let life = try await campaign.begin(state: "state") { _ in false }
-                    try #require(life.status == 0, "\(life.errors)")
-                    try await observer.waitUntilWhole()
+                    let process = try await run.begin(state: "state") { _ in false }
+                    try #require(process.status == 0, "\(process.errors)")
+                    try await observer.waitUntilWorkloadsReady()
                 }
-                let after = try await mostPods(on: lab)
+                let after = try await maxPodsPerNode(on: lab)
                 #expect(seen.violations.isEmpty)
                 #expect(before == 6 && after < before, "\(before), then \(after)")
-                let report = try await campaign.report(state: "state").object("rebalance")
+                let report = try await run.report(state: "state").object("rebalance")
                 #expect(report.integer("pods") ?? 0 > 0, "\(report.text)")
-                try await campaign.expectDoneOnce()
+                try await run.expectDoneOnce()
             }
         }
 
         /// How many of the uneven pods are on the node with the most of them.
-        private func mostPods(on lab: LabCluster) async throws -> Int {
+        private func maxPodsPerNode(on lab: LabCluster) async throws -> Int {
             let pods = try await lab.request("GET", "/api/v1/namespaces/\(Self.namespace)/pods").objects("items")
             return Dictionary(grouping: pods) { $0.object("spec").string("nodeName") }.values.map(\.count).max() ?? 0
         }
@@ -37,8 +37,10 @@ extension Conformance {
             let others = lab.nodes.filter { !full.contains($0) }
             for node in others { try await lab.cordon(node, true) }
             try await lab.create("/api/v1/namespaces", #"{"metadata":{"name":"\#(Self.namespace)"}}"#)
-            let room = try await lab.request("GET", "/api/v1/nodes/\(full[0])").object("status").object("allocatable")
-            let cores = try #require(room.string("cpu").flatMap { Int($0) })
+            let allocatable = try await lab.request("GET", "/api/v1/nodes/\(full[0])").object("status").object(
+                "allocatable"
+            )
+            let cores = try #require(allocatable.string("cpu").flatMap { Int($0) })
             let labels = #"{"app":"uneven"}"#
             let deployment = """
                 {"metadata":{"name":"uneven"},"spec":{"replicas":12,"selector":{"matchLabels":\(labels)},\

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// `evenkeel snapshot` of a cluster with a real API server.
-    @Suite(.wholeLab) struct SnapshotTests {
+    @Suite(.resetsLab) struct SnapshotTests {
         @Test func `an anonymous snapshot gives the waves of the live cluster`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in

@@ -3,16 +3,16 @@ import Testing
 
 extension Conformance {
     /// A Deployment of one pod that asks for its successor first, under a budget that allows no eviction.
-    @Suite(.wholeLab) struct StartFirstTests {
+    @Suite(.resetsLab) struct StartFirstTests {
         private static let namespace = "random-single"
-        private static let place = "/apis/apps/v1/namespaces/\(namespace)/deployments/solo"
+        private static let deploymentPath = "/apis/apps/v1/namespaces/\(namespace)/deployments/solo"
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
 
         @Test func `the only pod leaves when another one is ready, and no connection fails`() async throws {
             let lab = try LabCluster.required()
             try await create(on: lab)
             try await TestTempFolder.with { scratch in
-                let node = try await home(on: lab)
+                let node = try await podNode(on: lab)
                 let probe = EndpointProbe(lab, "\(Self.namespace)/endpoints/solo")
                 async let _ = probe.run()
                 let options = ["--kubeconfig", lab.kubeconfig("admin"), "--state-dir", scratch.path("state")]
@@ -30,34 +30,34 @@ extension Conformance {
             let lab = try LabCluster.required()
             try await create(on: lab)
             try await TestTempFolder.with { scratch in
-                let node = try await home(on: lab)
-                let campaign = try await KillableRun(lab, [node], scratch)
+                let node = try await podNode(on: lab)
+                let run = try await KillableRun(lab, [node], scratch)
                 let probe = EndpointProbe(lab, "\(Self.namespace)/endpoints/solo")
                 async let _ = probe.run()
-                try await killAmidMove(campaign, on: lab, after: .milliseconds(milliseconds))
-                let last = try await campaign.resume(state: "state")
+                try await killAmidMove(run, on: lab, after: .milliseconds(milliseconds))
+                let last = try await run.resume(state: "state")
                 #expect(last.status == 0, "\(last.errors)")
-                try await campaign.expectDoneOnce()
+                try await run.expectDoneOnce()
                 try await expectMovedOnce(from: node, on: lab)
                 await expectNoFailure(of: probe)
             }
         }
 
         /// - Parameter pause: from the restart of the rollout on.
-        private func killAmidMove(_ campaign: KillableRun, on lab: LabCluster, after pause: Duration) async throws {
+        private func killAmidMove(_ run: KillableRun, on lab: LabCluster, after pause: Duration) async throws {
             // Cancelled, and so killed, where this function ends.
-            async let _ = campaign.begin(state: "state") { _ in false }
+            async let _ = run.begin(state: "state") { _ in false }
             try await lab.until("the rollout is restarted") { try await mark(on: $0) == nil ? ["solo"] : [] }
             try await ContinuousClock().sleep(for: pause)
         }
 
         private func mark(on lab: LabCluster) async throws -> String? {
-            let template = try await lab.request("GET", Self.place).object("spec").object("template")
+            let template = try await lab.request("GET", Self.deploymentPath).object("spec").object("template")
             return template.object("metadata").object("annotations").string("evenkeel.io/moved-pod")
         }
 
         /// The node of the only pod.
-        private func home(on lab: LabCluster) async throws -> String {
+        private func podNode(on lab: LabCluster) async throws -> String {
             let pod = try await lab.request("GET", Self.pods).objects("items").first
             return try #require(pod?.object("spec").string("nodeName"))
         }

@@ -3,7 +3,7 @@ import Testing
 
 extension Conformance {
     /// Operators that refuse the eviction of their pods, and move them themselves.
-    @Suite(.wholeLab) struct WebhookTests {
+    @Suite(.resetsLab) struct WebhookTests {
         private static let codes = [400, 403, 422, 429, 500]
         /// Takes only pods that tolerate its taint, so that few others are in the way.
         private static let node = "node-8"
@@ -37,7 +37,7 @@ extension Conformance {
                     #expect(end.errors.contains("the operator moves what answers"), "\(end.errors)")
                 }
             }
-            #expect(try await lab.podsThatMove(on: Self.node).isEmpty)
+            #expect(try await lab.evictablePods(on: Self.node).isEmpty)
         }
 
         /// Puts a pod for each code on the node.

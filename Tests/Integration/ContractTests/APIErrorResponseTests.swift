@@ -169,31 +169,31 @@ extension Contract {
         }
 
         /// What somebody does, and what the refusal names of it.
-        static let deeds: [(method: String, path: String, clues: [String])] = [
+        static let forbiddenRequests: [(method: String, path: String, clues: [String])] = [
             ("GET", "/api/v1/nodes", ["list", "nodes"]), ("GET", missing, ["get", "nodes"]),
             ("PATCH", node, ["patch", "nodes"]), ("POST", pod + "/eviction", ["create", "pods/eviction", "default"]),
             ("DELETE", pod, ["delete", "pods"]), ("GET", "/api/v1/pods?watch=1", ["watch", "pods"]),
             ("POST", leases, ["create", "leases", "coordination.k8s.io", "default"]),
         ]
 
-        @Test(arguments: deeds)
+        @Test(arguments: forbiddenRequests)
         func `who may not do it gets 403 with the rule that is missing`(
-            deed: (method: String, path: String, clues: [String])
+            request: (method: String, path: String, clues: [String])
         ) async throws {
             let server = try APIServerUnderTest.required()
-            let token = try #require(server.powerless?.token)
-            let body: FakeAPIJSONValue? = deed.method == "GET" ? nil : [:]
-            let answer = try await server.send(deed.method, deed.path, body, type: Self.merge, token: token)
+            let token = try #require(server.unprivileged?.token)
+            let body: FakeAPIJSONValue? = request.method == "GET" ? nil : [:]
+            let answer = try await server.send(request.method, request.path, body, type: Self.merge, token: token)
             #expect(answer.status == 403, "\(answer.text)")
             #expect(answer.reason == "Forbidden")
             let message = answer.json["message"]?.string ?? ""
-            #expect(deed.clues.allSatisfy { message.contains($0) }, "\(message)")
+            #expect(request.clues.allSatisfy { message.contains($0) }, "\(message)")
         }
 
         @Test(arguments: ["/version", "/apis", "/apis/policy", "/api/v1"])
         func `who may do nothing may still ask what is served`(path: String) async throws {
             let server = try APIServerUnderTest.required()
-            #expect(try await server.send("GET", path, token: server.powerless?.token).status == 200)
+            #expect(try await server.send("GET", path, token: server.unprivileged?.token).status == 200)
         }
     }
 }

@@ -7,7 +7,7 @@ extension Contract {
     struct EvictionTests {
         /// Pods that nobody makes again, running on machines of the lab.
         @discardableResult
-        private func bare(
+        private func createBarePods(
             _ names: String...,
             on server: APIServerUnderTest,
             _ namespace: String,
@@ -30,7 +30,7 @@ extension Contract {
 
         @Test func `201 means admitted, not gone, and then the pod ends`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace)
+                try await createBarePods("a", on: server, namespace)
                 let answer = try await server.evict(namespace, "a")
                 #expect(answer.status == 201, "\(answer.text)")
                 try await server.until("no pod", server.path(namespace, "pods")) { $0.isEmpty }
@@ -57,7 +57,7 @@ extension Contract {
 
         @Test func `a budget of one lets one go and refuses the next`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", "b", "c", on: server, namespace)
+                try await createBarePods("a", "b", "c", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 1)
                 #expect(try await server.evict(namespace, "a").status == 201)
                 expectSpent(try await server.evict(namespace, "b"))
@@ -66,7 +66,7 @@ extension Contract {
 
         @Test func `two budgets on one pod are a 500 without a reason that does not pass`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace)
+                try await createBarePods("a", on: server, namespace)
                 for name in ["one", "two"] {
                     try await server.protect(namespace, ["minAvailable": 0], name: name, allows: 1)
                 }
@@ -85,7 +85,7 @@ extension Contract {
             other: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
-                let pod = try await bare("a", on: server, namespace)[0]
+                let pod = try await createBarePods("a", on: server, namespace)[0]
                 let refused = try await server.evict(namespace, "a", ["preconditions": other])
                 #expect(refused.status == 409, "\(refused.text)")
                 #expect(refused.reason == "Conflict")
@@ -98,7 +98,7 @@ extension Contract {
         @Test(arguments: [true, false])
         func `a dry run spends nothing and ends nothing`(inBody: Bool) async throws {
             try await inNamespace { server, namespace in
-                let pods = try await bare("a", "b", "c", on: server, namespace)
+                let pods = try await createBarePods("a", "b", "c", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 1)
                 for pod in pods {
                     let options: FakeAPIJSONValue? = inBody ? ["dryRun": ["All"]] : nil
@@ -113,7 +113,7 @@ extension Contract {
         @Test(arguments: [["name": "b"], ["name": "a", "namespace": "kube-system"]] as [FakeAPIJSONValue])
         func `a body for another pod is a bad request`(metadata: FakeAPIJSONValue) async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace)
+                try await createBarePods("a", on: server, namespace)
                 let answer = try await server.send(
                     "POST",
                     "/api/v1/namespaces/\(namespace)/pods/a/eviction",
@@ -127,7 +127,7 @@ extension Contract {
 
         @Test func `a policy v1beta1 body is taken by every version`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace)
+                try await createBarePods("a", on: server, namespace)
                 let answer = try await server.evict(namespace, "a", version: "policy/v1beta1")
                 #expect(answer.status == 201, "\(answer.text)")
             }
@@ -135,7 +135,7 @@ extension Contract {
 
         @Test func `a pod with a finalizer is admitted, and again, and stays until that is taken away`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace, finalizers: ["example.com/hold"])
+                try await createBarePods("a", on: server, namespace, finalizers: ["example.com/hold"])
                 let path = server.path(namespace, "pods") + "/a"
                 for _ in 0..<2 {
                     let answer = try await server.evict(namespace, "a")
@@ -163,7 +163,7 @@ extension Contract {
 
         @Test func `grace 0 deletes at once`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace)
+                try await createBarePods("a", on: server, namespace)
                 #expect(try await server.evict(namespace, "a", ["gracePeriodSeconds": 0]).status == 201)
                 #expect(try await server.send("GET", server.path(namespace, "pods") + "/a").status == 404)
             }
@@ -171,7 +171,7 @@ extension Contract {
 
         @Test func `a plain DELETE ignores every budget`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", "b", on: server, namespace)
+                try await createBarePods("a", "b", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 0)
                 #expect(try await server.send("DELETE", server.path(namespace, "pods") + "/a").status == 200)
                 try await server.until("one pod less", server.path(namespace, "pods")) { $0.count == 1 }
@@ -180,7 +180,7 @@ extension Contract {
 
         @Test func `a relaxed budget lets go what a tight one held`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", "b", on: server, namespace)
+                try await createBarePods("a", "b", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 0)
                 expectSpent(try await server.evict(namespace, "a"))
                 let path = server.path(namespace, "poddisruptionbudgets")
@@ -194,7 +194,7 @@ extension Contract {
 
         @Test func `in a namespace on its way out the eviction is refused for that`() async throws {
             try await inNamespace { server, namespace in
-                try await bare("a", on: server, namespace, finalizers: ["example.com/hold"])
+                try await createBarePods("a", on: server, namespace, finalizers: ["example.com/hold"])
                 _ = try await server.send("DELETE", "/api/v1/namespaces/\(namespace)")
                 let own = "/api/v1/namespaces?fieldSelector=metadata.name%3D\(namespace)"
                 try await server.until("the namespace's end to begin", own) {

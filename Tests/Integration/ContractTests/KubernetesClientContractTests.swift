@@ -38,7 +38,7 @@ extension Contract {
             try await onNode { server, _, node in
                 try await connected(server.config, time: time) { one in
                     try await connected(server.config, time: time) { other in
-                        try await rule.hold(at: BackendContract.ClientPair(one, other, node: node.name, time: time))
+                        try await rule.check(at: BackendContract.ClientPair(one, other, node: node.name, time: time))
                     }
                 }
             }
@@ -98,10 +98,10 @@ extension Contract {
                     nodes.contains { $0.name == name && !$0.taints.contains("node.kubernetes.io/not-ready") }
                 }
                 for _ in 0..<2 {
-                    try await client.mark(node: name, owner: "run-1")
+                    try await client.addSteeringTaint(node: name, owner: "run-1")
                     #expect(try await keys().count == 2)
                 }
-                try await client.unmark(node: name)
+                try await client.removeSteeringTaint(node: name)
                 #expect(try await keys() == ["a"])
             }
         }
@@ -114,13 +114,13 @@ extension Contract {
                 ManifestBuilder.node(name, labels: ["pool": "gpu"], taints: taints)
             }
             try await withClient(old) { server, client, name in
-                let heir = "\(name)-heir"
-                try await server.withNodes([ManifestBuilder.node(heir, unschedulable: true)]) { _ in
-                    let gained = try await client.inherit(from: name, by: heir)
+                let replacement = "\(name)-heir"
+                try await server.withNodes([ManifestBuilder.node(replacement, unschedulable: true)]) { _ in
+                    let gained = try await client.copyNodeMetadata(from: name, to: replacement)
                     #expect(gained == ["label pool=gpu", "taint dedicated=gpu:NoSchedule"])
-                    #expect(try await client.inherit(from: name, by: heir).isEmpty)
-                    let node = try await server.send("GET", "/api/v1/nodes/\(heir)").json
-                    #expect(node["metadata", "labels", "kubernetes.io/hostname"]?.string == heir)
+                    #expect(try await client.copyNodeMetadata(from: name, to: replacement).isEmpty)
+                    let node = try await server.send("GET", "/api/v1/nodes/\(replacement)").json
+                    #expect(node["metadata", "labels", "kubernetes.io/hostname"]?.string == replacement)
                     #expect(node.taints.contains("dedicated"))
                 }
                 _ = try await client.cordon(node: name, owner: "run-1")
@@ -129,7 +129,7 @@ extension Contract {
                 #expect(try await client.readNode(name) == nil)
                 #expect(try await client.deleteNode(name, cordonedBy: "run-1"), "it is gone")
                 try await server.create("/api/v1/nodes", ManifestBuilder.node(name, unschedulable: true))
-                #expect(try await client.inherit(from: name, by: name).contains("label pool=gpu"))
+                #expect(try await client.copyNodeMetadata(from: name, to: name).contains("label pool=gpu"))
             }
         }
 
@@ -207,7 +207,7 @@ extension Contract {
             var bad = server.config
             bad.token = "nonsense"
             await expectRefusal("401") { try await connected(bad) { _ in } }
-            try await connected(try #require(server.powerless)) { client in
+            try await connected(try #require(server.unprivileged)) { client in
                 await expectRefusal("403", "list") { _ = try await client.snapshot() }
             }
         }

@@ -17,7 +17,7 @@ extension Contract.SchedulingTests {
         var ports: [FakeAPIJSONValue] = []
         var own: FakeAPIJSONValue = [:]
         /// The nodes that will do; empty for none.
-        var places: Set<Int>
+        var allowedNodes: Set<Int>
 
         var testDescription: String { name }
     }
@@ -86,31 +86,41 @@ extension Contract.SchedulingTests {
     private static let takenInside = container(["ports": [port(["hostIP": "127.0.0.1"])]])
 
     static let selection = [
-        SchedulingCase(name: "anywhere", places: [0, 1, 2]),
-        SchedulingCase(name: "a node selector", labels: sizes, spec: ["nodeSelector": ["size": "5"]], places: [1]),
+        SchedulingCase(name: "anywhere", allowedNodes: [0, 1, 2]),
+        SchedulingCase(
+            name: "a node selector",
+            labels: sizes,
+            spec: ["nodeSelector": ["size": "5"]],
+            allowedNodes: [1]
+        ),
         SchedulingCase(
             name: "a selector that no node meets",
             labels: sizes,
             spec: ["nodeSelector": ["size": "7"]],
-            places: []
+            allowedNodes: []
         ),
-        SchedulingCase(name: "In", labels: sizes, spec: on(("size", "In", ["1", "9"])), places: [0, 2]),
-        SchedulingCase(name: "NotIn", labels: sizes, spec: on(("size", "NotIn", ["1"])), places: [1, 2]),
+        SchedulingCase(name: "In", labels: sizes, spec: on(("size", "In", ["1", "9"])), allowedNodes: [0, 2]),
+        SchedulingCase(name: "NotIn", labels: sizes, spec: on(("size", "NotIn", ["1"])), allowedNodes: [1, 2]),
         SchedulingCase(
             name: "NotIn of a missing label",
             labels: sizes,
             spec: on(("x", "NotIn", ["1"])),
-            places: [0, 1, 2]
+            allowedNodes: [0, 1, 2]
         ),
-        SchedulingCase(name: "Exists", labels: devices, spec: on(("gpu", "Exists", [])), places: [0]),
-        SchedulingCase(name: "DoesNotExist", labels: devices, spec: on(("gpu", "DoesNotExist", [])), places: [1, 2]),
-        SchedulingCase(name: "Gt", labels: sizes, spec: on(("size", "Gt", ["4"])), places: [1, 2]),
-        SchedulingCase(name: "Lt", labels: sizes, spec: on(("size", "Lt", ["4"])), places: [0]),
+        SchedulingCase(name: "Exists", labels: devices, spec: on(("gpu", "Exists", [])), allowedNodes: [0]),
+        SchedulingCase(
+            name: "DoesNotExist",
+            labels: devices,
+            spec: on(("gpu", "DoesNotExist", [])),
+            allowedNodes: [1, 2]
+        ),
+        SchedulingCase(name: "Gt", labels: sizes, spec: on(("size", "Gt", ["4"])), allowedNodes: [1, 2]),
+        SchedulingCase(name: "Lt", labels: sizes, spec: on(("size", "Lt", ["4"])), allowedNodes: [0]),
         SchedulingCase(
             name: "either",
             labels: sizes,
             spec: on(("size", "In", ["1"]), ("size", "In", ["9"])),
-            places: [0, 2]
+            allowedNodes: [0, 2]
         ),
     ]
 
@@ -121,40 +131,45 @@ extension Contract.SchedulingTests {
     private static let cordons = tolerate(["key": "node.kubernetes.io/unschedulable", "operator": "Exists"])
 
     static let taints = [
-        SchedulingCase(name: "NoSchedule", taints: [taint(), taint(), []], places: [2]),
-        SchedulingCase(name: "NoSchedule everywhere", taints: everywhere, places: []),
+        SchedulingCase(name: "NoSchedule", taints: [taint(), taint(), []], allowedNodes: [2]),
+        SchedulingCase(name: "NoSchedule everywhere", taints: everywhere, allowedNodes: []),
         SchedulingCase(
             name: "tolerated by its value",
             taints: [taint(), taint("k", "w"), taint()],
             spec: valued,
-            places: [1]
+            allowedNodes: [1]
         ),
         SchedulingCase(
             name: "tolerated by its key",
             taints: [taint(), taint("x"), taint("x")],
             spec: keyed,
-            places: [0]
+            allowedNodes: [0]
         ),
         SchedulingCase(
             name: "all tolerated",
             taints: everywhere,
             spec: tolerate(["operator": "Exists"]),
-            places: [0, 1, 2]
+            allowedNodes: [0, 1, 2]
         ),
-        SchedulingCase(name: "a toleration of another effect", taints: everywhere, spec: running, places: []),
+        SchedulingCase(name: "a toleration of another effect", taints: everywhere, spec: running, allowedNodes: []),
         SchedulingCase(
             name: "NoExecute",
             taints: [taint("k", "", "NoExecute"), taint("k", "", "NoExecute"), []],
-            places: [2]
+            allowedNodes: [2]
         ),
         SchedulingCase(
             name: "PreferNoSchedule forbids nothing",
             taints: Array(repeating: taint("k", "", "PreferNoSchedule"), count: 3),
-            places: [0, 1, 2]
+            allowedNodes: [0, 1, 2]
         ),
-        SchedulingCase(name: "a cordon", cordoned: [0, 2], places: [1]),
-        SchedulingCase(name: "a cordon of all", cordoned: [0, 1, 2], places: []),
-        SchedulingCase(name: "a pod that tolerates cordons", cordoned: [0, 1, 2], spec: cordons, places: [0, 1, 2]),
+        SchedulingCase(name: "a cordon", cordoned: [0, 2], allowedNodes: [1]),
+        SchedulingCase(name: "a cordon of all", cordoned: [0, 1, 2], allowedNodes: []),
+        SchedulingCase(
+            name: "a pod that tolerates cordons",
+            cordoned: [0, 1, 2],
+            spec: cordons,
+            allowedNodes: [0, 1, 2]
+        ),
     ]
 
     /// A pod that wants so much of a resource, of which the nodes have more or less.
@@ -170,11 +185,11 @@ extension Contract.SchedulingTests {
             name: "\(wanted.text) of \(name)",
             resources: resources,
             requests: requests,
-            places: places
+            allowedNodes: places
         )
     }
 
-    static let room = [
+    static let capacityCases = [
         need("cpu", "2", of: ["1", "2", "1900m"], [1]), need("cpu", "5", of: [nil, nil, nil], []),
         need("memory", "1025Mi", of: ["1Gi", "1073741824", "1025Mi"], [2]),
         need("ephemeral-storage", "2Gi", of: ["1Gi", "5Gi", "1Gi"], [1]),
@@ -183,31 +198,36 @@ extension Contract.SchedulingTests {
             name: "what others have taken",
             present: [(0, [:], busy)],
             requests: ["cpu": "2"],
-            places: [1, 2]
+            allowedNodes: [1, 2]
         ),
         SchedulingCase(
             name: "the number of pods",
             resources: [["pods": "1"], ["pods": "1"], ["pods": "2"]],
             present: [(0, [:], [:]), (1, [:], [:]), (2, [:], [:])],
-            places: [2]
+            allowedNodes: [2]
         ),
-        SchedulingCase(name: "a host port", present: [(0, [:], taken), (1, [:], taken)], ports: [port()], places: [2]),
+        SchedulingCase(
+            name: "a host port",
+            present: [(0, [:], taken), (1, [:], taken)],
+            ports: [port()],
+            allowedNodes: [2]
+        ),
         SchedulingCase(
             name: "a host port of another protocol",
             present: [(0, [:], taken), (1, [:], taken), (2, [:], taken)],
             ports: [port(["protocol": "UDP"])],
-            places: [0, 1, 2]
+            allowedNodes: [0, 1, 2]
         ),
         SchedulingCase(
             name: "a host port on another address",
             present: [(0, [:], takenInside), (1, [:], taken), (2, [:], taken)],
             ports: [port(["hostIP": "127.0.0.2"])],
-            places: [0]
+            allowedNodes: [0]
         ),
     ]
 
     /// A pod of the app `new`, where pods of an app run on some of the nodes already.
-    private static func beside(
+    private static func interPodCase(
         _ name: String,
         _ app: String,
         _ nodes: [Int],
@@ -222,28 +242,35 @@ extension Contract.SchedulingTests {
             present: present,
             spec: spec,
             own: ["app": "new"],
-            places: places
+            allowedNodes: places
         )
     }
 
-    static let company = [
-        beside("apart by node", "web", [0, 2], apart("web", by: host), [1]),
-        beside("apart by zone", "web", [0], in: zones, apart("web", by: "zone"), [2]),
-        beside("apart from what is everywhere", "web", [0, 1, 2], apart("web", by: host), []),
-        beside("apart where a node has no such key", "web", [0, 1], in: someZone, apart("web", by: "zone"), [1, 2]),
+    static let interPodCases = [
+        interPodCase("apart by node", "web", [0, 2], apart("web", by: host), [1]),
+        interPodCase("apart by zone", "web", [0], in: zones, apart("web", by: "zone"), [2]),
+        interPodCase("apart from what is everywhere", "web", [0, 1, 2], apart("web", by: host), []),
+        interPodCase(
+            "apart where a node has no such key",
+            "web",
+            [0, 1],
+            in: someZone,
+            apart("web", by: "zone"),
+            [1, 2]
+        ),
         SchedulingCase(
             name: "those that are there wish to be apart from the new one",
             present: [(0, ["app": "web"], apart("new", by: host))],
             own: ["app": "new"],
-            places: [1, 2]
+            allowedNodes: [1, 2]
         ),
-        beside("together by node", "web", [1], near("web", by: host), [1]),
-        beside("together by zone", "web", [0], in: zones, near("web", by: "zone"), [0, 1]),
-        beside("together with nobody", "web", [], near("web", by: host), []),
-        beside("together with its own kind, as the first of it", "new", [], near("new", by: host), [0, 1, 2]),
-        beside("spread by node", "new", [0, 1], spread(1, by: host), [2]),
-        beside("spread by zone", "new", [0], in: zones, spread(1, by: "zone"), [2]),
-        beside("spread with more skew", "new", [0], in: zones, spread(2, by: "zone"), [0, 1, 2]),
-        beside("spread where a node has no such key", "new", [], in: twoZones, spread(1, by: "zone"), [0, 1]),
+        interPodCase("together by node", "web", [1], near("web", by: host), [1]),
+        interPodCase("together by zone", "web", [0], in: zones, near("web", by: "zone"), [0, 1]),
+        interPodCase("together with nobody", "web", [], near("web", by: host), []),
+        interPodCase("together with its own kind, as the first of it", "new", [], near("new", by: host), [0, 1, 2]),
+        interPodCase("spread by node", "new", [0, 1], spread(1, by: host), [2]),
+        interPodCase("spread by zone", "new", [0], in: zones, spread(1, by: "zone"), [2]),
+        interPodCase("spread with more skew", "new", [0], in: zones, spread(2, by: "zone"), [0, 1, 2]),
+        interPodCase("spread where a node has no such key", "new", [], in: twoZones, spread(1, by: "zone"), [0, 1]),
     ]
 }

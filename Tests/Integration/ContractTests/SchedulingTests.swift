@@ -9,21 +9,25 @@ extension Contract {
             /// Zones that the volume can be reached from; nil for a claim without a volume.
             var zones: [FakeAPIJSONValue]?
             var hasClaim = true
-            var places: Set<Int>
+            var allowedNodes: Set<Int>
         }
 
         static let volumes = [
-            VolumeCase(testDescription: "a volume of one zone", zones: ["b"], places: [2]),
-            VolumeCase(testDescription: "a volume of two zones", zones: ["a", "b"], places: [0, 1, 2]),
-            VolumeCase(testDescription: "a volume of a zone that is not there", zones: ["x"], places: []),
-            VolumeCase(testDescription: "a claim that is not there", hasClaim: false, places: []),
-            VolumeCase(testDescription: "a claim without a volume", places: []),
+            VolumeCase(testDescription: "a volume of one zone", zones: ["b"], allowedNodes: [2]),
+            VolumeCase(testDescription: "a volume of two zones", zones: ["a", "b"], allowedNodes: [0, 1, 2]),
+            VolumeCase(testDescription: "a volume of a zone that is not there", zones: ["x"], allowedNodes: []),
+            VolumeCase(testDescription: "a claim that is not there", hasClaim: false, allowedNodes: []),
+            VolumeCase(testDescription: "a claim without a volume", allowedNodes: []),
         ]
 
         @Test(arguments: volumes) func `a pod follows its volume`(volume: VolumeCase) async throws {
-            var what = SchedulingCase(name: volume.testDescription, labels: Self.zones, places: volume.places)
-            what.spec = ["volumes": [["name": "data", "persistentVolumeClaim": ["claimName": "data"]]]]
-            try await hold(what) { server, namespace in
+            var testCase = SchedulingCase(
+                name: volume.testDescription,
+                labels: Self.zones,
+                allowedNodes: volume.allowedNodes
+            )
+            testCase.spec = ["volumes": [["name": "data", "persistentVolumeClaim": ["claimName": "data"]]]]
+            try await check(testCase) { server, namespace in
                 if volume.hasClaim { try await claim(volume, namespace, server) }
             } after: { server, namespace in
                 _ = try await server.send("DELETE", "/api/v1/persistentvolumes/\(namespace)")
@@ -54,23 +58,25 @@ extension Contract {
             }
         }
 
-        @Test(arguments: selection) func `a pod chooses its nodes`(what: SchedulingCase) async throws {
-            try await hold(what)
+        @Test(arguments: selection) func `a pod chooses its nodes`(testCase: SchedulingCase) async throws {
+            try await check(testCase)
         }
 
-        @Test(arguments: taints) func `a node chooses its pods`(what: SchedulingCase) async throws {
-            try await hold(what)
+        @Test(arguments: taints) func `a node chooses its pods`(testCase: SchedulingCase) async throws {
+            try await check(testCase)
         }
 
-        @Test(arguments: room) func `a pod needs room`(what: SchedulingCase) async throws { try await hold(what) }
+        @Test(arguments: capacityCases) func `a pod needs room`(testCase: SchedulingCase) async throws {
+            try await check(testCase)
+        }
 
-        @Test(arguments: company) func `a pod chooses its company`(what: SchedulingCase) async throws {
-            try await hold(what)
+        @Test(arguments: interPodCases) func `a pod chooses its company`(testCase: SchedulingCase) async throws {
+            try await check(testCase)
         }
 
         /// Holds the scheduler to a case on three nodes that only the namespace's pods choose.
-        private func hold(
-            _ what: SchedulingCase,
+        private func check(
+            _ testCase: SchedulingCase,
             before: (APIServerUnderTest, String) async throws -> Void = { _, _ in },
             after: (APIServerUnderTest, String) async throws -> Void = { _, _ in }
         ) async throws {
@@ -80,22 +86,22 @@ extension Contract {
                     let labels = FakeAPIJSONValue(["contract": namespace])
                     return ManifestBuilder.node(
                         name,
-                        labels: labels.with(what.labels.isEmpty ? [:] : what.labels[index]),
-                        taints: what.taints.isEmpty ? [] : what.taints[index],
-                        resources: what.resources.isEmpty ? [:] : what.resources[index],
-                        unschedulable: what.cordoned.contains(index)
+                        labels: labels.with(testCase.labels.isEmpty ? [:] : testCase.labels[index]),
+                        taints: testCase.taints.isEmpty ? [] : testCase.taints[index],
+                        resources: testCase.resources.isEmpty ? [:] : testCase.resources[index],
+                        unschedulable: testCase.cordoned.contains(index)
                     )
                 }
                 try await server.withNodes(nodes) { _ in
                     try await before(server, namespace)
-                    try await place(what, names, namespace, server)
+                    try await place(testCase, names, namespace, server)
                     try await after(server, namespace)
                 }
             }
         }
 
         private func place(
-            _ what: SchedulingCase,
+            _ testCase: SchedulingCase,
             _ names: [String],
             _ namespace: String,
             _ server: APIServerUnderTest
@@ -110,34 +116,34 @@ extension Contract {
                     }
             }
             let path = server.path(namespace, "pods")
-            for (index, other) in what.present.enumerated() {
+            for (index, other) in testCase.present.enumerated() {
                 var spec = ManifestBuilder.spec(other.spec)
                 spec["nodeName"] = .string(names[other.node])
                 spec["nodeSelector"] = nil
                 try await server.create(path, ManifestBuilder.pod("other-\(index)", labels: other.labels, spec: spec))
             }
-            var spec = ManifestBuilder.spec(what.spec, requests: what.requests, ports: what.ports)
-            spec["nodeSelector"] = what.spec["nodeSelector"]
+            var spec = ManifestBuilder.spec(testCase.spec, requests: testCase.requests, ports: testCase.ports)
+            spec["nodeSelector"] = testCase.spec["nodeSelector"]
             spec["nodeSelector", "contract"] = .string(namespace)
-            if what.requests["example.com/gpu"] != nil {
+            if testCase.requests["example.com/gpu"] != nil {
                 var container = spec["containers"]?.array?.first ?? [:]
                 container["resources", "limits"] = ["example.com/gpu": "1"]
                 spec["containers"] = [container]
             }
-            try await server.create(path, ManifestBuilder.pod("subject", labels: what.own, spec: spec))
+            try await server.create(path, ManifestBuilder.pod("subject", labels: testCase.own, spec: spec))
             let query = path + "?fieldSelector=metadata.name%3Dsubject"
             let pods = try await server.until("a place, or none", query) { pods in
                 pods.first?.nodeName != nil || pods.first?.condition("PodScheduled") == "False"
             }
             let place = pods.first?.nodeName
-            if what.places.isEmpty {
+            if testCase.allowedNodes.isEmpty {
                 #expect(place == nil)
                 let conditions = pods.first?["status", "conditions"]?.array ?? []
                 let scheduled = conditions.first { $0["type"] == "PodScheduled" }
                 #expect(scheduled?["reason"] == "Unschedulable")
                 #expect(pods.first?["status", "phase"] == "Pending")
             } else {
-                #expect(what.places.map { names[$0] }.contains(place ?? ""))
+                #expect(testCase.allowedNodes.map { names[$0] }.contains(place ?? ""))
             }
         }
     }

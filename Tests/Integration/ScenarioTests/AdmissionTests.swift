@@ -17,19 +17,22 @@ struct AdmissionTests {
     @Test func `a pod stays if the next one asks for more than the quota leaves`() throws {
         let cluster = try ResourceQuotaCases.limited(["hard": ["cpu": "300m"]]).cluster()
         var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
-        #expect(EvictionRiskFinder(cluster).of(pod).isEmpty)
+        #expect(EvictionRiskFinder(cluster).risks(of: pod).isEmpty)
         var next = pod
         next.requests.cpu += 100
-        pod.successor = .other(next)
-        #expect(!EvictionRiskFinder(cluster.withPods(cluster.pods.filter { $0.id != pod.id } + [pod])).of(pod).isEmpty)
+        pod.replacementSpec = .other(next)
+        #expect(
+            !EvictionRiskFinder(cluster.withPods(cluster.pods.filter { $0.id != pod.id } + [pod])).risks(of: pod)
+                .isEmpty
+        )
     }
 
     @Test func `a quota counts also where only a part of the pods is seen`() throws {
         let cluster = try ResourceQuotaCases.limited(["hard": ["pods": "2"]]).cluster()
         let pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
-        let near = cluster.withPods([pod]).surroundings(of: ["w-1"])
-        #expect(EvictionRiskFinder(near).of(pod).isEmpty, "one pod alone is within the quota")
-        #expect(!EvictionRiskFinder(cluster.surroundings(of: ["w-1"]).withPods([pod])).of(pod).isEmpty)
+        let near = cluster.withPods([pod]).relevantPart(forDraining: ["w-1"])
+        #expect(EvictionRiskFinder(near).risks(of: pod).isEmpty, "one pod alone is within the quota")
+        #expect(!EvictionRiskFinder(cluster.relevantPart(forDraining: ["w-1"]).withPods([pod])).risks(of: pod).isEmpty)
     }
 }
 
@@ -126,7 +129,7 @@ private enum ResourceQuotaCases {
 /// Webhooks that must not fail and get no answer: the pods that they judge run on, and none of them is created again.
 private enum UnavailableWebhookCases {
     /// One pod on `w-1` that a webhook judges. Not even the namespace of its Service is there.
-    static func judged(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
+    static func matchedPod(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
         let usual: FakeAPIJSONValue = [
             "rules": [["apiGroups": [""], "operations": ["CREATE"], "resources": ["pods"]]],
             "namespaceSelector": ["matchLabels": ["mesh": "on"]],
@@ -136,7 +139,11 @@ private enum UnavailableWebhookCases {
     }
 
     static func broken(_ fields: FakeAPIJSONValue = [:]) -> TestCluster {
-        judged(fields).object("Namespace", "mesh").service("mesh/inject").pod("mesh/inject-1", on: "w-2", ready: false)
+        matchedPod(fields).object("Namespace", "mesh").service("mesh/inject").pod(
+            "mesh/inject-1",
+            on: "w-2",
+            ready: false
+        )
     }
 
     /// Why the pod can be created without an answer.
@@ -149,7 +156,7 @@ private enum UnavailableWebhookCases {
     ]
 
     @PlanCases static var cases: [PlanCase] {
-        let mesh = judged().object("Namespace", "mesh")
+        let mesh = matchedPod().object("Namespace", "mesh")
         let resting = mesh.service("mesh/inject").controller("Deployment", "mesh/inject", replicas: 0)
         let (gone, again) = (
             "its Service mesh/inject does not exist", "install again what belongs to the Service mesh/inject"
@@ -157,7 +164,7 @@ private enum UnavailableWebhookCases {
         let silences: [(situation: TestCluster, reason: String, remedy: String)] = [
             (broken(), "no pod behind its Service mesh/inject is Ready", "wait until mesh/inject-1 is Ready"),
             (resting, "Deployment mesh/inject behind it has 0 replicas", "scale Deployment mesh/inject up"),
-            (mesh.service("shop/web", ["selector": ["app": "inject"]]), gone, again), (judged(), gone, again),
+            (mesh.service("shop/web", ["selector": ["app": "inject"]]), gone, again), (matchedPod(), gone, again),
         ]
         for (number, silence) in silences.enumerated() {
             PlanCase(
@@ -203,16 +210,16 @@ private enum SinglePodWebhookCases {
         let mesh = TestCluster(workers: 3).service("mesh/inject")
             .webhook("Mutating", at: "mesh/inject", for: "CREATE pods")
         PlanCase("the only pod behind a webhook that must answer is told of")
-            .given(mesh.pods("mesh/inject", on: ["w-1"])).tells(.loneWebhook)
+            .given(mesh.pods("mesh/inject", on: ["w-1"])).reports(.singleWebhookPod)
             .saying("…while it moves, no pod can be created")
-            .given(mesh.pods("mesh/inject", on: twoWorkers)).never(.loneWebhook)
+            .given(mesh.pods("mesh/inject", on: twoWorkers)).never(.singleWebhookPod)
         let own: FakeAPIJSONValue = [["apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]]]
         PlanCase("a webhook for kinds of its own judges no pod and no node")
             .given(answering("* */*", ["rules": own], pinned: true)).only("w-1").takes(["w-1"])
             .finds(times: 0) { $0.message.contains("can be created") }
         PlanCase("without the answer about bindings the scheduler places no pod")
             .given(answering("CREATE pods/binding"), answering("CREATE pods/*"), answering("CREATE */*")).only("w-1")
-            .tells(.loneWebhook).saying("…the scheduler can place no pod")
+            .reports(.singleWebhookPod).saying("…the scheduler can place no pod")
 
         // The node could never be uncordoned: that is a change which only this pod may let pass.
         let gate = answering("UPDATE nodes", pinned: true)
@@ -232,16 +239,18 @@ private enum SinglePodWebhookCases {
                     answering("CREATE secrets")
                         .webhook("Mutating", at: "guard/hook", for: "CREATE pods", ["name": "\(name)"])
                 )
-                .only("w-1").tells(.loneWebhook, times: 1).saying("…alone answers \(subject),…no pod can be created")
+                .only("w-1").reports(.singleWebhookPod, times: 1).saying(
+                    "…alone answers \(subject),…no pod can be created"
+                )
         }
         let some = "…the pods that it judges cannot be created"
         for (fields, judgesItself, stopsAll) in selections {
             PlanCase("a webhook is to except its own namespace only if it judges its own pods: \(fields.text)")
-                .given(answering("CREATE pods", fields)).only("w-1").tells(.loneWebhook)
+                .given(answering("CREATE pods", fields)).only("w-1").reports(.singleWebhookPod)
                 .advising("…except its own namespace…", judgesItself).saying(stopsAll ? "…no pod can be created" : some)
         }
         PlanCase("a webhook for some pods only stops those")
             .given(answering("CREATE pods", ["namespaceSelector": ["matchLabels": ["team": "a"]]])).only("w-1")
-            .tells(.loneWebhook).saying(some)
+            .reports(.singleWebhookPod).saying(some)
     }
 }

@@ -26,11 +26,11 @@ private enum DurableFixCases {
     @PlanCases static var cases: [PlanCase] {
         let twice = "accept the outage; if it can run twice, add a replica first"
         PlanCase("a second replica is asked for where its number is set")
-            .given(web("ReplicationController")).only("w-1").tells(.singleReplica)
+            .given(web("ReplicationController")).only("w-1").reports(.singleReplica)
             .advising("\(twice): kubectl -n shop scale replicationcontroller web --replicas=2")
-            .given(web("StatefulSet", manager: "Prometheus/k8s")).only("w-1").tells(.singleReplica)
+            .given(web("StatefulSet", manager: "Prometheus/k8s")).only("w-1").reports(.singleReplica)
             .advising("\(twice), in the Prometheus k8s that manages the StatefulSet")
-            .given(web("ReplicationController", manager: "DeploymentConfig/k8s")).only("w-1").tells(.singleReplica)
+            .given(web("ReplicationController", manager: "DeploymentConfig/k8s")).only("w-1").reports(.singleReplica)
             .advising("\(twice): kubectl -n shop scale deploymentconfig k8s --replicas=2")
 
         // Rook writes the selector back, and an OSD has its data on a disk of the machine.
@@ -47,14 +47,14 @@ private enum DurableFixCases {
         ]
         for (app, manager, fix) in pinned {
             PlanCase("a pod that names its node is moved by who wrote that: \(app)")
-                .given(web("StatefulSet", app: app, manager: manager, SpecBuilder.pinned(to: "w-1"))).leaving("w-1")
+                .given(web("StatefulSet", app: app, manager: manager, SpecBuilder.pinned(to: "w-1"))).removing("w-1")
                 .obstacles([.pinnedPod]).advising(fix)
         }
 
         // Two controllers would do the same work, and two caches would answer differently.
         PlanCase("no command doubles a pod that may have data of its own")
             .given(web("StatefulSet"), web("ReplicationController", ["volumes": [["name": "data", "emptyDir": [:]]]]))
-            .only("w-1").tells(.singleReplica).advising("accept the outage, and choose a quiet time for it")
+            .only("w-1").reports(.singleReplica).advising("accept the outage, and choose a quiet time for it")
         PlanCase("a budget for one pod names the object that sets the replicas")
             .given(web("StatefulSet", manager: "Keycloak/login").budget("shop/web", ["minAvailable": 1])).only("w-1")
             .obstacle().advising("raise the replicas to 2 in the Keycloak login, or lower minAvailable")
@@ -62,16 +62,16 @@ private enum DurableFixCases {
         let worker = web("StatefulSet").budget("shop/worker", ["maxUnavailable": 1])
         for replicas in [0, 1] {
             PlanCase("a budget without pods may be for a workload that rests: \(replicas) replicas")
-                .given(worker.controller("Deployment", "shop/worker", replicas: replicas)).tells(.emptyBudget)
+                .given(worker.controller("Deployment", "shop/worker", replicas: replicas)).reports(.emptyBudget)
                 .advising("nothing, if it is for Deployment shop/worker…", replicas == 0)
         }
         let resting = TestCluster(workers: 1).controller("Deployment", "shop/search", replicas: 0)
             .controller("Deployment", "shop/worker", replicas: 0)
         let mend = "correct its selector, or delete it"
         PlanCase("only a workload that the budget would select is named as the resting one")
-            .given(resting.budget("shop/b", ["maxUnavailable": 1], selecting: ["app": "worker"])).tells(.emptyBudget)
+            .given(resting.budget("shop/b", ["maxUnavailable": 1], selecting: ["app": "worker"])).reports(.emptyBudget)
             .advising("nothing, if it is for Deployment shop/worker, which has 0 replicas; otherwise \(mend)")
-            .given(resting.budget("shop/typo", ["maxUnavailable": 1])).tells(.emptyBudget).advising(mend)
+            .given(resting.budget("shop/typo", ["maxUnavailable": 1])).reports(.emptyBudget).advising(mend)
     }
 }
 
@@ -82,13 +82,13 @@ private enum SingleReplicaCases {
         for kind in ["ReplicaSet", "StatefulSet", "Cluster"] {
             let one = TestCluster(workers: 3).pod("shop/web-1", on: "w-1", of: kind)
             PlanCase("a workload that the snapshot does not hold has as many replicas as pods: \(kind)")
-                .given(one).takes(count: 3).tells(.singleReplica, times: 1)
+                .given(one).takes(count: 3).reports(.singleReplica, times: 1)
                 .given(one.pod("shop/web-2", on: "w-2", of: kind)).takes(count: 3).never(.singleReplica)
         }
         // Want of room can be mended.
         PlanCase("the only pod of such a workload does not wait for its node either where room is short")
             .given(TestCluster().nodes(["w-1"], cpu: "8").nodes(["w-2"]).pod("shop/big", on: "w-1", cpu: "6"))
-            .only("w-1").obstacles([.noRoom])
+            .only("w-1").obstacles([.noCapacity])
 
         // Two databases with disks of the only server keep it in service, as its PDB lets one of them go.
         let slow = SpecBuilder.grace(3600).and(["volumes": [["name": "tmp", "emptyDir": [:]]]])
@@ -111,7 +111,7 @@ private enum SingleReplicaCases {
                 .webhook("Validating", at: "shop/web", for: "CREATE secrets", ["failurePolicy": "Fail"])
             PlanCase("no second replica is advised for a Deployment that never runs two pods at once: \(strategy)")
                 .given(web).only("w-1").never(.singleReplica)
-                .tells(.loneWebhook).advising("…if it can run twice…", mayRunTwice)
+                .reports(.singleWebhookPod).advising("…if it can run twice…", mayRunTwice)
                 .given(web.budget("shop/web", ["minAvailable": 1])).only("w-1")
                 .obstacle().advising("lower minAvailable to 0…", !mayRunTwice)
         }
@@ -130,7 +130,7 @@ private enum SealedVaultCases {
     @PlanCases static var cases: [PlanCase] {
         for (app, program) in [("vault", "vault"), ("openbao", "bao")] {
             PlanCase("a server that comes back sealed is told of once, with the command that unseals it: \(app)")
-                .given(servers(app)).takes(count: 3).tells(.sealedVault, times: 1)
+                .given(servers(app)).takes(count: 3).reports(.sealedVault, times: 1)
                 .advising("…: kubectl -n safe exec -ti x-0 -- \(program) operator unseal")
         }
         // Bank-Vaults has a pod beside them that unseals them.

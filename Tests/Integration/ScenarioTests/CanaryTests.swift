@@ -12,13 +12,13 @@ struct CanaryTests {
     @Test(arguments: SampleClusters.names)
     func `each sample cluster gets a proven plan with a canary`(name: String) throws {
         let cluster = try SampleClusters.cluster(name)
-        let next = cluster.presentVersion.map { Version(major: $0.major, minor: $0.minor + 1) }
-        let requests: [(PlanRequest.PlanKind?, Int)] = [(.service, 1), (next.map { .upgrade(to: $0) }, 2)]
+        let next = cluster.currentVersion.map { Version(major: $0.major, minor: $0.minor + 1) }
+        let requests: [(PlanRequest.PlanKind?, Int)] = [(.maintenance, 1), (next.map { .upgrade(to: $0) }, 2)]
         for case (let purpose?, let canary) in requests {
             let (policy, campaign) = (Self.policy(canary: canary, maxOut: 3), PlanRequest(purpose: purpose))
             let plan = TestCluster.plan(campaign, policy, on: cluster, at: Self.now)
-            let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
-            #expect(verifier.brokenClaims(of: plan) == [], "\(purpose)")
+            let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
+            #expect(verifier.violations(of: plan) == [], "\(purpose)")
         }
     }
 
@@ -31,20 +31,20 @@ struct CanaryTests {
         }
         var policy = Self.policy(canary: 2, maxOut: 4)
         policy.oneZoneAtATime = true
-        var plan = try situation.plan(PlanRequest(purpose: .service), policy)
+        var plan = try situation.plan(PlanRequest(purpose: .maintenance), policy)
         #expect(plan.waves.prefix(while: \.isCanary).flatMap(\.nodes).count == 2, "\(plan.waves)")
-        #expect(try situation.claims(against: plan) == [])
+        #expect(try situation.violations(against: plan) == [])
 
         func wave(_ number: Int, _ nodes: [String], isCanary: Bool) -> Wave {
             Wave(number: number, rounds: 1, nodes: nodes, moves: [], isCanary: isCanary)
         }
         let first = wave(1, ["w-1"], isCanary: true)
         plan.waves = [first, wave(2, ["w-2"], isCanary: true), wave(3, ["w-3", "w-4"], isCanary: false)]
-        #expect(try situation.claims(against: plan) == [])
+        #expect(try situation.violations(against: plan) == [])
         plan.waves = [first, wave(2, ["w-2", "w-3"], isCanary: true)]
-        #expect(try situation.claims(against: plan) == [.wave(.canaryTooBig(3, limit: 2), wave: 2)])
+        #expect(try situation.violations(against: plan) == [.wave(.canaryTooBig(3, limit: 2), wave: 2)])
         // Earlier releases made such plans.
         plan.waves = [first, wave(2, ["w-2", "w-3", "w-4"], isCanary: false)]
-        #expect(try situation.claims(against: plan) == [])
+        #expect(try situation.violations(against: plan) == [])
     }
 }

@@ -19,7 +19,7 @@ struct DeviceTests {
         return TestCluster().nodes(["gpu-1", "gpu-2", "cpu-1"]).slice(first, of: "gpu-1", version)
             .slice(second, of: "gpu-2", version)
             .object("DeviceClass", "gpu", api: "resource.k8s.io/\(version)", ["spec": ["selectors": selectors]])
-            .claimer("infer-1", on: "gpu-1", request, version)
+            .podWithClaim("infer-1", on: "gpu-1", request, version)
     }
 
     /// A selector, the models on `gpu-2`, and whether one of them will do.
@@ -47,8 +47,10 @@ struct DeviceTests {
                 .given(inference(version: version)).findsDevice(true)
                 .redirected(to: "cpu-1")
                 .isRefused(onlySaying: "wave 1: node cpu-1 has 0 gpu free, the pods moved there request 1")
-                .given(inference(version: version).claimer("infer-2", on: "gpu-2", [:], version)).findsDevice(false)
-                .tells(.noRoom).saying("…1 gpu…")
+                .given(inference(version: version).podWithClaim("infer-2", on: "gpu-2", [:], version)).findsDevice(
+                    false
+                )
+                .reports(.noCapacity).saying("…1 gpu…")
         }
         for (selector, models, fits) in models {
             PlanCase("expressions are not evaluated, devices are held against the one in use: \(selector), \(models)")
@@ -72,19 +74,19 @@ struct DeviceTests {
         }
         PlanCase("a claim that the snapshot lacks is not proven")
             .given(inference().without("ResourceClaim")).only("gpu-1").obstacles([.uncountedDevices])
-        let sharing = inference(["A", "A"], beside: ["A", "A"]).claimer("infer-2", on: "gpu-1", device: 1)
+        let sharing = inference(["A", "A"], beside: ["A", "A"]).podWithClaim("infer-2", on: "gpu-1", device: 1)
             .with("infer-2", "status.resourceClaimStatuses", [["name": "gpu", "resourceClaimName": "infer-1-gpu"]])
         PlanCase("two pods with one claim are not proven")
             .given(sharing).only("gpu-1").obstacle().saying("…shares its ResourceClaim…")
         let classes = inference().object("DeviceClass", "any", api: "resource.k8s.io/v1")
         PlanCase("claims of different classes share the devices that both accept")
-            .given(classes.claimer("other", on: "gpu-2", ["deviceClassName": "any"])).findsDevice(false)
+            .given(classes.podWithClaim("other", on: "gpu-2", ["deviceClassName": "any"])).findsDevice(false)
 
         let old = SpecBuilder.main(["resources": ["limits": ["example.com/gpu": "1"]]])
         let served = inference().with("gpu", "spec.extendedResourceName", "example.com/gpu")
             .without("infer-1").without("infer-1-gpu").pod("ai/old", on: "gpu-1", spec: old)
         PlanCase("an extended resource that a driver serves is found where its devices are free")
-            .given(served).findsDevice(true).given(served.claimer("other", on: "gpu-2")).findsDevice(false)
+            .given(served).findsDevice(true).given(served.podWithClaim("other", on: "gpu-2")).findsDevice(false)
         let plugins = TestCluster().nodes(["gpu-1", "gpu-2"], status: SpecBuilder.offering("example.com/gpu"))
         PlanCase("a node whose own plugin offers the resource needs no driver")
             .given(plugins.pod("ai/old", on: "gpu-1", spec: old)).findsDevice(true)
@@ -116,7 +118,7 @@ extension TestCluster {
     }
 
     /// A pod, and its claim that has got a device of the node.
-    fileprivate func claimer(
+    fileprivate func podWithClaim(
         _ name: String,
         on node: String,
         device: Int = 0,

@@ -23,14 +23,14 @@ struct DisruptionBudgetCaseTests {
             situation = situation.with(pod, "status.conditions", [SpecBuilder.ready("False")])
             let cluster = try situation.cluster()
             let count = try #require(cluster.groups(ledBy: leaders))
-            #expect(count == ReplicaCount(wanted: 2, healthy: pod == "llm-1-1" ? 0 : 1, staying: 2))
+            #expect(count == ReplicaCount(desired: 2, healthy: pod == "llm-1-1" ? 0 : 1, nonTerminating: 2))
             let worker = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm-1")
-            #expect(LiveCluster(cluster).defaultCount(of: worker) == count)
+            #expect(LiveCluster(cluster).defaultBudgetReplicas(of: worker) == count)
         }
         let restarting = try LeaderWorkerSetCases.both().without("llm-1").without("llm-1-1").cluster().groups(
             ledBy: leaders
         )
-        #expect(restarting?.wanted == 2 && restarting?.healthy == 1, "a group that starts anew still counts")
+        #expect(restarting?.desired == 2 && restarting?.healthy == 1, "a group that starts anew still counts")
     }
 }
 
@@ -60,7 +60,7 @@ private enum DisruptionBudgetCases {
                 .claim("shop/data-\(number)", to: "pv-\(number)")
         }
         PlanCase("a stateful set on local disks needs no waiver for each pod")
-            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).tells(.volume, times: 3).being(.warning)
+            .given(local).maxOut(3).waves(ofSizes: [1, 1, 1]).reports(.volume, times: 3).withSeverity(.warning)
         let led = trio("shop/pg").pod("shop/leader", on: "w-1", of: "StatefulSet/pg", app: "leader")
         PlanCase("a budget of the primary alone expects one pod, and raising the replicas is no way out")
             .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)
@@ -90,7 +90,7 @@ private enum DisruptionBudgetCases {
         PlanCase("a Job's pod under a budget of a share keeps all pods in place, though it has ended")
             .given(job, job.with("migrate", "status.phase", "Succeeded")).only("w-1")
             .obstacles([.uncountedBudget]).advising("…selects no pod of a Job…")
-            .forced(["w-1"], ["shop/web-1": "w-2"]).isRefused(where: \.isOfBudget)
+            .forced(["w-1"], ["shop/web-1": "w-2"]).isRefused(where: \.isBudgetViolation)
         let twice = three.pod("shop/x", on: "w-1")
             .each(["shop/one", "shop/two"]) { $0.budget($1, ["minAvailable": 1], selecting: ["app": "x"]) }
         PlanCase("of two budgets that select a pod, each that lets nothing go is told at once")
@@ -111,7 +111,7 @@ private enum DisruptionBudgetCases {
 /// Budgets that operators make, and lift when a node is cordoned.
 private enum OperatorManagedPDBCases {
     /// Whose budget it is, and what that selects.
-    static let keepers: [(name: String, labels: [String: String])] = [
+    static let operators: [(name: String, labels: [String: String])] = [
         ("Longhorn", ["longhorn.io/component": "instance-manager", "longhorn.io/node": "x"]),
         ("KubeVirt", ["kubevirt.io/created-by": "x"]),
         ("Strimzi", ["strimzi.io/cluster": "x", "strimzi.io/kind": "Kafka", "strimzi.io/name": "x-kafka"]),
@@ -143,25 +143,36 @@ private enum OperatorManagedPDBCases {
     ]
 
     /// Pods with these labels, under a budget that wants all of them.
-    static func kept(_ labels: [String: String], on nodes: [String] = threeWorkers, of kind: String) -> TestCluster {
+    static func protectedPods(
+        _ labels: [String: String],
+        on nodes: [String] = threeWorkers,
+        of kind: String
+    ) -> TestCluster {
         three.pods("db/x", on: nodes, of: kind, labels: labels)
             .budget("db/x", ["minAvailable": FakeAPIJSONValue(nodes.count)], selecting: labels)
     }
 
     @PlanCases static var cases: [PlanCase] {
-        for (name, labels) in keepers {
+        for (name, labels) in operators {
             PlanCase("a budget that its operator lifts is no obstacle: \(labels)")
-                .given(kept(labels, of: "Thing")).maxOut(3).waves(ofSizes: [1, 1, 1]).obstacles([])
-                .tells(.operatorBudget).saying("…belongs to \(name), which…")
+                .given(protectedPods(labels, of: "Thing")).maxOut(3).waves(ofSizes: [1, 1, 1]).obstacles([])
+                .reports(.operatorBudget).saying("…belongs to \(name), which…")
         }
-        let primary = kept(["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"], on: twoWorkers, of: "Cluster")
+        let primary = protectedPods(
+            ["cnpg.io/cluster": "x", "cnpg.io/instanceRole": "primary"],
+            on: twoWorkers,
+            of: "Cluster"
+        )
         for (name, isThere) in [("cnpg-controller-manager", true), ("something-else", false)] {
             PlanCase("an operator that is nowhere in the cluster is missed: \(name)")
-                .given(primary.pod("system/\(name)-1", on: "w-3", app: "o")).tells(.operatorBudget)
-                .being(isThere ? .note : .warning).saying("…; but no pod of CloudNativePG is in the cluster", !isThere)
+                .given(primary.pod("system/\(name)-1", on: "w-3", app: "o")).reports(.operatorBudget)
+                .withSeverity(isThere ? .note : .warning).saying(
+                    "…; but no pod of CloudNativePG is in the cluster",
+                    !isThere
+                )
         }
         for labels in ordinary {
-            let single = kept(labels, on: ["w-1"], of: "ReplicaSet").with(
+            let single = protectedPods(labels, on: ["w-1"], of: "ReplicaSet").with(
                 "x",
                 "metadata.labels",
                 FakeAPIJSONValue(labels)
@@ -169,11 +180,11 @@ private enum OperatorManagedPDBCases {
             PlanCase("a budget that nobody lifts is an obstacle, whatever its vendor lifts elsewhere: \(labels)")
                 .given(single.controller("ReplicaSet", "db/x").pod("db/y-1", on: "w-2"))
                 .obstacles([.impossibleBudget]).takes(inAnyOrder: ["w-2", "w-3"])
-                .forced(["w-1"], ["db/x-1": "w-2"]).isRefused(where: \.isOfBudget)
+                .forced(["w-1"], ["db/x-1": "w-2"]).isRefused(where: \.isBudgetViolation)
         }
         for (labels, end) in conditions {
             PlanCase("a budget that its operator lifts for no cordon is waited for: \(end)")
-                .given(kept(labels, of: "StatefulSet")).obstacle().of(.spentBudget)
+                .given(protectedPods(labels, of: "StatefulSet")).obstacle().of(.exhaustedBudget)
                 .advising("wait until \(end), and plan again")
         }
 
@@ -194,7 +205,7 @@ private enum OperatorManagedPDBCases {
 
         // Its pooler bears the name of the cluster too, and cannot take over.
         for domain in ["cnpg.io", "k8s.enterprisedb.io"] {
-            let alone = kept(
+            let alone = protectedPods(
                 ["\(domain)/cluster": "x", "\(domain)/instanceRole": "primary"],
                 on: ["w-1"],
                 of: "Cluster"
@@ -212,7 +223,7 @@ private enum OperatorManagedPDBCases {
             }
             PlanCase("a budget that a broken pod has spent is spent, whoever made it: \(labels)")
                 .given(members.budget("db/x", ["minAvailable": 2], selecting: labels))
-                .takes(["w-3"]).obstacles(only: [.spentBudget]).obstacle(on: "w-1")
+                .takes(["w-3"]).obstacles(only: [.exhaustedBudget]).obstacle(on: "w-1")
         }
     }
 }
@@ -237,7 +248,7 @@ private enum DefaultBudgetCases {
             PlanCase("members of a database without a budget leave one by one, whoever makes them: \(kind)")
                 .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).rounds([2])
                 .given(members(of: kind, on: threeWorkers)).only("w-1", "w-2").maxOut(2).defaultBudget(nil).rounds([1])
-                .forged { $0.policy.defaultBudget = .count(1) }.isRefused()
+                .modifyingPlan { $0.policy.defaultBudget = .count(1) }.isRefused()
         }
         PlanCase("members of a database on one node leave it in as many rounds")
             .given(members(of: "VitessShard", on: ["w-1", "w-1", "w-1"])).only("w-1").rounds([3]).obstacles([])
@@ -299,10 +310,10 @@ private enum ServiceGroupCases {
         for (which, situation, names) in partners {
             PlanCase("workloads of one pod share a default budget: \(which)")
                 .given(situation)
-                .inCluster { $0.partners[last, default: []].map(\.name) == names.map { "keeper-\($0)" } }
+                .inCluster { $0.serviceGroups[last, default: []].map(\.name) == names.map { "keeper-\($0)" } }
         }
         PlanCase("single pods without an identity are no quorum, though they share a Service")
-            .given(quorum(of: "ReplicaSet")).inCluster { $0.partners.isEmpty }
+            .given(quorum(of: "ReplicaSet")).inCluster { $0.serviceGroups.isEmpty }
             .given(quorum(of: "ReplicaSet").with("keeper-a-0", "status.conditions", [SpecBuilder.ready("False")]))
             .only("w-2", "w-3").takes(count: 2)
         // PD: as TiDB's operator makes its members.
@@ -314,14 +325,14 @@ private enum ServiceGroupCases {
             .given(system(of: ["pg", "pg", "pg"], keeping: 1)).takes(count: 3).never(.singleReplica)
         PlanCase("single pods are missed if all may leave at once, or if they do different work")
             .given(system(of: ["pg", "pg", "pg"], keeping: 0), system(of: ["pg", "pooler", "backup"], keeping: 1))
-            .tells(.singleReplica, times: 3)
+            .reports(.singleReplica, times: 3)
         // As the monitors of Ceph do, which Rook ties to their nodes.
         for least in [1, 0] {
             PlanCase("a member that waits for its node is away, and down only if all may be: \(least) must stay")
                 .given(system(of: ["mon", "mon", "mon"], keeping: FakeAPIJSONValue(least), pinned: true)).takes(
                     count: 3
                 )
-                .tells(.pinnedPod, times: 3).each { ($0.outage != nil) == (least == 0) }
+                .reports(.pinnedPod, times: 3).each { ($0.outage != nil) == (least == 0) }
         }
         // As the leaders and followers of a Redis cluster, and the monitors of Ceph.
         for kind in ["StatefulSet", "Deployment"] {

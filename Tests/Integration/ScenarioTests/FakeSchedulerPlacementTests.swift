@@ -12,15 +12,15 @@ struct FakeSchedulerPlacementTests {
     func `no pod stays Pending that the witness placed`(block: Int) throws {
         var moves = 0
         for seed in 0..<TestThoroughness.cases(4, of: 25) {
-            var practice = WaveReplay(seed: UInt64(1 + block + seed * Self.blocks))
-            while let wave = try practice.nextWave() {
+            var replay = WaveReplay(seed: UInt64(1 + block + seed * Self.blocks))
+            while let wave = try replay.nextWave() {
                 // A node is uncordoned only after its drain, so the pods that wait for it start last.
                 for move in wave.moves.filter({ $0.to != $0.from }) + wave.moves.filter({ $0.to == $0.from }) {
-                    let place = practice.carryOut(move, of: wave)
-                    #expect(place == move.to, "seed \(practice.seed): \(move)")
+                    let actualNode = replay.carryOut(move, of: wave)
+                    #expect(actualNode == move.to, "seed \(replay.seed): \(move)")
                     moves += 1
                 }
-                practice.finish(wave)
+                replay.finish(wave)
             }
         }
         // A suite in which nothing moves would prove nothing.
@@ -47,7 +47,7 @@ private struct WaveReplay {
         cluster.create(Self.object("DeviceClass", "gpu", ["spec": ["selectors": [Self.selector]]]))
         for name in nodes { addNode(name) }
         for index in 0..<(4 + below(8)) { addApp("app-\(index)") }
-        cluster.settle()
+        cluster.advanceUntilIdle()
     }
 
     private mutating func below(_ bound: UInt64) -> Int { Int(random.below(bound)) }
@@ -109,9 +109,9 @@ private struct WaveReplay {
                 situation.objects.append(object)
             }
         }
-        let campaign = PlanRequest(purpose: .service, nodeNames: remaining.sorted())
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: remaining.sorted())
         let plan = try situation.plan(campaign, MaintenancePolicy(maxOut: .count(1 + below(2))))
-        #expect(try situation.claims(against: plan).isEmpty, "seed \(seed)")
+        #expect(try situation.violations(against: plan).isEmpty, "seed \(seed)")
         return plan.waves.first
     }
 
@@ -122,7 +122,7 @@ private struct WaveReplay {
         for (key, _) in cluster.objects(.node) { cordon(key.name, key.name != move.to) }
         let app = move.pod.name.split(separator: "-").prefix(2).joined(separator: "-")
         send("DELETE", "/api/v1/namespaces/\(move.pod.namespace)/pods/\(move.pod.name)", [:])
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let pods = cluster.objects(.pod).filter { $0.key.name.hasPrefix(app + "-") }
         return pods.count == 1 ? pods[0].object["spec", "nodeName"]?.string : nil
     }
@@ -130,7 +130,7 @@ private struct WaveReplay {
     mutating func finish(_ wave: Wave) {
         remaining.subtract(wave.nodes)
         for (key, _) in cluster.objects(.node) { cordon(key.name, false) }
-        cluster.settle()
+        cluster.advanceUntilIdle()
     }
 
     private mutating func cordon(_ node: String, _ isCordoned: Bool) {

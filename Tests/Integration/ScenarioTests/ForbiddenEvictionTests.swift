@@ -20,28 +20,28 @@ struct ForbiddenEvictionTests {
     ) throws {
         let situation = SlowShutdownCases.stuck(for: 20).cordoned(by: owner)
         let waiver = Waiver(
-            rule: .foreignCordon,
+            rule: .externalCordon,
             subject: "w-1",
             reason: "agreed",
             expires: situation.now + .seconds(3600)
         )
         let (cluster, policy, now) = (try situation.cluster(), MaintenancePolicy(waivers: [waiver]), situation.now)
-        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
-        var plan = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now, run: run)
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        var plan = Planner(cluster: cluster, policy: policy, request: campaign, createdAt: now, run: run)
             .plan()
         #expect(plan.nodes == (holds ? [] : ["w-1"]))
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [])]
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign, run: run)
-        #expect(verifier.brokenClaims(of: plan).isEmpty != holds)
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign, run: run)
+        #expect(verifier.violations(of: plan).isEmpty != holds)
     }
 
     @Test func `its own cordon is no obstacle to a run`() throws {
         let cluster = try TestCluster(workers: 2).cordoned(by: "kim@bastion").cluster()
-        let (campaign, now, run) = (PlanRequest(purpose: .service), Instant(milliseconds: 0), "kim@bastion")
+        let (campaign, now, run) = (PlanRequest(purpose: .maintenance), Instant(milliseconds: 0), "kim@bastion")
         let planner = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(),
-            campaign: campaign,
+            request: campaign,
             createdAt: now,
             run: run
         )
@@ -87,7 +87,7 @@ private enum DoNotDisruptCases {
             PlanCase("an annotation that forbids an eviction is heeded: \(key)=\(value) in a \(kind)")
                 .given(three.pod("ml/x-1", on: "w-1", of: kind, annotations: [key: value])).only("w-1")
                 .takes(severity == .obstacle ? [] : ["w-1"])
-                .tells(.evictionForbidden, times: severity == nil ? 0 : 1).each { $0.severity == severity }
+                .reports(.evictionForbidden, times: severity == nil ? 0 : 1).each { $0.severity == severity }
         }
         // Its next pod has another name, and the same annotation.
         let vetoed = three.pod("shop/web-1", on: "w-1", annotations: ["karpenter.sh/do-not-disrupt": "true"])
@@ -101,14 +101,16 @@ private enum DoNotDisruptCases {
         for (end, holds) in ends {
             let (node, pod) = (free.holding("w-1", until: end), free.holding("x-1", until: end))
             PlanCase("a node that somebody needs stays in service until then, and the proof says so too: \(end)")
-                .given(node, pod).obstacles(holds ? [.foreignWork] : []).on("w-1")
+                .given(node, pod).obstacles(holds ? [.externalMaintenance] : []).on("w-1")
                 .takes(inAnyOrder: holds ? ["w-2", "w-3"] : threeWorkers)
-                .given(free).shown(on: node).isRefused(holds).shown(on: pod).isRefused(holds)
+                .given(free).verified(on: node).isRefused(holds).verified(on: pod).isRefused(holds)
         }
         let wanted = free.holding("w-1", until: "1969-12-30").each([("y-1", "1970-01-03"), ("y-2", "1969-12-29")]) {
             $0.pod("shop/\($1.0)", on: "w-1", of: "ReplicaSet/x").holding($1.0, until: $1.1)
         }
-        PlanCase("of two wishes the longer one counts").given(wanted).obstacle(saying: "…1970-01-04…").of(.foreignWork)
+        PlanCase("of two wishes the longer one counts").given(wanted).obstacle(saying: "…1970-01-04…").of(
+            .externalMaintenance
+        )
         let taint: FakeAPIJSONValue = ["key": "DeletionCandidateOfClusterAutoscaler", "effect": "PreferNoSchedule"]
         PlanCase("a node that an autoscaler may delete later is held too")
             .given(TestCluster(workers: 2).holding("w-1", until: "1970-01-03").with("w-1", "spec.taints", [taint]))
@@ -238,11 +240,17 @@ private enum SlowShutdownCases {
             .given(slow("StatefulSet", grace: 7200)).only("w-1").waiving(.slowShutdown, ["game/x"]).takes(["w-1"])
         // RabbitMQ's operator gives its brokers a week, and they mostly need seconds.
         PlanCase("a pod that is never to be killed does not hold its node")
-            .given(slow("StatefulSet", grace: 604_800)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
-            .given(slow("StatefulSet", grace: 86_399)).only("w-1").takes([]).tells(.slowShutdown).being(.obstacle)
+            .given(slow("StatefulSet", grace: 604_800)).only("w-1").takes(["w-1"]).reports(.slowShutdown).withSeverity(
+                .warning
+            )
+            .given(slow("StatefulSet", grace: 86_399)).only("w-1").takes([]).reports(.slowShutdown).withSeverity(
+                .obstacle
+            )
         // The router of OpenShift has an hour for its last connections, and mostly needs seconds.
         PlanCase("a pod that is replaced while it ends does not hold its node, however long it may take")
-            .given(slow("ReplicaSet", grace: 3600)).only("w-1").takes(["w-1"]).tells(.slowShutdown).being(.warning)
+            .given(slow("ReplicaSet", grace: 3600)).only("w-1").takes(["w-1"]).reports(.slowShutdown).withSeverity(
+                .warning
+            )
             .saying("…the drain of w-1 fails if it takes longer than 30 min")
         // A StatefulSet makes the next pod once the old one is gone, and a ReplicaSet at once.
         for (kind, allowed, isLong) in [("StatefulSet", 1, true), ("StatefulSet", 2, false), ("ReplicaSet", 1, false)] {
@@ -267,7 +275,7 @@ private enum SlowShutdownCases {
             .given(stuck(for: 2)).takes(inAnyOrder: twoWorkers)
             .then { outcome in
                 let claims = try outcome.situation.verifier(of: outcome.plan)
-                    .brokenClaims(of: outcome.plan, at: afterNoon(22))
+                    .violations(of: outcome.plan, at: afterNoon(22))
                 outcome.expect(
                     "\(claims)",
                     claims.map { "\($0)".contains("shop/report-0 should have ended long ago") },

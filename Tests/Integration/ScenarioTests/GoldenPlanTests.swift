@@ -13,22 +13,22 @@ import Testing
 struct GoldenPlanTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)
     /// Of each sample: some 200 in all.
-    private static let nights = 4
+    private static let simulatedRunCount = 4
 
     @Test(arguments: SampleClusters.names)
     func `plans, findings and nights of a sample cluster are as recorded`(name: String) async throws {
         let cluster = try SampleClusters.cluster(name)
         var record = PlanTranscript(cluster)
-        let service = record.plan(.service, at: Self.now)
-        if let version = cluster.presentVersion {
+        let service = record.plan(.maintenance, at: Self.now)
+        if let version = cluster.currentVersion {
             _ = record.plan(.upgrade(to: Version(major: version.major, minor: version.minor + 1)), at: Self.now)
         }
         let workers = cluster.nodes.filter { !cluster.controlPlane.contains($0.name) && !$0.isVirtual }
         if let last = workers.last { _ = record.plan(.replace(node: last.name, with: nil), at: Self.now) }
         let rehearsal = PlanSimulator(service, on: cluster, SimulationParameters(), pace: .eager, seed: 1)
-        if !service.waves.isEmpty { record.add(await rehearsal.nights(Self.nights)) }
+        if !service.waves.isEmpty { record.add(await rehearsal.simulateRuns(Self.simulatedRunCount)) }
         try GoldenFile.expect(record.text, is: "\(name).txt")
-        #expect(record.untold.isEmpty, "a page in Korean has no words for \(record.untold.sorted())")
+        #expect(record.untranslated.isEmpty, "a page in Korean has no words for \(record.untranslated.sorted())")
     }
 }
 
@@ -37,9 +37,9 @@ private struct PlanTranscript {
     private let cluster: Cluster
     private var lines: [String] = []
     /// Most findings are the same whatever is planned.
-    private var told: Set<String> = []
+    private var recordedFindings: Set<String> = []
     /// What findings say that can only be said in English.
-    private(set) var untold: Set<String> = []
+    private(set) var untranslated: Set<String> = []
     /// The texts of these are rows of the table of releases, which is in English.
     private static let rulesOfReleases: Set<Finding.Rule> = [.versionNote, .removedAPI, .removedVolume, .addOn]
 
@@ -49,7 +49,7 @@ private struct PlanTranscript {
 
     mutating func plan(_ purpose: PlanRequest.PlanKind, at now: Instant) -> Plan {
         let campaign = PlanRequest(purpose: purpose)
-        let plan = Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: now).plan()
+        let plan = Planner(cluster: cluster, policy: MaintenancePolicy(), request: campaign, createdAt: now).plan()
         let (totals, bounds) = (plan.totals, plan.bounds)
         lines.append("# \(purpose)")
         lines.append(
@@ -61,10 +61,10 @@ private struct PlanTranscript {
             let subjects = [finding.node, finding.pod.map { "\($0)" }, finding.budget.map { "\($0)" }, finding.subject]
             let id = ["\(finding.severity)", finding.rule.rawValue] + subjects.map { $0 ?? "-" }
             let line = "\(id.joined(separator: " ")): \(finding.message) [\(finding.fix)]"
-            if told.insert(line).inserted { lines.append(line) }
+            if recordedFindings.insert(line).inserted { lines.append(line) }
             if Self.rulesOfReleases.contains(finding.rule) { continue }
             for message in [finding.problem, finding.advice] {
-                untold.formUnion(ReportLanguage.ko.untold(in: message))
+                untranslated.formUnion(ReportLanguage.ko.untranslatedIDs(in: message))
             }
         }
         return plan
@@ -84,8 +84,8 @@ private struct PlanTranscript {
         for night in nights {
             let outages = night.outages.map { "\($0.workload) \(Int($0.seconds)) s" }.sorted()
             lines.append(
-                "\(night.number): \(night.end), \(night.returns.count) nodes in \(Int(night.returns.last ?? 0)) s, "
-                    + "\(night.broken) broken" + outages.map { "; \($0)" }.joined()
+                "\(night.number): \(night.end), \(night.returnTimes.count) nodes in \(Int(night.returnTimes.last ?? 0)) s, "
+                    + "\(night.brokenNodeCount) broken" + outages.map { "; \($0)" }.joined()
             )
         }
     }

@@ -22,7 +22,7 @@ private enum ArchitectureCases {
         let mixed = TestCluster().nodes(["amd-1"]).nodes(["arm-1", "arm-2"], labels: [key: "arm64"])
             .pod("shop/web-1", on: "amd-1")
         PlanCase("a workload that can only go to another architecture is named")
-            .given(mixed).waves(count: 3).tells(.wrongNode, times: 1).saying("…amd64…")
+            .given(mixed).waves(count: 3).reports(.wrongNode, times: 1).saying("…amd64…")
         let either = SpecBuilder.nodeAffinity([
             "matchExpressions": [SpecBuilder.requirement(key, in: ["amd64", "arm64"])]
         ])
@@ -63,8 +63,8 @@ private enum OperatingSystemCases {
             linux.with("web", "spec.os.name", "linux"), linux.with("web", "spec", adding: selecting("linux"))
         )
         PlanCase("a pod goes to nodes with the system on which it runs")
-            .given(linux, stating).leaving("lin-1").obstacle().of(.pinnedPod).saying("…linux…")
-            .given(linux.nodes(["lin-2"], cpu: "1"), stating.nodes(["lin-2"], cpu: "1")).leaving("lin-1")
+            .given(linux, stating).removing("lin-1").obstacle().of(.pinnedPod).saying("…linux…")
+            .given(linux.nodes(["lin-2"], cpu: "1"), stating.nodes(["lin-2"], cpu: "1")).removing("lin-1")
             .moves(to: ["lin-2"]).redirected(to: "win-1").isRefused()
         let tainted = linux.with("win-1", "spec.taints", [["key": "os", "value": "windows", "effect": "NoSchedule"]])
         PlanCase("a pod that may start on a wrong node does not wait for its own")
@@ -73,32 +73,32 @@ private enum OperatingSystemCases {
             .given(choosing, tainted).only("lin-1").moves(to: ["lin-1"]).never(.wrongNode)
         PlanCase("a plan warns once of a workload whose pods may start on a wrong node")
             .given(linux.nodes(["lin-2"]).pod("shop/web-2", on: "lin-2")).waves(count: 2)
-            .tells(.wrongNode, times: 1).saying("…win-1…")
+            .reports(.wrongNode, times: 1).saying("…win-1…")
         // The control plane leaves before all other nodes.
         PlanCase("that warning names the pod that leaves first")
             .given(linux.nodes(["lin-2"], labels: TestLabels.controlPlane).pod("shop/web-2", on: "lin-2"))
-            .waves([["lin-2"], ["lin-1"]]).tells(.wrongNode).each { $0.pod?.name == "web-2" }
+            .waves([["lin-2"], ["lin-1"]]).reports(.wrongNode).each { $0.pod?.name == "web-2" }
         PlanCase("a node with Windows is left out of maintenance, and the plan says so")
-            .given(choosing.nodes(["lin-2"])).takes(inAnyOrder: ["lin-1", "lin-2"]).tells(.windowsNode, times: 1)
+            .given(choosing.nodes(["lin-2"])).takes(inAnyOrder: ["lin-1", "lin-2"]).reports(.windowsNode, times: 1)
             .on("win-1").forced(["win-1"]).isRefused(for: .node("win-1", .notChosen, wave: 1))
         PlanCase("who chooses only nodes with Windows is told that none can take part")
-            .given(linux).only("win-1").waves([]).tells(.windowsNode).tells(.nothingToDo).saying("…Windows…")
-        PlanCase("a node with Windows can still be drained for good").given(linux).leaving("win-1").takes(["win-1"])
+            .given(linux).only("win-1").waves([]).reports(.windowsNode).reports(.nothingToDo).saying("…Windows…")
+        PlanCase("a node with Windows can still be drained for good").given(linux).removing("win-1").takes(["win-1"])
 
         // The last part is the patch.
         PlanCase("a pod with Windows goes to nodes with the same build of it")
-            .given(windows()).leaving("win-1").obstacle().of(.pinnedPod).saying("…the Windows build 10.0.17763…")
-            .given(windows().nodes(["win-3"], labels: labels("10.0.17763.4946"), cpu: "1")).leaving("win-1")
-            .moves(to: ["win-3"]).tells(.wrongNode).advising("…\(Node.windowsBuildLabel)=10.0.17763…")
+            .given(windows()).removing("win-1").obstacle().of(.pinnedPod).saying("…the Windows build 10.0.17763…")
+            .given(windows().nodes(["win-3"], labels: labels("10.0.17763.4946"), cpu: "1")).removing("win-1")
+            .moves(to: ["win-3"]).reports(.wrongNode).advising("…\(Node.windowsBuildLabel)=10.0.17763…")
             .redirected(to: "win-2").isRefused()
         let another = "add another node with the Windows build 10.0.17763"
         PlanCase("if no other node runs the build of Windows, the fix names the build")
-            .given(windows().nodes(["lin-1"])).leaving("win-1").obstacle().advising(another)
+            .given(windows().nodes(["lin-1"])).removing("win-1").obstacle().advising(another)
         // Two pods of one PDB on the node, which lets only one be away as long as the node.
         let pair = windows().pod("shop/iis-2", on: "win-1", spec: selecting("windows"))
         PlanCase("a selector is no advice for pods that could not wait for their node with it either")
-            .given(pair.budget("shop/iis", ["maxUnavailable": 1])).leaving("win-1")
-            .asking { $0.campaign.awaitsUncordon = true }
+            .given(pair.budget("shop/iis", ["maxUnavailable": 1])).removing("win-1")
+            .requesting { $0.campaign.awaitsUncordon = true }
             .blocks(["win-1", "win-1"]).saying("…cannot wait for win-1…").advising(another)
         let builds: [(own: String, other: String, runs: Bool)] = [
             ("10.0.20348", "10.0.26100", true), ("10.0.26100", "10.0.20348", false),
@@ -107,7 +107,7 @@ private enum OperatingSystemCases {
         let iis = PodID(namespace: "shop", name: "iis")
         for (own, other, runs) in builds {
             PlanCase("containers of Windows Server 2022 and later also run on newer hosts: \(own) on \(other)")
-                .given(windows(own, beside: other)).leaving("win-1").moves(to: runs ? ["win-2"] : [])
+                .given(windows(own, beside: other)).removing("win-1").moves(to: runs ? ["win-2"] : [])
                 .forced(["win-1"], ["shop/iis": "win-2"])
                 .isRefused(
                     !runs,
@@ -116,7 +116,7 @@ private enum OperatingSystemCases {
         }
         PlanCase("a pod that selects a build of Windows goes there")
             .given(windows().with("iis", "spec.nodeSelector", [Node.windowsBuildLabel: "10.0.20348"]))
-            .leaving("win-1").moves(to: ["win-2"])
+            .removing("win-1").moves(to: ["win-2"])
     }
 }
 
@@ -139,15 +139,15 @@ private enum NeverPulledImageCases {
     @PlanCases static var cases: [PlanCase] {
         let full = "docker.io/library/cam:1"
         PlanCase("a pod goes where its image is")
-            .given(camera(listed: full)).leaving("w-1").obstacle().of(.pinnedPod).saying("…the image cam:1…")
-            .given(camera(listed: full).nodes(["w-3"], status: images([full]))).leaving("w-1").moves(to: ["w-3"])
-            .tells(.wrongNode).saying("…w-2…").redirected(to: "w-2").isRefused()
+            .given(camera(listed: full)).removing("w-1").obstacle().of(.pinnedPod).saying("…the image cam:1…")
+            .given(camera(listed: full).nodes(["w-3"], status: images([full]))).removing("w-1").moves(to: ["w-3"])
+            .reports(.wrongNode).saying("…w-2…").redirected(to: "w-2").isRefused()
         PlanCase("a pod does not wait for its node while the scheduler may put it where its image is not")
             .given(camera()).only("w-1").obstacle().saying("…cannot wait for w-1…")
             .advising("…load the image cam:1 on w-2…")
         let many = (1...50).map { "other:\($0)" }
         PlanCase("an image counts as there where it can be pulled, or where nobody can tell")
             .given(camera(policy: "IfNotPresent"), camera(other: many), camera(listed: "sha256:5", other: ["x:1"]))
-            .leaving("w-1").moves(to: ["w-2"]).never(.wrongNode)
+            .removing("w-1").moves(to: ["w-2"]).never(.wrongNode)
     }
 }

@@ -105,7 +105,7 @@ private enum JobFailureCases {
         // By the time of the last waves, most Jobs have ended by themselves.
         PlanCase("a Job that all evictions of a plan together would end is told, and keeps no node")
             .given(job(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)).takes(count: 5)
-            .tells(.evictionForbidden, times: 1).being(.warning).saying("…allows only 2 more failures…")
+            .reports(.evictionForbidden, times: 1).withSeverity(.warning).saying("…allows only 2 more failures…")
             .advising("…kubectl -n shop patch job etl -p…")
             .given(job(["backoffLimit": 20], nodes: 5, pods: 4)).never(.evictionForbidden)
         // Without a spare node, the pod that leaves first has to leave again.
@@ -136,7 +136,7 @@ private enum JobFailureCases {
                 $0.rule == .evictionForbidden && !$0.message.isLike("…would end for good…waived until 2030-01-01…")
             }
         PlanCase("a plan that ends a Job for good is refused")
-            .given(job(["backoffLimit": 3], nodes: 2, pods: 2)).shown(on: doomed)
+            .given(job(["backoffLimit": 3], nodes: 2, pods: 2)).verified(on: doomed)
             .isRefused(where: { $0.moveFault == .endsJob(limit: 0) && $0.waveNumber == 1 })
     }
 }
@@ -183,7 +183,7 @@ private enum BatchWorkCases {
                 .given(build(of: kind, policy)).only("w-1").jobs(.never).obstacles(isBatch ? [.jobRunning] : [])
                 .given(build(of: kind, policy)).only("w-1").waitingForJobs().takes(["w-1"])
                 .given(build(of: kind, policy)).only("w-1").takes(["w-1"]).obstacles([])
-                .forged { $0.policy.jobs = .never }.isRefused(isBatch, where: { $0.moveFault == .jobStays })
+                .modifyingPlan { $0.policy.jobs = .never }.isRefused(isBatch, where: { $0.moveFault == .batchPod })
         }
         let (bareBuild, bareServer) = (build(of: nil, "Never"), build(of: nil, "Always"))
         PlanCase("a build without a controller is to be waited for, not to be put under a Deployment")

@@ -199,7 +199,7 @@ private enum EtcdQuorumCases {
                 labelled.staticPods("etcd-manager-main", on: abc)
                     .staticPods("etcd-manager-events", on: abc, broken: "c")
             )
-            .inCluster { $0.controlPlane.members.values.allSatisfy { $0 == .sound } }.takes(["c"])
+            .inCluster { $0.controlPlane.members.values.allSatisfy { $0 == .healthy } }.takes(["c"])
             .obstacle(on: "a").saying("…only 1 of 3 members of the etcd for events…").forced(["a"])
             .isRefused(for: noMajority)
         for reason in ["Unhealthy", "MemberIsLearner"] {
@@ -224,10 +224,12 @@ private enum EtcdQuorumCases {
             PlanCase(
                 "the member of a node that leaves for good is removed as its installer does it: \(version), \(command)"
             )
-            .given(installed(version, on: system)).leaving("a").takes(["a"]).tells(.controlPlaneQuorum)
+            .given(installed(version, on: system)).removing("a").takes(["a"]).reports(.controlPlaneQuorum)
             .advising("…`\(command)`…")
-            .given(installed(version, on: system)).leaving("a").asking { $0.campaign.deletesNode = true }.takes(["a"])
-            .tells(.controlPlaneQuorum, times: command.contains("delete node") ? 0 : nil).advising("…`\(command)`…")
+            .given(installed(version, on: system)).removing("a").requesting { $0.campaign.deletesNode = true }.takes([
+                "a"
+            ])
+            .reports(.controlPlaneQuorum, times: command.contains("delete node") ? 0 : nil).advising("…`\(command)`…")
         }
         let folders = [
             ("v1.35.4", "/etc/kubernetes/manifests"), ("v1.35.4+rke2r1", "/var/lib/rancher/rke2/agent/pod-manifests"),
@@ -241,7 +243,7 @@ private enum EtcdQuorumCases {
         }
         PlanCase("a waiver for what etcd may say during the run is not told to be idle")
             .given(installed("v1.35.4")).waiving(.controlPlaneQuorum, ["a", "w-1"], until: "2999-01-01")
-            .tells(.expiredWaiver, times: 1).waivable(as: "control-plane-quorum w-1 until 2999-01-01: agreed")
+            .reports(.expiredWaiver, times: 1).waivable(as: "control-plane-quorum w-1 until 2999-01-01: agreed")
     }
 }
 

@@ -28,7 +28,7 @@ private enum LonghornCases {
     @PlanCases static var cases: [PlanCase] {
         PlanCase("an instance manager goes with its node, and no other node has to take it")
             .given(storage.pod("shop/web", on: "w-1").pods("shop/big", on: ["w-2", "w-3"], cpu: "3200m"))
-            .leaving("w-1").takes(["w-1"]).moves(pods: ["web"])
+            .removing("w-1").takes(["w-1"]).moves(pods: ["web"])
         PlanCase("Longhorn is known to make the pod again by which several nodes use a volume")
             .given(storage.pod("longhorn-system/share", on: "w-1", of: "ShareManager/pvc-1", app: "share"))
             .takes(count: 3).never(.unknownController)
@@ -37,19 +37,19 @@ private enum LonghornCases {
             .warns(.operatorBudget, times: 1).saying("…claim db/data was made with 1 replica…")
             .given(database(replicas: 3)).obstacles([]).warns(.operatorBudget, times: 0)
         // With all replicas of a volume on cordoned nodes, Longhorn would lift the PDB of none of them.
-        for (replicas, most) in [(1, 1), (2, 1), (3, 2)] {
+        for (replicas, maxOut) in [(1, 1), (2, 1), (3, 2)] {
             PlanCase("fewer nodes are out at once than a volume has replicas: \(replicas)")
                 .given(database(replicas: replicas)).maxOut(3).takes(count: 3)
-                .holds { $0.waves.map(\.nodes.count).max() == most }
+                .holds { $0.waves.map(\.nodes.count).max() == maxOut }
                 .forced(threeWorkers)
-                .isRefused(for: .wave(.tooManyOfService("Longhorn's storage", 3, limit: most), wave: 1))
+                .isRefused(for: .wave(.tooManyOfService("Longhorn's storage", 3, limit: maxOut), wave: 1))
                 .then { outcome in
                     // A run has drained one: its instance manager is gone, and its replicas are down.
                     var drained = outcome.situation
                     drained.objects.removeAll { $0["kind"] == "Pod" && $0["metadata", "name"] == "manager-w-3" }
                     let verifier = try drained.verifier(of: outcome.plan)
                     let joining = verifier.admissible(among: ["w-2"], beside: ["w-3"], draining: [], at: drained.now)
-                    outcome.expect("joining", joining, most > 1 ? ["w-2"] : [])
+                    outcome.expect("joining", joining, maxOut > 1 ? ["w-2"] : [])
                 }
         }
         PlanCase("a volume whose only replica lies beside its pod keeps the node in service")
@@ -71,12 +71,13 @@ private enum RookCases {
     @PlanCases static var cases: [PlanCase] {
         for app in ["rook-ceph-exporter", "rook-ceph-crashcollector"] {
             PlanCase("a helper of Rook goes with its node, and keeps none from being replaced: \(app)")
-                .given(everywhere(app)).leaving("w-1").takes(["w-1"]).moves(pods: ["web"])
+                .given(everywhere(app)).removing("w-1").takes(["w-1"]).moves(pods: ["web"])
                 .given(everywhere(app)).takes(count: 3).finds(times: 0) { $0.pod?.namespace == "rook-ceph" }
         }
         // Its data would be gone with the machine.
         PlanCase("a store that names its node keeps it from being replaced")
-            .given(everywhere("rook-ceph-osd"), everywhere("postgres")).leaving("w-1").takes([]).obstacles([.pinnedPod])
+            .given(everywhere("rook-ceph-osd"), everywhere("postgres")).removing("w-1").takes([]).obstacles([.pinnedPod]
+            )
             .forced(["w-1"], ["shop/web": "w-2"]).isRefused(where: { $0.moveFault == .missing(node: "w-1") })
     }
 }
@@ -96,7 +97,7 @@ private enum KubeVirtCases {
         let away = ["shop/virt-launcher-erp": "w-2"]
         PlanCase("a machine whose disk only one node can use stays, as its operator denies the eviction")
             .given(tied.guarding("erp")).only("w-1").obstacles([.impossibleBudget]).saying("…claim shop/erp-disk…")
-            .advising("stop the virtual machine…").forced(["w-1"], away).isRefused(where: \.isOfBudget)
+            .advising("stop the virtual machine…").forced(["w-1"], away).isRefused(where: \.isBudgetViolation)
         PlanCase("its operator moves a machine with shared disks, and the state of its firmware")
             .given(
                 shared.guarding("erp"),
@@ -110,12 +111,12 @@ private enum KubeVirtCases {
         for mode in ["ReadWriteOnce", "ReadWriteMany"] {
             PlanCase("a machine without a budget restarts elsewhere if others have theirs: \(mode)")
                 .given(machine(mode, grace: 180).launcher("hr", on: "w-2").guarding("hr")).only("w-1").obstacles([])
-                .moves(to: ["w-2"]).tells(.singleReplica).saying("…KubeVirt does not migrate it…")
+                .moves(to: ["w-2"]).reports(.singleReplica).saying("…KubeVirt does not migrate it…")
                 .inCluster { cluster in
                     // Who only asks for room leaves all budgets out.
-                    let ground = cluster.withoutBudgets
-                    return ground.pods.first(where: \.isVirtualMachine).map {
-                        EvictionRiskFinder(ground).of($0).isEmpty
+                    let withoutBudgets = cluster.withoutBudgets
+                    return withoutBudgets.pods.first(where: \.isVirtualMachine).map {
+                        EvictionRiskFinder(withoutBudgets).risks(of: $0).isEmpty
                     } == true
                 }
         }
@@ -125,7 +126,7 @@ private enum KubeVirtCases {
         // A proof leaves out the pods of other nodes.
         PlanCase("the budgets of machines on other nodes count where only some nodes are looked at")
             .given(shared.launcher("hr", on: "w-2").guarding("hr"))
-            .inCluster { $0.surroundings(of: ["w-1"]).restartingMachines.map(\.name) == ["virt-launcher-erp"] }
+            .inCluster { $0.relevantPart(forDraining: ["w-1"]).restartingMachines.map(\.name) == ["virt-launcher-erp"] }
         PlanCase("a machine that is migrated is not said to restart where all budgets are left out")
             .given(shared.guarding("erp"))
             .inCluster { $0.restartingMachines.isEmpty && $0.withoutBudgets.restartingMachines.isEmpty }
@@ -140,7 +141,7 @@ private enum KubeVirtCases {
         PlanCase("a disk that was attached to a running machine follows it, and nobody has to see to that")
             .given(attached)
             .only("w-1").moves(pods: ["virt-launcher-erp"]).finds(times: 0) { $0.pod?.name == "hp-volume" }
-            .given(attached).leaving("w-1").takes(["w-1"])
+            .given(attached).removing("w-1").takes(["w-1"])
     }
 }
 

@@ -9,7 +9,7 @@ struct OwnCordonTests {
     private static let kim = "kim@bastion"
     private static let waiver = Waiver.ownCordon(of: "w-1", by: kim, expires: Instant(milliseconds: 86_400_000))
     private static let policy = MaintenancePolicy(waivers: [waiver])
-    private static let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
+    private static let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
     private static let hold: FakeAPIJSONValue = [MaintenanceHold.annotation: "1970-01-03T00:00Z month-end run"]
 
     private static func cordoned(by owner: String?) -> TestCluster {
@@ -31,9 +31,9 @@ struct OwnCordonTests {
     private func verdicts(on plan: Plan, in situation: TestCluster) throws -> [Bool] {
         let cluster = try situation.cluster()
         return [
-            PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign, run: "run-1"),
-            PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign),
-        ].map { $0.brokenClaims(of: plan).isEmpty }
+            PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request, run: "run-1"),
+            PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request),
+        ].map { $0.violations(of: plan).isEmpty }
     }
 
     @Test func `the author's cordon is accepted`() throws {

@@ -5,25 +5,25 @@ import Testing
 // MARK: - What is asked for
 
 extension PlanCase {
-    func only(_ nodes: String...) -> PlanCase { asking { $0.campaign.nodeNames = nodes } }
+    func only(_ nodes: String...) -> PlanCase { requesting { $0.campaign.nodeNames = nodes } }
 
     /// A node that does not come back, so that no pod may wait for it.
-    func leaving(_ node: String, for heir: String? = nil) -> PlanCase {
-        asking { $0.campaign.purpose = .replace(node: node, with: heir) }
+    func removing(_ node: String, for replacementNode: String? = nil) -> PlanCase {
+        requesting { $0.campaign.purpose = .replace(node: node, with: replacementNode) }
     }
 
     func upgrade(to version: String) -> PlanCase {
-        asking { $0.campaign.purpose = .upgrade(to: try #require(Version(version))) }
+        requesting { $0.campaign.purpose = .upgrade(to: try #require(Version(version))) }
     }
 
-    func maxOut(_ count: Int) -> PlanCase { asking { $0.policy.maxOut = .count(count) } }
-    func defaultBudget(_ budget: CountOrPercent?) -> PlanCase { asking { $0.policy.defaultBudget = budget } }
-    func jobs(_ jobs: JobPolicy) -> PlanCase { asking { $0.policy.jobs = jobs } }
+    func maxOut(_ count: Int) -> PlanCase { requesting { $0.policy.maxOut = .count(count) } }
+    func defaultBudget(_ budget: CountOrPercent?) -> PlanCase { requesting { $0.policy.defaultBudget = budget } }
+    func jobs(_ jobs: JobPolicy) -> PlanCase { requesting { $0.policy.jobs = jobs } }
     func waitingForJobs() -> PlanCase { jobs(.wait(upTo: .seconds(1800))) }
 
     /// - Parameter day: its last one; without it the waiver lasts a second.
     func waiving(_ rule: Finding.Rule, _ subjects: [String], until day: String? = nil) -> PlanCase {
-        asking { request in
+        requesting { request in
             let end = day ?? "\(request.now + .seconds(1))"
             request.policy.waivers += try subjects.map {
                 try Waiver(text: "\(rule.rawValue) \($0) until \(end): agreed")
@@ -56,7 +56,7 @@ extension PlanCase {
     func moves(pods: [String]) -> PlanCase { has("pods", pods) { $0.moves.map(\.pod.name) } }
 
     /// Whether the pods of `w-1` find a place on another node.
-    func canLeave(_ isSo: Bool = true) -> PlanCase { leaving("w-1").waves(count: isSo ? 1 : 0) }
+    func canLeave(_ isSo: Bool = true) -> PlanCase { removing("w-1").waves(count: isSo ? 1 : 0) }
 
     /// For what has no word here.
     func holds(_ condition: @escaping @Sendable (Plan) -> Bool) -> PlanCase { has("condition", true, condition) }
@@ -87,7 +87,7 @@ extension PlanCase {
         }
     }
 
-    func tells(_ rule: Finding.Rule, times: Int? = nil) -> PlanCase { finds(times: times) { $0.rule == rule } }
+    func reports(_ rule: Finding.Rule, times: Int? = nil) -> PlanCase { finds(times: times) { $0.rule == rule } }
     func never(_ rules: Finding.Rule...) -> PlanCase { finds(times: 0) { rules.contains($0.rule) } }
 
     func warns(_ rule: Finding.Rule, times: Int? = nil) -> PlanCase {
@@ -122,7 +122,7 @@ extension PlanCase {
 
     func of(_ rule: Finding.Rule) -> PlanCase { each(rule.rawValue) { $0.rule == rule } }
     func on(_ node: String) -> PlanCase { each(node) { $0.node == node } }
-    func being(_ severity: Finding.Severity) -> PlanCase { each("\(severity)") { $0.severity == severity } }
+    func withSeverity(_ severity: Finding.Severity) -> PlanCase { each("\(severity)") { $0.severity == severity } }
     func waivable(as subject: String?) -> PlanCase { each("subject") { $0.subject == subject } }
 
     /// - Parameter isSo: false for words that must not fit.
@@ -141,7 +141,9 @@ extension Finding {
 // MARK: - What the verifier finds by itself
 
 extension PlanCase {
-    func forged(_ change: @escaping @Sendable (inout Plan) -> Void) -> PlanCase { then { change(&$0.forgery.plan) } }
+    func modifyingPlan(_ change: @escaping @Sendable (inout Plan) -> Void) -> PlanCase {
+        then { change(&$0.modified.plan) }
+    }
 
     /// One wave in place of those that were planned.
     ///
@@ -153,13 +155,13 @@ extension PlanCase {
                 let pod = try #require(cluster.pod(PodID(namespace: id.qualifier, name: id.name)))
                 return PlannedMove(pod: pod.id, from: pod.node ?? "", to: place)
             }
-            outcome.forgery.plan.waves = [Wave(number: 1, rounds: rounds, nodes: nodes, moves: moves)]
+            outcome.modified.plan.waves = [Wave(number: 1, rounds: rounds, nodes: nodes, moves: moves)]
         }
     }
 
     /// These nodes in one wave, with their moves as they were planned.
     func joined(_ nodes: [String]) -> PlanCase {
-        forged { plan in
+        modifyingPlan { plan in
             plan.waves = [
                 Wave(number: 1, rounds: 1, nodes: nodes, moves: plan.moves.filter { nodes.contains($0.from) })
             ]
@@ -168,39 +170,43 @@ extension PlanCase {
 
     /// All pods of the first wave go there.
     func redirected(to node: String) -> PlanCase {
-        forged { plan in
+        modifyingPlan { plan in
             for place in plan.waves.first?.moves.indices ?? 0..<0 { plan.waves[0].moves[place].to = node }
         }
     }
 
-    func unwaived() -> PlanCase { forged { $0.policy.waivers = [] } }
-    func shown(on situation: TestCluster) -> PlanCase { then { $0.forgery.situation = situation } }
+    func unwaived() -> PlanCase { modifyingPlan { $0.policy.waivers = [] } }
+    func verified(on situation: TestCluster) -> PlanCase { then { $0.modified.situation = situation } }
 
     /// Of all that the verifier holds against the plan as it is by now.
-    func claims(_ condition: @escaping @Sendable ([PlanViolation]) -> Bool) -> PlanCase {
+    func violations(_ condition: @escaping @Sendable ([PlanViolation]) -> Bool) -> PlanCase {
         then { outcome in
-            let claims = try outcome.forgery.situation.claims(against: outcome.forgery.plan)
+            let claims = try outcome.modified.situation.violations(against: outcome.modified.plan)
             outcome.expect("condition of the claims \(claims)", condition(claims), true)
         }
     }
 
-    func isRefused(_ isSo: Bool = true) -> PlanCase { claims { $0.isEmpty != isSo } }
-    func isRefused(_ isSo: Bool = true, for claim: PlanViolation) -> PlanCase { claims { $0.contains(claim) == isSo } }
+    func isRefused(_ isSo: Bool = true) -> PlanCase { violations { $0.isEmpty != isSo } }
+    func isRefused(_ isSo: Bool = true, for claim: PlanViolation) -> PlanCase {
+        violations { $0.contains(claim) == isSo }
+    }
 
     func isRefused(_ isSo: Bool = true, where isReason: @escaping @Sendable (PlanViolation) -> Bool) -> PlanCase {
-        claims { $0.contains(where: isReason) == isSo }
+        violations { $0.contains(where: isReason) == isSo }
     }
 
     func isRefused(at node: String, _ fault: PlanViolation.DestinationNodeViolation) -> PlanCase {
         isRefused(where: { if case .target(_, node, fault, _) = $0 { true } else { false } })
     }
 
-    func isRefused(onlySaying pattern: String) -> PlanCase { claims { $0.map { "\($0)".isLike(pattern) } == [true] } }
+    func isRefused(onlySaying pattern: String) -> PlanCase {
+        violations { $0.map { "\($0)".isLike(pattern) } == [true] }
+    }
 }
 
 extension PlanViolation {
-    var isOfBudget: Bool { if case .budget = self { true } else { false } }
-    var isOfRoom: Bool { if case .room = self { true } else { false } }
+    var isBudgetViolation: Bool { if case .budget = self { true } else { false } }
+    var isCapacityViolation: Bool { if case .capacity = self { true } else { false } }
     var isUnproven: Bool { if case .move(_, .unproven, _) = self { true } else { false } }
     var moveFault: MoveViolation? { if case .move(_, let fault, _) = self { fault } else { nil } }
 }

@@ -8,7 +8,7 @@ import Testing
 /// then what must come of it. Each plan has to pass the verifier, too.
 struct PlanCase: Sendable, CustomTestStringConvertible {
     struct PlanInput {
-        var campaign = PlanRequest(purpose: .service)
+        var campaign = PlanRequest(purpose: .maintenance)
         var policy = MaintenancePolicy()
         let now: Instant
     }
@@ -20,14 +20,14 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
         /// Those that were named last; the words that follow are about each of them.
         var findings: [Finding] = []
         /// The plan as somebody has changed it, and the cluster on which it is shown to the verifier.
-        var forgery: (plan: Plan, situation: TestCluster)
-        var faults: [String] = []
+        var modified: (plan: Plan, situation: TestCluster)
+        var failures: [String] = []
     }
 
     private struct CaseScenario: Sendable {
         let situations: [TestCluster]
         let sourceLocation: SourceLocation
-        var wishes: [@Sendable (inout PlanInput) throws -> Void] = []
+        var requestChanges: [@Sendable (inout PlanInput) throws -> Void] = []
         var steps: [@Sendable (inout PlanCheckState) throws -> Void] = []
     }
 
@@ -43,9 +43,9 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
         return example
     }
 
-    func asking(_ wish: @escaping @Sendable (inout PlanInput) throws -> Void) -> PlanCase {
+    func requesting(_ change: @escaping @Sendable (inout PlanInput) throws -> Void) -> PlanCase {
         var example = self
-        example.scenes[scenes.count - 1].wishes.append(wish)
+        example.scenes[scenes.count - 1].requestChanges.append(change)
         return example
     }
 
@@ -59,15 +59,15 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
         for scene in scenes {
             for (number, situation) in zip(1..., scene.situations) {
                 var request = PlanInput(now: situation.now)
-                for wish in scene.wishes { try wish(&request) }
+                for change in scene.requestChanges { try change(&request) }
                 let plan = try situation.plan(request.campaign, request.policy)
-                var outcome = PlanCheckState(situation: situation, plan: plan, forgery: (plan, situation))
-                outcome.expect("claims", try situation.claims(against: plan), [])
+                var outcome = PlanCheckState(situation: situation, plan: plan, modified: (plan, situation))
+                outcome.expect("claims", try situation.violations(against: plan), [])
                 for step in scene.steps { try step(&outcome) }
-                if outcome.faults.isEmpty { continue }
+                if outcome.failures.isEmpty { continue }
                 let waves = plan.waves.map { "wave of \($0.nodes): \($0.moves.map { "\($0.pod) to \($0.to)" })" }
                 let findings = plan.findings.map { "\($0.severity) \($0.rule.rawValue): \($0.message) [\($0.fix)]" }
-                let lines = ["situation \(number): \(outcome.faults.joined(separator: "; "))"] + waves + findings
+                let lines = ["situation \(number): \(outcome.failures.joined(separator: "; "))"] + waves + findings
                 Issue.record("\(lines.joined(separator: "\n"))", sourceLocation: scene.sourceLocation)
             }
         }
@@ -84,7 +84,7 @@ struct PlanCase: Sendable, CustomTestStringConvertible {
 
 extension PlanCase.PlanCheckState {
     mutating func expect<Value: Equatable>(_ what: String, _ found: Value, _ wanted: Value) {
-        if found != wanted { faults.append("\(what): \(found), and not \(wanted)") }
+        if found != wanted { failures.append("\(what): \(found), and not \(wanted)") }
     }
 }
 

@@ -21,7 +21,7 @@ struct ReleaseChangeTableTests {
                 .plan(PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: fact.minor, patch: 1))))
             let found = plan.findings.filter { $0.fact == ReleaseChangeID(fact) }
             #expect(!found.isEmpty, "\(fact.minor) \(fact.component ?? "any") \(fact.name)")
-            guard fact.weight == .stops, let finding = found.first else { continue }
+            guard fact.severity == .blocking, let finding = found.first else { continue }
             #expect(finding.severity == .obstacle || fact.cleaner != nil || fact.when?.cgroups != nil, "\(fact.name)")
         }
     }
@@ -36,13 +36,13 @@ struct ReleaseChangeTableTests {
 extension ReleaseChange {
     /// A cluster one minor older that has what the fact is about; nil where only a machine tells it, or nobody does.
     fileprivate var situation: TestCluster? {
-        if kind == .gate, when == nil { return plane(["--feature-gates=Other=true,\(name)=\(set ?? "true")"]) }
-        if kind == .volume { return plane().volume("disk", [name: ["volumeID": "v"]], mode: nil) }
+        if kind == .gate, when == nil { return controlPlane(["--feature-gates=Other=true,\(name)=\(set ?? "true")"]) }
+        if kind == .volume { return controlPlane().volume("disk", [name: ["volumeID": "v"]], mode: nil) }
         if kind == .api {
-            return plane().object(name.name, "shop/old", api: String(name.dropLast(name.name.count + 1)))
+            return controlPlane().object(name.name, "shop/old", api: String(name.dropLast(name.name.count + 1)))
         }
         if let situation = when.flatMap(meeting) { return situation }
-        if name.hasPrefix("--") { return plane([example]) }
+        if name.hasPrefix("--") { return controlPlane([example]) }
         return kind == .configuration ? configured("apiVersion: \(name)") : nil
     }
 
@@ -57,13 +57,13 @@ extension ReleaseChange {
     private func meeting(_ when: Condition) -> TestCluster? {
         if let runtime = when.runtime {
             let version = when.before == "1.7.2" ? "1.6.9" : when.before == "2" ? "1.7.24" : "1.5.9"
-            return plane(info: ["containerRuntimeVersion": "\(runtime)://\(version)"])
+            return controlPlane(info: ["containerRuntimeVersion": "\(runtime)://\(version)"])
         }
         if when.kernel != nil {
-            let words = when.argument.map { ["\($0)=\(when.values?.first ?? "")"] } ?? []
-            return plane(words, info: ["kernelVersion": "4.18.0-553.el8_10.x86_64"])
+            let arguments = when.argument.map { ["\($0)=\(when.values?.first ?? "")"] } ?? []
+            return controlPlane(arguments, info: ["kernelVersion": "4.18.0-553.el8_10.x86_64"])
         }
-        if when.cgroups != nil { return plane(info: ["osImage": "Rocky Linux 8.10 (Green Obsidian)"]) }
+        if when.cgroups != nil { return controlPlane(info: ["osImage": "Rocky Linux 8.10 (Green Obsidian)"]) }
         if when.fixedIn != nil { return server(suffix: "+k3s1") }
         if when.addOn != nil {
             let container: FakeAPIJSONValue = [
@@ -72,10 +72,10 @@ extension ReleaseChange {
             let spec: FakeAPIJSONValue = ["template": ["spec": ["containers": [container]]]]
             return server(suffix: "+rke2r1").object("DaemonSet", "kube-system/ingress", ["spec": spec])
         }
-        if when.member != nil { return plane(etcd: "3.5.21-0") }
-        if when.servers != nil { return plane(on: ["cp-1", "cp-2"]) }
-        if let habit = when.pods { return plane().pod(with: habit) }
-        if let objects = when.objects { return plane().object(called: objects) }
+        if when.member != nil { return controlPlane(etcd: "3.5.21-0") }
+        if when.servers != nil { return controlPlane(on: ["cp-1", "cp-2"]) }
+        if let habit = when.pods { return controlPlane().pod(with: habit) }
+        if let objects = when.objects { return controlPlane().object(called: objects) }
         if when.from != nil || when.argument == "subuid" { return nil }
         if let argument = when.argument, !argument.hasPrefix("--") {
             let value = when.values?.first ?? (when.before == nil ? "x" : "3.5.21-0")
@@ -83,7 +83,7 @@ extension ReleaseChange {
                 .map { "\(String(repeating: "  ", count: $0.offset))\($0.element):" }
             return configured("\(lines.joined(separator: "\n")) \(value)")
         }
-        return plane(when.always == true ? [] : [example])
+        return controlPlane(when.always == true ? [] : [example])
     }
 
     /// A server of k3s or RKE2 that has a member of etcd.
@@ -96,8 +96,8 @@ extension ReleaseChange {
     /// Control-plane nodes of kubeadm with their programs.
     ///
     /// - Parameter words: arguments of the program that the fact is about.
-    private func plane(
-        _ words: [String] = [],
+    private func controlPlane(
+        _ arguments: [String] = [],
         info: FakeAPIJSONValue = [:],
         etcd: String = "3.6.9-0",
         on nodes: [String] = ["cp-1"]
@@ -108,7 +108,7 @@ extension ReleaseChange {
         if own == "kubelet" || own == "rke2" || component == "kubeadm" {
             // k3s and RKE2 write on the node how they were started.
             annotations["rke2.io/node-args"] =
-                SpecBuilder.list(own == "rke2" ? words : words.map { "--kubelet-arg=\($0.dropFirst(2))" }).text
+                SpecBuilder.list(own == "rke2" ? arguments : arguments.map { "--kubelet-arg=\($0.dropFirst(2))" }).text
         }
         let status = SpecBuilder.offering("example.com/gpu").and([
             "nodeInfo": info.and(["kubeletVersion": .string(version)])
@@ -120,7 +120,7 @@ extension ReleaseChange {
         return TestCluster().nodes(nodes, labels: TestLabels.controlPlane, annotations: annotations, status: status)
             .each(nodes) { situation, node in
                 situation.each(programs) {
-                    $0.program($1, $1 == "etcd" ? etcd : version, $1 == own ? words : [], on: node)
+                    $0.program($1, $1 == "etcd" ? etcd : version, $1 == own ? arguments : [], on: node)
                 }
             }
     }
@@ -133,19 +133,19 @@ extension ReleaseChange {
         ]
         let version = text.hasPrefix("apiVersion") ? "" : "apiVersion: v1\n"
         let data = "\(version)kind: \(kinds[component ?? ""] ?? "EncryptionConfiguration")\n\(text)\n"
-        return plane().object("ConfigMap", "kube-system/settings", ["data": ["config.yaml": .string(data)]])
+        return controlPlane().object("ConfigMap", "kube-system/settings", ["data": ["config.yaml": .string(data)]])
     }
 }
 
 extension TestCluster {
-    fileprivate func object(called words: String) -> TestCluster {
-        if words == "an address with leading zeros" {
+    fileprivate func object(called arguments: String) -> TestCluster {
+        if arguments == "an address with leading zeros" {
             let spec: FakeAPIJSONValue = ["egress": [["to": [["ipBlock": ["cidr": "010.0.0.0/8"]]]]]]
             return object("NetworkPolicy", "shop/web", api: "networking.k8s.io/v1", ["spec": spec])
         }
-        let parts = words.split(separator: " ").map(String.init)
+        let parts = arguments.split(separator: " ").map(String.init)
         let versions = ["PodSecurityPolicy": "policy/v1beta1", "PodSchedulingContext": "resource.k8s.io/v1alpha3"]
-        return object(parts.last ?? "", "old", api: parts.count > 1 ? parts[0] : versions[words] ?? "")
+        return object(parts.last ?? "", "old", api: parts.count > 1 ? parts[0] : versions[arguments] ?? "")
     }
 
     fileprivate func pod(with habit: DeprecatedPodUsage) -> TestCluster {

@@ -26,10 +26,10 @@ private enum PodTemplateCases {
     @PlanCases static var cases: [PlanCase] {
         for kind in ["ReplicaSet", "StatefulSet", "Job", "ReplicationController"] {
             PlanCase("a pod that was resized in place comes back as its template says: \(kind)")
-                .given(cache(kind, template: "6")).canLeave(false).obstacle().of(.noRoom).saying("…6 cores…")
+                .given(cache(kind, template: "6")).canLeave(false).obstacle().of(.noCapacity).saying("…6 cores…")
                 .forced(["w-1"], ["shop/cache-0": "w-2"])
                 .isRefused(onlySaying: "wave 1: node w-2 has 4000 cpu free, the pods moved there request 6000")
-                .given(cache(kind, cpu: "6", template: "1")).leaving("w-1").moves(to: ["w-2"])
+                .given(cache(kind, cpu: "6", template: "1")).removing("w-1").moves(to: ["w-2"])
         }
         let scaled = cache("StatefulSet", template: "1")
             .object("VerticalPodAutoscaler", "shop/cache", api: "autoscaling.k8s.io/v1")
@@ -55,7 +55,7 @@ private enum PodTemplateCases {
             .given(cache(template: "6", version: "v1.28.3")).canLeave()
         let meshed: FakeAPIJSONValue = [SpecBuilder.container(cpu: "1"), SpecBuilder.container("proxy", cpu: "2")]
         PlanCase("a container that was injected is injected again")
-            .given(cache(template: "3").with("cache-0", "spec.containers", meshed)).leaving("w-1").obstacle()
+            .given(cache(template: "3").with("cache-0", "spec.containers", meshed)).removing("w-1").obstacle()
             .saying("…5 cores…")
         // While it holds 7 of 8 cores, nobody else fits beside it.
         let resizing = cache(template: "1").with(
@@ -66,7 +66,7 @@ private enum PodTemplateCases {
         PlanCase("a resize under way takes the larger amount now and the template's later")
             .given(resizing).canLeave()
             .given(resizing.pod("shop/other", on: "w-2", cpu: "2", spec: SpecBuilder.pinned(to: "w-1")))
-            .leaving("w-2").obstacles([.noRoom])
+            .removing("w-2").obstacles([.noCapacity])
         let gated = cache(template: "1")
             .with("cache", "spec.template.spec.schedulingGates", [["name": "example.com/quota"]])
         PlanCase("a pod of a gated template stays Pending, unless somebody answers for the gate")
@@ -112,7 +112,7 @@ private enum StatefulSetRevisionCases {
     @PlanCases static var cases: [PlanCase] {
         PlanCase("a pod of an earlier revision comes back by the newest one")
             .given(vault(), vault(strategy: ["type": "RollingUpdate"]), vault(strategy: partition(0)))
-            .leaving("w-1").obstacle().saying("…6 cores…")
+            .removing("w-1").obstacle().saying("…6 cores…")
         PlanCase("below the partition it comes back by the current one").given(vault(strategy: partition(1))).canLeave()
         let ahead = vault(strategy: partition(1)).with("vault-0", "metadata.labels.controller-revision-hash", "new")
         PlanCase("a pod of the newest revision below the partition goes back to the current one")
@@ -138,7 +138,7 @@ private enum StatefulSetRevisionCases {
         let limited = vault(["containers": [["name": "main"], ["name": "agent"]]]).oldRevision(cpu: "0")
         PlanCase("a limit range gives a new container what it has given to others")
             .given(limited.with("vault-0", "spec.containers", [SpecBuilder.container(cpu: "3")]))
-            .leaving("w-1").obstacle().saying("…6 cores…")
+            .removing("w-1").obstacle().saying("…6 cores…")
         let tolerant: FakeAPIJSONValue = ["tolerations": [["key": "team", "operator": "Exists"]]]
         let tainted = vault(modest).with("vault-0", "spec", adding: tolerant)
             .with("w-2", "spec.taints", [["key": "team", "value": "a", "effect": "NoSchedule"]])
@@ -152,7 +152,7 @@ private enum StatefulSetRevisionCases {
             .given(devices.with("w-2", "spec.taints", [["key": .string(fpga), "effect": "NoSchedule"]])).canLeave()
             .given(devices.with("w-2", "spec.taints", [["key": .string(gpu), "effect": "NoSchedule"]])).canLeave(false)
         PlanCase("the selector of the newest revision counts")
-            .given(vault(["containers": [], "nodeSelector": ["disk": "fast"]])).leaving("w-1").obstacles([.pinnedPod])
+            .given(vault(["containers": [], "nodeSelector": ["disk": "fast"]])).removing("w-1").obstacles([.pinnedPod])
 
         // The API server writes these keys into the selectors of pods, but not into those of templates.
         let tenants: FakeAPIJSONValue = ["matchExpressions": [["key": "tenant", "operator": "Exists"]]]
@@ -189,10 +189,10 @@ private enum ReplacementNodeCases {
     /// An agent for each database node, and a database that leaves little room beside it.
     ///
     /// - Parameter places: nodes that have the agent already.
-    static func agents(on places: [String], cpu: String) -> TestCluster {
+    static func agents(on nodes: [String], cpu: String) -> TestCluster {
         TestCluster().nodes(["w-1"], labels: ["pool": "db"]).nodes(["w-2"])
             .pod("shop/db-0", on: "w-1", of: "StatefulSet", cpu: cpu, spec: pool)
-            .each(places) {
+            .each(nodes) {
                 let here = SpecBuilder.nodeAffinity([
                     "matchFields": [SpecBuilder.requirement("metadata.name", in: [$1])]
                 ])
@@ -208,22 +208,23 @@ private enum ReplacementNodeCases {
         let topologies: FakeAPIJSONValue = [["matchLabelExpressions": [SpecBuilder.requirement(rack, in: ["a"])]]]
         PlanCase("a label by which volumes are found stays with its machine")
             .given(byDriver, byVolume, free.object("StorageClass", "fast", ["allowedTopologies": topologies]))
-            .inCluster { cluster in cluster.node("w-1").map { cluster.inheritance(of: $0).labels } == ["pool": "a"] }
+            .inCluster { cluster in cluster.node("w-1").map { cluster.metadataToCopy(of: $0).labels } == ["pool": "a"] }
         PlanCase("a volume does not follow its pod to a machine that cannot reach it")
-            .given(byVolume).leaving("w-1", for: "w-2").obstacles([.volume])
-            .given(free).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: byVolume).isRefused()
+            .given(byVolume).removing("w-1", for: "w-2").obstacles([.volume])
+            .given(free).removing("w-1", for: "w-2").takes(["w-1"]).verified(on: byVolume).isRefused()
         let crowded = agents(on: ["w-1"], cpu: "3")
         PlanCase("a DaemonSet that follows the labels takes its room on the new machine")
-            .given(crowded).leaving("w-1", for: "w-2").obstacles([.noRoom])
-            .given(agents(on: [], cpu: "3")).leaving("w-1", for: "w-2").takes(["w-1"]).shown(on: crowded).isRefused()
+            .given(crowded).removing("w-1", for: "w-2").obstacles([.noCapacity])
+            .given(agents(on: [], cpu: "3")).removing("w-1", for: "w-2").takes(["w-1"]).verified(on: crowded)
+            .isRefused()
         PlanCase("it takes it once, whether it runs there already or not")
-            .given(agents(on: ["w-1"], cpu: "2"), agents(on: twoWorkers, cpu: "2")).leaving("w-1", for: "w-2").moves(
+            .given(agents(on: ["w-1"], cpu: "2"), agents(on: twoWorkers, cpu: "2")).removing("w-1", for: "w-2").moves(
                 to: ["w-2"])
         let model = ["karpenter.k8s.aws/instance-gpu-name": "a10g"]
         let special = TestCluster().nodes(["w-1"], labels: model).nodes(["w-2"])
         PlanCase("a pod that asks for what a machine is needs another such machine, and not a label")
             .given(special.pod("ml/infer-1", on: "w-1", spec: ["nodeSelector": FakeAPIJSONValue(model)]))
-            .leaving("w-1", for: "w-2")
+            .removing("w-1", for: "w-2")
             .obstacle().of(.pinnedPod).advising("add another node with karpenter.k8s.aws/instance-gpu-name=a10g")
     }
 }

@@ -18,11 +18,11 @@ struct SchedulingTests {
 /// Rules about other pods.
 private enum InterPodRuleCases {
     /// Pods on the nodes of these numbers, spread over zones. The scheduler puts none on a node that somebody has added without one.
-    static func spread(zones: [String?], on places: [Int]) -> TestCluster {
+    static func spread(zones: [String?], on nodeNumbers: [Int]) -> TestCluster {
         TestCluster().each(zip(1..., zones)) {
             $0.nodes(["w-\($1.0)"], labels: $1.1.map { [TestLabels.zone: $0] } ?? [:])
         }
-        .workload("shop/web", on: places.map { "w-\($0)" }, spec: SpecBuilder.spread("web", over: TestLabels.zone))
+        .workload("shop/web", on: nodeNumbers.map { "w-\($0)" }, spec: SpecBuilder.spread("web", over: TestLabels.zone))
     }
 
     static let region = "topology.kubernetes.io/region"
@@ -31,7 +31,7 @@ private enum InterPodRuleCases {
     static func near(by key: String) -> TestCluster {
         TestCluster().nodes(twoWorkers, labels: [TestLabels.zone: "a", region: "eu"])
             .nodes(["w-3"], labels: [TestLabels.zone: "b", region: "eu"])
-            .pods("shop/x", on: ["w-1", "w-1"], spec: SpecBuilder.beside("x", by: key))
+            .pods("shop/x", on: ["w-1", "w-1"], spec: SpecBuilder.affinity("x", by: key))
     }
 
     @PlanCases static var cases: [PlanCase] {
@@ -39,7 +39,7 @@ private enum InterPodRuleCases {
             .given(spread(zones: ["a", "b", "c", nil], on: [1, 2, 3])).maxOut(2).takes(count: 4)
             .holds { !$0.moves.map(\.to).contains("w-4") }
         PlanCase("if all other nodes lack the label, it is named")
-            .given(spread(zones: ["a", nil, nil], on: [1])).leaving("w-1").blocks(["w-1"])
+            .given(spread(zones: ["a", nil, nil], on: [1])).removing("w-1").blocks(["w-1"])
             .saying("…2 nodes without the label \(TestLabels.zone)…")
             .advising("give the other nodes the label \(TestLabels.zone)")
         PlanCase("a pod does not wait for a node that lost the label after the pod started")
@@ -56,7 +56,7 @@ private enum InterPodRuleCases {
 
         // More than two rules keep the pods of an ingress on each node from every other one.
         let rules = SpecBuilder.main(["ports": [["containerPort": 8000, "hostPort": 80]]]).and(
-            SpecBuilder.apart(from: "edge")
+            SpecBuilder.antiAffinity(from: "edge")
         )
         let edge = TestCluster(workers: 3).workload(
             "web/edge",
@@ -64,9 +64,11 @@ private enum InterPodRuleCases {
             spec: rules.and(SpecBuilder.spread("edge"))
         )
         PlanCase("only the rules that keep the pod are named")
-            .given(edge).leaving("w-1").obstacles(only: [.podAntiAffinity, .topologySpread, .hostPort])
+            .given(edge).removing("w-1").obstacles(only: [.podAntiAffinity, .topologySpread, .hostPort])
             .blocks(["w-1", "w-1", "w-1"])
-        PlanCase("a pod that waits for its node is not said to lack room").given(edge).takes(count: 3).never(.noRoom)
+        PlanCase("a pod that waits for its node is not said to lack room").given(edge).takes(count: 3).never(
+            .noCapacity
+        )
     }
 }
 
@@ -90,7 +92,7 @@ private enum PreemptionCases {
     @PlanCases static var cases: [PlanCase] {
         let high: FakeAPIJSONValue = ["priority": 1000]
         PlanCase("the plan names the pods that the scheduler may delete for one that waits")
-            .given(full(high)).only("w-1").takes(["w-1"]).tells(.preemption, times: 1).being(.warning)
+            .given(full(high)).only("w-1").takes(["w-1"]).reports(.preemption, times: 1).withSeverity(.warning)
             .saying("data/db-1 may take the room of ReplicaSet shop/api on w-2 while w-1 is out…")
             .saying("…as few as 0 of 2 pods may be left; the PDB does not prevent that")
         let (meek, pinned) = (high.and(["preemptionPolicy": "Never"]), high.and(SpecBuilder.pinned(to: "w-1")))
@@ -100,14 +102,14 @@ private enum PreemptionCases {
 
         for (rank, situation) in [("lower", reserved(against: 0)), ("the same", reserved(against: 10))] {
             PlanCase("a pod does not get the room that is kept for another one: its rank is \(rank)")
-                .given(situation).leaving("w-1").waves([]).obstacles([.noRoom])
+                .given(situation).removing("w-1").waves([]).obstacles([.noCapacity])
                 .saying("…w-2, lacks 2 cores (the scheduler keeps room there for shop/urgent)…")
-                .given(situation.with("urgent", "status.nominatedNodeName", nil)).leaving("w-1")
-                .shown(on: situation).isRefused(onlySaying: "…node w-2 has 0 cpu free…")
+                .given(situation.with("urgent", "status.nominatedNodeName", nil)).removing("w-1")
+                .verified(on: situation).isRefused(onlySaying: "…node w-2 has 0 cpu free…")
         }
         PlanCase("a pod that ranks higher takes that room, and nothing is kept for a pod that runs by now")
             .given(reserved(against: 11), reserved(against: 0).nodes(["w-3"]).with("urgent", "spec.nodeName", "w-3"))
-            .leaving("w-1").moves(to: ["w-2"])
+            .removing("w-1").moves(to: ["w-2"])
     }
 }
 
@@ -123,26 +125,26 @@ private enum RareSchedulingRuleCases {
         let restart: FakeAPIJSONValue = ["action": "RestartAllContainers", "exitCodes": ["operator": "In"]]
         let needy = web(SpecBuilder.main(["restartPolicyRules": [restart]])).with("new", "status", adding: declared)
         PlanCase("a pod that needs a declared feature does not go back to nodes without it")
-            .given(needy).leaving("new").obstacles([.pinnedPod]).saying("…\(feature)…")
-            .given(needy.nodes(["newer"], status: declared)).leaving("new").moves(to: ["newer"])
+            .given(needy).removing("new").obstacles([.pinnedPod]).saying("…\(feature)…")
+            .given(needy.nodes(["newer"], status: declared)).removing("new").moves(to: ["newer"])
         let load: FakeAPIJSONValue = ["key": "load", "value": "7", "effect": "NoSchedule"]
         for (sign, value, waves) in [("Lt", "5", 0), ("Lt", "10", 1), ("Gt", "5", 1), ("Gt", "10", 0), ("Gt", "x", 0)] {
             let toleration = load.and(["operator": .string(sign), "value": .string(value)])
             PlanCase("a toleration may compare numbers: 7 \(sign) \(value)")
-                .given(web(["tolerations": [toleration]]).with("old", "spec.taints", [load])).leaving("new")
+                .given(web(["tolerations": [toleration]]).with("old", "spec.taints", [load])).removing("new")
                 .waves(count: waves)
         }
         PlanCase("another scheduler's pods are planned by the default rules, and it is said")
-            .given(web(["schedulerName": "volcano"])).leaving("new").waves(count: 1)
-            .tells(.otherScheduler).being(.warning).saying("…volcano…")
+            .given(web(["schedulerName": "volcano"])).removing("new").waves(count: 1)
+            .reports(.otherScheduler).withSeverity(.warning).saying("…volcano…")
         PlanCase("nobody is asked to check the scheduler of a provider")
-            .given(web(["schedulerName": "gke.io/optimize-utilization-scheduler"])).leaving("new").waves(count: 1)
-            .tells(.otherScheduler).being(.note).advising("nothing to do")
+            .given(web(["schedulerName": "gke.io/optimize-utilization-scheduler"])).removing("new").waves(count: 1)
+            .reports(.otherScheduler).withSeverity(.note).advising("nothing to do")
 
         let training = TestCluster(workers: 3).object("PodGroup", "ai/train", api: "scheduling.k8s.io/v1beta1")
             .pods("ai/train", on: twoWorkers, of: "Job", spec: ["schedulingGroup": ["podGroupName": "train"]])
         PlanCase("a group that stops as one is named with its size")
-            .given(training.with("train", "spec.disruptionMode.all", [:])).tells(.podGroup, times: 1)
+            .given(training.with("train", "spec.disruptionMode.all", [:])).reports(.podGroup, times: 1)
             .saying("…all 2 pods…")
             .given(training.with("train", "spec.disruptionMode.single", [:])).never(.podGroup)
         let labels = ["leaderworkerset.sigs.k8s.io/name": "llm", "leaderworkerset.sigs.k8s.io/group-index": "0"]
@@ -150,7 +152,7 @@ private enum RareSchedulingRuleCases {
             $0.pod($1.0, on: $1.1, of: "StatefulSet", app: "llm", labels: labels)
         }
         PlanCase("a leader and its workers are one group, in whatever stateful sets they are")
-            .given(group).tells(.podGroup, times: 1).saying("…group ai/llm-0: if it is evicted, all 3 pods…")
+            .given(group).reports(.podGroup, times: 1).saying("…group ai/llm-0: if it is evicted, all 3 pods…")
     }
 }
 
@@ -224,7 +226,7 @@ private enum UnknownPodFieldCases {
         for (name, spec) in novelties {
             PlanCase("no pod with a field that we do not know is called proven: \(spec.text)")
                 .given(web(spec)).takes(inAnyOrder: ["w-2", "w-3"])
-                .tells(.unknownField).being(.obstacle).on("w-1").saying("…the field \(name) …")
+                .reports(.unknownField).withSeverity(.obstacle).on("w-1").saying("…the field \(name) …")
                 .forced(["w-1"], ["shop/web": "w-3"])
                 .isRefused(for: .move(pod, .unproven(.unknownField(name)), wave: 1))
         }

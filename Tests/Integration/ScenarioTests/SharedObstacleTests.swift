@@ -37,14 +37,14 @@ struct SharedObstacleTests {
             to: Version(major: 1, minor: 34, patch: 3)
         )
         PlanCase("a trial leaves etcd alone, and warns of what finishing it needs")
-            .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").asking { $0.campaign.step = trial }
+            .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").requesting { $0.campaign.trialPhase = trial }
             .takes(count: 3).warns(.versionNote, times: 1).saying("…`run --finish-upgrade` needs the fix…\(fact)")
-            .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").asking { $0.campaign.step = trial }
+            .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").requesting { $0.campaign.trialPhase = trial }
             .waiving(.versionNote, [fact]).takes(count: 3).never(.expiredWaiver)
         let gate = "UserNamespacesPodSecurityStandards"
         let gated = cluster(at: "1.34.3", etcd: "3.6.5-0", flags: ["--feature-gates=\(gate)=true"])
         PlanCase("the waiver for a feature gate on all API servers names the gate")
-            .given(gated).upgrade(to: "1.35.1").tells(.versionNote, times: 3).waivable(as: gate)
+            .given(gated).upgrade(to: "1.35.1").reports(.versionNote, times: 3).waivable(as: gate)
             .given(gated).upgrade(to: "1.35.1").waiving(.versionNote, [gate]).takes(count: 4)
     }
 
@@ -57,7 +57,7 @@ struct SharedObstacleTests {
         let plan = Planner(
             cluster: try situation.cluster(),
             policy: MaintenancePolicy(),
-            campaign: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3))),
+            request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 34, patch: 3))),
             playbook: text.map { AttachedPlaybook(file: "upgrade.yaml", text: $0) },
             createdAt: situation.now
         ).plan()

@@ -13,14 +13,14 @@ func expectSamePlan(
     sourceLocation: SourceLocation = #_sourceLocation
 ) throws {
     let expected = try ComparablePlanText(plan).lines
-    let again = TestCluster.plan(plan.campaign, plan.policy, on: try read(snapshot), at: plan.createdAt)
+    let again = TestCluster.plan(plan.request, plan.policy, on: try read(snapshot), at: plan.createdAt)
     #expect(try ComparablePlanText(again).lines == expected, sourceLocation: sourceLocation)
     // Waivers and pools name what has another name there.
     guard plan.policy.waivers.isEmpty, plan.policy.pools.isEmpty else { return }
-    let (anonymous, names) = try snapshot.anonymous()
+    let (anonymous, names) = try snapshot.anonymized()
     let aliases = Dictionary(uniqueKeysWithValues: names.map { ($0.name, $0.alias) })
     let other = TestCluster.plan(
-        plan.campaign.renamed(aliases),
+        plan.request.renamed(aliases),
         plan.policy,
         on: try read(anonymous),
         at: plan.createdAt
@@ -52,11 +52,11 @@ private struct ComparablePlanText {
     var lines: [String]
 
     /// - Parameter words: what to write in place of which words.
-    init(_ plan: Plan, _ words: [String: String] = [:]) throws {
+    init(_ plan: Plan, _ replacements: [String: String] = [:]) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.withoutEscapingSlashes]
         let text = String(decoding: try encoder.encode(PlanFile(plan)), as: UTF8.self)
-        let renamed = text.replacing(#/[a-z]+[0-9]+/#) { words[String($0.output)] ?? String($0.output) }
+        let renamed = text.replacing(#/[a-z]+[0-9]+/#) { replacements[String($0.output)] ?? String($0.output) }
         let json = try JSONSerialization.jsonObject(with: Data(renamed.utf8))
         let options: JSONSerialization.WritingOptions = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         lines = String(decoding: try JSONSerialization.data(withJSONObject: json, options: options), as: UTF8.self)

@@ -35,8 +35,8 @@ enum SpecBuilder {
     }
 
     static func template(app: String, cpu: String, _ spec: FakeAPIJSONValue = [:]) -> FakeAPIJSONValue {
-        let usual: FakeAPIJSONValue = ["containers": [container(cpu: cpu)]]
-        return ["metadata": ["labels": ["app": .string(app)]], "spec": usual.and(spec)]
+        let defaults: FakeAPIJSONValue = ["containers": [container(cpu: cpu)]]
+        return ["metadata": ["labels": ["app": .string(app)]], "spec": defaults.and(spec)]
     }
 
     static func requirement(_ key: String, in values: [String]) -> FakeAPIJSONValue {
@@ -63,11 +63,11 @@ enum SpecBuilder {
         ["affinity": ["nodeAffinity": [required: ["nodeSelectorTerms": [term]]]]]
     }
 
-    static func apart(from app: String, by key: String = TestLabels.host) -> FakeAPIJSONValue {
+    static func antiAffinity(from app: String, by key: String = TestLabels.host) -> FakeAPIJSONValue {
         ["affinity": ["podAntiAffinity": [required: [term(app, key)]]]]
     }
 
-    static func beside(_ app: String, by key: String = TestLabels.host) -> FakeAPIJSONValue {
+    static func affinity(_ app: String, by key: String = TestLabels.host) -> FakeAPIJSONValue {
         ["affinity": ["podAffinity": [required: [term(app, key)]]]]
     }
 

@@ -19,15 +19,15 @@ struct SuggestedFixTests {
                 let waiver = Waiver(rule: obstacle.rule, subject: subject, reason: "accepted", expires: expires)
                 expectBetter(plan(cluster, [waiver]), than: before, without: obstacle, "\(name): \(waiver.text)")
             }
-            guard let mended = cluster.mended(as: obstacle.fix) else { continue }
+            guard let mended = cluster.applying(fix: obstacle.fix) else { continue }
             expectBetter(plan(mended, []), than: before, without: obstacle, "\(name): \(obstacle.fix)")
         }
     }
 
     private func plan(_ cluster: Cluster, _ waivers: [Waiver]) -> Plan {
-        let campaign = PlanRequest(purpose: .service)
+        let campaign = PlanRequest(purpose: .maintenance)
         let policy = MaintenancePolicy(waivers: waivers)
-        return Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: Self.now).plan()
+        return Planner(cluster: cluster, policy: policy, request: campaign, createdAt: Self.now).plan()
     }
 
     private func expectBetter(_ after: Plan, than before: Plan, without obstacle: Finding, _ advice: String) {
@@ -42,7 +42,7 @@ struct SuggestedFixTests {
 
 extension Cluster {
     /// The cluster once somebody has followed the beginning of an advice; nil for advice that takes more than a changed object.
-    fileprivate func mended(as fix: String) -> Cluster? {
+    fileprivate func applying(fix: String) -> Cluster? {
         var cluster = self
         let words = fix.split(separator: " ").map { $0.trimmingCharacters(in: [",", ":", ";"]) }
         func pod(at index: Int) -> Pod? { words.count > index ? PodID(words[index]).flatMap(cluster.pod) : nil }

@@ -35,7 +35,7 @@ extension TestCluster {
         spec: FakeAPIJSONValue = [:],
         status: FakeAPIJSONValue = [:]
     ) -> TestCluster {
-        let usual: FakeAPIJSONValue = [
+        let defaults: FakeAPIJSONValue = [
             "allocatable": ["cpu": .string(cpu), "memory": "16Gi", "pods": "110"],
             "conditions": [SpecBuilder.ready("True")],
             "nodeInfo": ["kubeletVersion": .string(version), "operatingSystem": "linux", "architecture": "amd64"],
@@ -47,7 +47,7 @@ extension TestCluster {
             let metadata: FakeAPIJSONValue = [
                 "labels": own.and(FakeAPIJSONValue(labels)), "annotations": FakeAPIJSONValue(annotations),
             ]
-            return situation.object("Node", name, metadata: metadata, ["spec": spec, "status": usual.and(status)])
+            return situation.object("Node", name, metadata: metadata, ["spec": spec, "status": defaults.and(status)])
         }
     }
 
@@ -72,12 +72,12 @@ extension TestCluster {
         let owner = owner.map { $0.contains("/") ? $0 : "\($0)/\(stem)" }
         let all = FakeAPIJSONValue(["app": app ?? owner?.name ?? stem]).and(FakeAPIJSONValue(labels))
         let metadata: FakeAPIJSONValue = ["labels": all, "annotations": FakeAPIJSONValue(annotations)]
-        let usual: FakeAPIJSONValue = ["nodeName": .string(node), "containers": [SpecBuilder.container(cpu: cpu)]]
+        let defaults: FakeAPIJSONValue = ["nodeName": .string(node), "containers": [SpecBuilder.container(cpu: cpu)]]
         let status: FakeAPIJSONValue = [
             "phase": "Running", "conditions": [SpecBuilder.ready(ready ? "True" : "False")],
         ]
         let fields: FakeAPIJSONValue = [
-            "spec": usual.and(pinned ? SpecBuilder.pinned(to: node) : [:]).and(spec), "status": status,
+            "spec": defaults.and(pinned ? SpecBuilder.pinned(to: node) : [:]).and(spec), "status": status,
         ]
         return object("Pod", id, metadata: metadata.and(SpecBuilder.owned(by: owner)), fields)
     }
@@ -95,10 +95,18 @@ extension TestCluster {
         labels: [String: String] = [:],
         spec: FakeAPIJSONValue = [:]
     ) -> TestCluster {
-        each(zip((kind == "StatefulSet" ? 0 : 1)..., nodes)) { situation, place in
-            let (id, ready) = ("\(id)-\(place.0)", place.0 != broken)
-            return situation.pod(id, on: place.1, of: kind, cpu: cpu, ready: ready, pinned: pinned, labels: labels)
-                .with(id.name, "spec", adding: spec)
+        each(zip((kind == "StatefulSet" ? 0 : 1)..., nodes)) { situation, numberedNode in
+            let (id, ready) = ("\(id)-\(numberedNode.0)", numberedNode.0 != broken)
+            return situation.pod(
+                id,
+                on: numberedNode.1,
+                of: kind,
+                cpu: cpu,
+                ready: ready,
+                pinned: pinned,
+                labels: labels
+            )
+            .with(id.name, "spec", adding: spec)
         }
     }
 
@@ -146,9 +154,9 @@ extension TestCluster {
         status: FakeAPIJSONValue = [:]
     ) -> TestCluster {
         let template = SpecBuilder.template(app: app ?? id.name, cpu: cpu, template)
-        let usual: FakeAPIJSONValue = ["replicas": FakeAPIJSONValue(replicas), "template": template]
+        let defaults: FakeAPIJSONValue = ["replicas": FakeAPIJSONValue(replicas), "template": template]
         let metadata = SpecBuilder.owned(by: manager, uid: "x")
-        return object(kind, id, metadata: metadata, ["spec": usual.and(spec), "status": status])
+        return object(kind, id, metadata: metadata, ["spec": defaults.and(spec), "status": status])
     }
 
     /// A controller and its pods, one on each of the nodes, which are as its template says.

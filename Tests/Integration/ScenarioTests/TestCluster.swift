@@ -76,21 +76,21 @@ struct TestCluster: Sendable {
     }
 
     /// A snapshot that is taken of the situation has to give the same plan.
-    func plan(_ campaign: PlanRequest, _ policy: MaintenancePolicy = MaintenancePolicy()) throws -> Plan {
-        let plan = Self.plan(campaign, policy, on: try cluster(), at: now)
+    func plan(_ request: PlanRequest, _ policy: MaintenancePolicy = MaintenancePolicy()) throws -> Plan {
+        let plan = Self.plan(request, policy, on: try cluster(), at: now)
         try expectSamePlan(from: KubernetesSnapshot(try collector(keepsObjects: true)), as: plan)
         return plan
     }
 
-    static func plan(_ campaign: PlanRequest, _ policy: MaintenancePolicy, on cluster: Cluster, at now: Instant) -> Plan
+    static func plan(_ request: PlanRequest, _ policy: MaintenancePolicy, on cluster: Cluster, at now: Instant) -> Plan
     {
-        Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: now).plan()
+        Planner(cluster: cluster, policy: policy, request: request, createdAt: now).plan()
     }
 
     func verifier(of plan: Plan) throws -> PlanVerifier {
-        PlanVerifier(cluster: try cluster(), policy: plan.policy, campaign: plan.campaign)
+        PlanVerifier(cluster: try cluster(), policy: plan.policy, request: plan.request)
     }
 
     /// What the verifier holds against a plan for this cluster.
-    func claims(against plan: Plan) throws -> [PlanViolation] { try verifier(of: plan).brokenClaims(of: plan) }
+    func violations(against plan: Plan) throws -> [PlanViolation] { try verifier(of: plan).violations(of: plan) }
 }

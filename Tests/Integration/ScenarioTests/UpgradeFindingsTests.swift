@@ -9,7 +9,7 @@ struct UpgradeFindingsTests {
     struct UpgradeExample: Sendable, CustomTestStringConvertible {
         var testDescription: String
         /// The present version, those on the way, and the wanted one.
-        var way: [String]
+        var versions: [String]
         /// By node; the first one runs the control plane.
         var runtimes = ["containerd://2.1.4"]
         var system = (image: "Ubuntu 22.04.5 LTS", kernel: "5.15.0-130-generic")
@@ -22,7 +22,7 @@ struct UpgradeFindingsTests {
         var facts: [String] = []
         /// The worst that is told; nil for nothing.
         var severity: Finding.Severity? = .obstacle
-        var notAWordAbout: [String] = []
+        var notMentioned: [String] = []
     }
 
     static let endpoint = "--container-runtime-endpoint=unix:///run/containerd/containerd.sock"
@@ -30,7 +30,7 @@ struct UpgradeFindingsTests {
     static let upgrades: [UpgradeExample] = [
         UpgradeExample(
             testDescription: "pod security policies are on",
-            way: ["1.24.17", "1.25.16"],
+            versions: ["1.24.17", "1.25.16"],
             runtimes: ["containerd://1.6.36"],
             arguments: ["kube-apiserver": ["--enable-admission-plugins=NodeRestriction,PodSecurityPolicy"]],
             object: ("policy/v1beta1", "PodSecurityPolicy", "restricted"),
@@ -41,15 +41,15 @@ struct UpgradeFindingsTests {
         ),
         UpgradeExample(
             testDescription: "a gate that is gone",
-            way: ["1.34.8", "1.35.6"],
+            versions: ["1.34.8", "1.35.6"],
             arguments: ["kube-apiserver": ["--feature-gates=UserNamespacesPodSecurityStandards=true,ImageVolume=true"]],
             facts: ["35 any gate UserNamespacesPodSecurityStandards"],
-            notAWordAbout: ["ImageVolume"]
+            notMentioned: ["ImageVolume"]
         ),
         // Nothing about the flag if the worker stops at 1.35 too.
         UpgradeExample(
             testDescription: "workers skip the release that cleans up",
-            way: ["1.33.13", "1.34.9", "1.35.6", "1.36.3"],
+            versions: ["1.33.13", "1.34.9", "1.35.6", "1.36.3"],
             runtimes: ["containerd://2.1.4", "containerd://2.1.4"],
             etcd: "3.5.24",
             arguments: ["kubelet": [endpoint, "--pod-infra-container-image=registry.k8s.io/pause:3.10"]],
@@ -61,7 +61,7 @@ struct UpgradeFindingsTests {
         ),
         UpgradeExample(
             testDescription: "old runtime flag, one release skipped",
-            way: ["1.25.16", "1.26.15", "1.27.16"],
+            versions: ["1.25.16", "1.26.15", "1.27.16"],
             runtimes: ["containerd://1.6.36", "containerd://1.5.18"],
             arguments: ["kubelet": ["--container-runtime=remote", endpoint]],
             facts: [
@@ -71,7 +71,7 @@ struct UpgradeFindingsTests {
         ),
         UpgradeExample(
             testDescription: "RHEL 8 on the way to 1.33",
-            way: ["1.32.13", "1.33.13"],
+            versions: ["1.32.13", "1.33.13"],
             runtimes: ["containerd://1.7.27"],
             system: ("Red Hat Enterprise Linux 8.10 (Ootpa)", "4.18.0-553.el8_10.x86_64"),
             arguments: ["kube-apiserver": ["--cloud-provider=external"]],
@@ -79,7 +79,7 @@ struct UpgradeFindingsTests {
         ),
         UpgradeExample(
             testDescription: "log flags and the taint manager",
-            way: ["1.25.16", "1.26.15", "1.27.16"],
+            versions: ["1.25.16", "1.26.15", "1.27.16"],
             runtimes: ["cri-o://1.25.5"],
             isOfKubeadm: false,
             arguments: [
@@ -87,19 +87,19 @@ struct UpgradeFindingsTests {
                 "kube-controller-manager": ["--pod-eviction-timeout=1m0s"],
             ],
             facts: ["26 any flag --logtostderr", "27 kube-controller-manager flag --pod-eviction-timeout"],
-            notAWordAbout: ["--v"]
+            notMentioned: ["--v"]
         ),
         // SidecarContainers=true would pass until 1.36, and stop the start from 1.37 on.
         UpgradeExample(
             testDescription: "a gate set against its lock",
-            way: ["1.32.13", "1.33.13"],
+            versions: ["1.32.13", "1.33.13"],
             runtimes: ["containerd://1.7.27"],
             arguments: ["kubelet": ["--feature-gates=SidecarContainers=false"]],
             facts: ["33 any gate SidecarContainers"]
         ),
         UpgradeExample(
             testDescription: "etcd with experimental flags",
-            way: ["1.36.3", "1.37.0"],
+            versions: ["1.36.3", "1.37.0"],
             etcd: "3.6.8",
             arguments: [
                 "etcd": ["--experimental-compaction-batch-limit=1000", "--quota-backend-bytes=8589934592"],
@@ -108,11 +108,11 @@ struct UpgradeFindingsTests {
             facts: [
                 "37 etcd etcd --experimental-compaction-batch-limit", "37 kubelet flag --event-storage-event-limit",
             ],
-            notAWordAbout: ["--quota-backend-bytes", "--housekeeping-interval"]
+            notMentioned: ["--quota-backend-bytes", "--housekeeping-interval"]
         ),
         UpgradeExample(
             testDescription: "GPU cluster with old manifests",
-            way: ["1.37.0", "1.38.0"],
+            versions: ["1.37.0", "1.38.0"],
             runtimes: ["containerd://1.7.27"],
             isOfKubeadm: false,
             object: ("resource.k8s.io/v1beta1", "DeviceClass", "gpu.example.com"),
@@ -121,7 +121,7 @@ struct UpgradeFindingsTests {
         ),
         UpgradeExample(
             testDescription: "nothing to say",
-            way: ["1.35.6", "1.36.3"],
+            versions: ["1.35.6", "1.36.3"],
             system: ("Debian GNU/Linux 13 (trixie)", "6.12.12-amd64"),
             etcd: "3.6.6",
             arguments: [
@@ -137,8 +137,11 @@ struct UpgradeFindingsTests {
         _ upgrade: UpgradeExample,
         skipsMinors: Bool
     ) throws {
-        let way = try upgrade.way.map { try #require(Version($0)) }
-        var campaign = PlanRequest(purpose: .upgrade(to: way[way.count - 1]), stops: Array(way.dropFirst().dropLast()))
+        let way = try upgrade.versions.map { try #require(Version($0)) }
+        var campaign = PlanRequest(
+            purpose: .upgrade(to: way[way.count - 1]),
+            intermediateVersions: Array(way.dropFirst().dropLast())
+        )
         campaign.skipsMinors = skipsMinors
         let findings = TestCluster.plan(
             campaign,
@@ -149,16 +152,16 @@ struct UpgradeFindingsTests {
         .findings
         let found = Set(findings.compactMap(\.fact).map { "\($0.minor) \($0.component) \($0.kind) \($0.name)" })
         #expect(found.isSuperset(of: upgrade.facts))
-        let told = Set(findings.filter { $0.fact != nil }.map(\.severity))
-        #expect([.obstacle, .warning, .note].first(where: told.contains) == upgrade.severity)
+        let severities = Set(findings.filter { $0.fact != nil }.map(\.severity))
+        #expect([.obstacle, .warning, .note].first(where: severities.contains) == upgrade.severity)
         let text = findings.map(\.message).joined(separator: "\n")
-        for word in upgrade.notAWordAbout { #expect(!text.contains("\(word) ") && !text.contains("\(word):")) }
+        for word in upgrade.notMentioned { #expect(!text.contains("\(word) ") && !text.contains("\(word):")) }
     }
 }
 
 extension UpgradeFindingsTests.UpgradeExample {
     fileprivate func cluster() throws -> Cluster {
-        let (nodes, version) = (Array(zip(["cp-1", "worker-1"], runtimes)), "v\(way[0])")
+        let (nodes, version) = (Array(zip(["cp-1", "worker-1"], runtimes)), "v\(versions[0])")
         let annotations = isOfKubeadm ? ["kubeadm.alpha.kubernetes.io/cri-socket": "x"] : [:]
         let info = FakeAPIJSONValue([
             "kubeletVersion": version, "osImage": system.image, "kernelVersion": system.kernel,
@@ -178,9 +181,9 @@ extension UpgradeFindingsTests.UpgradeExample {
         if let object { situation = situation.object(object.kind, object.name, api: object.version) }
         var cluster = try situation.cluster()
         for (name, _) in nodes {
-            cluster.evidence.seenNodes.insert(name)
-            let words = ComponentArgument.all(in: arguments["kubelet"] ?? [], of: "kubelet", on: name)
-            cluster.evidence.arguments += words.compactMap(\.trimmed)
+            cluster.upgradeCheckData.inspectedNodes.insert(name)
+            let words = ComponentArgument.parse(arguments["kubelet"] ?? [], of: "kubelet", on: name)
+            cluster.upgradeCheckData.arguments += words.compactMap(\.trimmed)
         }
         return cluster
     }

@@ -15,14 +15,14 @@ struct UpgradeVersionTests {
     @Test func `an API server that behaves as an older version is at its own all the same`() throws {
         var cluster = try KubeletVersionSkewCases.raised(to: "v1.36.2", server: "v1.36.2").cluster()
         let target = try #require(Version("1.36.2"))
-        cluster.serverBehaviours["cp-1"] = Version("1.35")
-        cluster.serverBehaviours["cp-2"] = Version("1.35.4")
+        cluster.effectiveServerVersions["cp-1"] = Version("1.35")
+        cluster.effectiveServerVersions["cp-2"] = Version("1.35.4")
         #expect(cluster.nodes.filter { cluster.satisfies(target, on: $0) }.map(\.name) == ["cp-1", "cp-3", "w-1"])
     }
 
     @Test func `an API that somebody uses is named where the upgrade removes it`() throws {
         var cluster = try TestCluster().nodes(["w-1"], version: "v1.31.4").cluster()
-        cluster.evidence.deprecatedAPIs = [
+        cluster.upgradeCheckData.deprecatedAPIs = [
             DeprecatedAPI(name: "flowcontrol.apiserver.k8s.io/v1beta3 flowschemas", removedIn: "1.32"),
             DeprecatedAPI(name: "v1 componentstatuses", removedIn: ""),
             DeprecatedAPI(name: "example.com/v1 things", removedIn: "1.40"),
@@ -60,7 +60,7 @@ extension TestCluster {
     /// As `kubectl version -o json` writes it.
     ///
     /// - Parameter minor: as which the API server behaves.
-    fileprivate func stating(_ version: String, as minor: FakeAPIJSONValue? = nil) -> TestCluster {
+    fileprivate func withServerVersion(_ version: String, as minor: FakeAPIJSONValue? = nil) -> TestCluster {
         let emulation: FakeAPIJSONValue = minor.map { ["emulationMajor": "1", "emulationMinor": $0] } ?? [:]
         let server = emulation.and(["gitVersion": .string(version)])
         return changed { $0.documents.append(["clientVersion": ["gitVersion": "v1.36.0"], "serverVersion": server]) }
@@ -81,7 +81,7 @@ private enum VendorVersionCases {
         (["--emulated-version=1.36"], 3), ([], 3),
     ]
 
-    static let strangers: [(present: String, wanted: String, fix: String)] = [
+    static let otherDistributions: [(present: String, wanted: String, fix: String)] = [
         ("v1.33.5+rke2r1", "1.34.1+k3s1", "leave +k3s1 out of the version, or name a release of RKE2"),
         ("v1.33.5+k3s1", "1.33.4+k0s.0", "leave +k0s.0 out of the version, or name a release of k3s"),
         ("v1.33.5", "1.34.1+rke2r1", "leave +rke2r1 out of the version"),
@@ -96,27 +96,30 @@ private enum VendorVersionCases {
         PlanCase("under a managed control plane a patch needs no version of the API server")
             .given(managed).upgrade(to: "1.30.8").takes(["w-1"])
             .given(managed).upgrade(to: "1.31.3").takes([]).obstacle().advising("…--server-version…")
-            .given(managed.stating("v1.31.1-eks-abc")).upgrade(to: "1.31.3").takes(["w-1"])
-            .given(managed.stating("v1.31.1-eks-abc")).upgrade(to: "1.32.0").takes([])
+            .given(managed.withServerVersion("v1.31.1-eks-abc")).upgrade(to: "1.31.3").takes(["w-1"])
+            .given(managed.withServerVersion("v1.31.1-eks-abc")).upgrade(to: "1.32.0").takes([])
         PlanCase("an API server that is newer than its kubelet is not taken back")
-            .given(pair(at: "v1.31.4").stating("v1.33.2")).upgrade(to: "1.32.1").waves([])
+            .given(pair(at: "v1.31.4").withServerVersion("v1.33.2")).upgrade(to: "1.32.1").waves([])
             .obstacle(saying: "…API servers are not downgraded…")
         let usual = pair(at: "v1.35.4")
         PlanCase("no kubelet becomes newer than what the API server behaves as")
-            .given(usual.stating("v1.36.1", as: "35")).upgrade(to: "1.36.1").takes(count: 0)
-            .given(usual.stating("v1.36.1", as: "36")).upgrade(to: "1.36.1").takes(count: 2)
-        let two = usual.nodes(["cp-2"], labels: TestLabels.controlPlane).server(on: "cp-1").stating("v1.36.1", as: "36")
+            .given(usual.withServerVersion("v1.36.1", as: "35")).upgrade(to: "1.36.1").takes(count: 0)
+            .given(usual.withServerVersion("v1.36.1", as: "36")).upgrade(to: "1.36.1").takes(count: 2)
+        let two = usual.nodes(["cp-2"], labels: TestLabels.controlPlane).server(on: "cp-1").withServerVersion(
+            "v1.36.1",
+            as: "36"
+        )
         for (flags, nodes) in emulations {
             PlanCase("an API server counts that behaves as an older version, whichever of them has answered: \(flags)")
                 .given(two.server(on: "cp-2", flags: flags)).upgrade(to: "1.36.1").takes(count: nodes)
         }
-        for (present, wanted, fix) in strangers {
+        for (present, wanted, fix) in otherDistributions {
             PlanCase("no node becomes one of another distribution: \(present) to \(wanted)")
                 .given(pair(at: present)).upgrade(to: wanted).waves([]).obstacle(on: "w-1", advising: fix)
         }
         let rke2 = pair(at: "v1.33.5+rke2r1")
         PlanCase("the verifier refuses a release of another distribution, and not one that names none")
-            .given(pair(at: "v1.33.5+k3s1")).upgrade(to: "1.34.1+k3s1").takes(count: 2).shown(on: rke2).isRefused()
+            .given(pair(at: "v1.33.5+k3s1")).upgrade(to: "1.34.1+k3s1").takes(count: 2).verified(on: rke2).isRefused()
             .given(rke2).upgrade(to: "1.34.1").takes(count: 2)
         let k0s = pair(at: "v1.33.4+k0s")
         for wanted in ["1.36.2", "1.36.2+k0s.0"] {
@@ -126,14 +129,14 @@ private enum VendorVersionCases {
         }
         PlanCase("the way that other vendors allow is refused for k0s")
             .given(pair(at: "v1.33.4")).upgrade(to: "1.36.2").waves([["cp-1"], ["cp-1"], ["cp-1"], ["w-1"]])
-            .shown(on: k0s).isRefused()
+            .verified(on: k0s).isRefused()
         let containers: FakeAPIJSONValue = [
             ["name": "kube-apiserver", "image": "registry.example/kube-apiserver:v1.36.1"],
             ["name": "healthcheck", "image": "registry.example/kube-apiserver-healthcheck:1.30.0"],
         ]
         PlanCase("the version of an API server is not that of the containers beside it")
             .given(usual.staticPods("kube-apiserver", on: ["cp-1"], spec: ["containers": containers]))
-            .inCluster { $0.serverBehaviours == ["cp-1": Version(major: 1, minor: 36, patch: 1)] }
+            .inCluster { $0.effectiveServerVersions == ["cp-1": Version(major: 1, minor: 36, patch: 1)] }
     }
 }
 
@@ -154,13 +157,13 @@ private enum KubeletVersionSkewCases {
     @PlanCases static var cases: [PlanCase] {
         let patched = "cp-1 v1.35.6, cp-2 v1.35.6, cp-3 v1.35.6"
         let twice = "cp-1 v1.35, cp-1 v1.36.1, cp-2 v1.35, cp-2 v1.36.1, cp-3 v1.35, cp-3 v1.36.1, w-1 v1.36.1"
-        let ways: [(what: String, situation: TestCluster, target: String, visits: String)] = [
+        let upgrades: [(what: String, situation: TestCluster, target: String, visits: String)] = [
             ("a patch that the worker has already", raised(server: "v1.35.2"), "1.35.6", patched),
             ("one kubelet alone", raised(rest: "v1.34.3", server: "v1.34.3"), "1.35.6", "\(patched), w-1 v1.35.6"),
             ("API servers pass over no minor that only kubelets have", raised(server: "v1.34.3"), "1.36.1", twice),
             ("registries may number images as they like", raised(server: "v1.4.2"), "1.35.6", ""),
         ]
-        for (what, situation, target, visits) in ways {
+        for (what, situation, target, visits) in upgrades {
             PlanCase("a control-plane node is done once its API server is there too: \(what)")
                 .given(situation).upgrade(to: target).obstacles([])
                 .then { outcome in
@@ -173,7 +176,7 @@ private enum KubeletVersionSkewCases {
         for (rest, target) in [("v1.34.3", "1.35.6"), ("v1.35.6", "1.36.1")] {
             PlanCase("the verifier refuses a plan that takes the kubelets' word for the API servers: to \(target)")
                 .given(raised(rest: rest, server: nil)).upgrade(to: target).holds { !$0.waves.isEmpty }
-                .shown(on: raised(rest: rest, server: "v1.34.3")).isRefused()
+                .verified(on: raised(rest: rest, server: "v1.34.3")).isRefused()
         }
         PlanCase("a patch that the kubelet has passed is refused, with one that can be had")
             .given(raised(server: "v1.35.2")).upgrade(to: "1.35.4").waves([])
@@ -189,7 +192,7 @@ private enum KubeletVersionSkewCases {
         PlanCase("a machine that is down holds nobody up, and is told with a way to be rid of it")
             .given(old.with("w-old", "status.conditions", [SpecBuilder.ready("Unknown")])).upgrade(to: "1.36.1")
             .takes(["cp-1", "w-1"]).obstacles([.nodeNotReady]).on("w-old")
-            .tells(.versionSkew, times: 1).being(.warning).advising("…`kubectl delete node w-old`…")
+            .reports(.versionSkew, times: 1).withSeverity(.warning).advising("…`kubectl delete node w-old`…")
         PlanCase("a virtual node has no kubelet that could be too old")
             .given(
                 pair(at: "v1.35.3")
@@ -245,7 +248,7 @@ private enum ReleaseNoteCases {
                 "the notes of a version are told where a node concerns them: \(containerd) on \(system) to \(wanted)"
             )
             .given(TestCluster().nodes(["w-1"], status: ["nodeInfo": FakeAPIJSONValue(info)])).upgrade(to: wanted)
-            .tells(.versionNote, times: note == nil ? 0 : 1).saying("…from \(note ?? "") on the kubelet…")
+            .reports(.versionNote, times: note == nil ? 0 : 1).saying("…from \(note ?? "") on the kubelet…")
         }
         for (releases, present, wanted, blocked) in members {
             let stores = TestCluster().nodes(controlPlane, labels: TestLabels.controlPlane, version: "v\(present)")
@@ -263,7 +266,7 @@ private enum ReleaseNoteCases {
             .object("PodDisruptionBudget", "shop/web")
             .with("web", "metadata.annotations", ["kubectl.kubernetes.io/last-applied-configuration": manifest])
         PlanCase("a manifest in a version of the API that the upgrade removes is named")
-            .given(applied).upgrade(to: "1.25.1").tells(.removedAPI, times: 2)
+            .given(applied).upgrade(to: "1.25.1").reports(.removedAPI, times: 2)
             .saying("…Kubernetes 1.25 does not serve…")
             .finds { $0.message.hasPrefix("PodDisruptionBudget shop/web was written as policy/v1beta1") }
         let users = [
@@ -271,7 +274,7 @@ private enum ReleaseNoteCases {
         ]
         let messages = users.map { "\($0) uses the volume type \($1), which Kubernetes 1.31 does not mount" }
         PlanCase("volumes that no node mounts after the upgrade are named")
-            .given(ceph(at: "v1.30.8")).upgrade(to: "1.31.1").tells(.removedVolume, times: 3)
+            .given(ceph(at: "v1.30.8")).upgrade(to: "1.31.1").reports(.removedVolume, times: 3)
             .then { $0.expect("messages", $0.findings.map(\.message), messages) }
             .given(ceph(at: "v1.29.8")).upgrade(to: "1.30.1").never(.removedVolume)
             .given(ceph(at: "v1.31.4")).upgrade(to: "1.32.1").never(.removedVolume)
@@ -280,6 +283,6 @@ private enum ReleaseNoteCases {
         PlanCase("a volume that only a driver mounts is named with the nodes that lack it")
             .given(amazon, amazon.driver("ebs.csi.aws.com", on: twoWorkers)).upgrade(to: "1.25.1").never(.removedVolume)
             .given(amazon.driver("ebs.csi.aws.com", on: ["w-2"])).upgrade(to: "1.25.1")
-            .tells(.removedVolume, times: 2).saying("…ebs.csi.aws.com, which is missing on w-1")
+            .reports(.removedVolume, times: 2).saying("…ebs.csi.aws.com, which is missing on w-1")
     }
 }

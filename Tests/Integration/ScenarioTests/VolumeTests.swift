@@ -52,7 +52,7 @@ private enum VolumeAttachmentCases {
 
     @PlanCases static var cases: [PlanCase] {
         PlanCase("pods go where their volumes can be attached, and nowhere else")
-            .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3"])).leaving("w-1").moves(to: ["w-2", "w-3"])
+            .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3"])).removing("w-1").moves(to: ["w-2", "w-3"])
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 3, limit: 2))
         PlanCase("where too few can be attached, the driver and its limit are named")
             .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3", "w-3"])).canLeave(false)
@@ -60,7 +60,7 @@ private enum VolumeAttachmentCases {
         let former: FakeAPIJSONValue = ["awsElasticBlockStore": ["volumeID": "vol-1"]]
         PlanCase("a volume of Kubernetes' own former plugin counts for the driver that attaches it")
             .given(attaching(1, by: "ebs.csi.aws.com").databases(on: threeWorkers, former))
-            .leaving("w-1").obstacle().saying("…ebs.csi.aws.com…")
+            .removing("w-1").obstacle().saying("…ebs.csi.aws.com…")
         for (field, disk, driver) in formerPlugins {
             let named = attaching(1, by: driver).each(zip(["a", "b", "c"], threeWorkers)) {
                 $0.pod("db/\($1.0)", on: $1.1, spec: ["volumes": [["name": "data", field: [disk: "disk-\($1.0)"]]]])
@@ -69,10 +69,10 @@ private enum VolumeAttachmentCases {
             let claim = PlanViolation.target(PodID(namespace: "db", name: "a"), to: "w-2", fault, wave: 1)
             PlanCase("a disk that a pod names without a claim counts, too: \(field)")
                 .given(named).canLeave(false).obstacle().saying("…1 volume of \(driver)…")
-                .forced(["w-1"], ["db/a": "w-2"]).claims { $0 == [claim] }
+                .forced(["w-1"], ["db/a": "w-2"]).violations { $0 == [claim] }
         }
         PlanCase("a volume counts once, however many pods of a node use it")
-            .given(attaching(1).databases(on: ["w-1", "w-1"], sharing: true)).leaving("w-1")
+            .given(attaching(1).databases(on: ["w-1", "w-1"], sharing: true)).removing("w-1")
             .holds { Set($0.moves.map(\.to)).count == 1 }
         PlanCase("a driver without a limit, and volumes of other drivers, do not count")
             .given(
@@ -87,18 +87,18 @@ private enum VolumeAttachmentCases {
                 "block",
                 ["provisioner": .string(csi), "volumeBindingMode": "WaitForFirstConsumer"]
             )
-        PlanCase("a claim that waits for its pod is attached by its class's driver").given(waiting).leaving("w-1")
-            .obstacles([.noRoom])
+        PlanCase("a claim that waits for its pod is attached by its class's driver").given(waiting).removing("w-1")
+            .obstacles([.noCapacity])
         let single = attaching(nil).databases(on: ["w-1"])
         PlanCase("a pod waits for its node where the driver of its volume has registered on no other")
             .given(single.with("w-2", "spec.drivers", []).with("w-3", "spec.drivers", [])).only("w-1").moves(to: ["w-1"]
             )
-            .tells(.volume).saying("…has registered on none of them…")
+            .reports(.volume).saying("…has registered on none of them…")
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 1, limit: 0))
         let local = single.with("pv-0", "spec", adding: SpecBuilder.reached(from: ["w-1"]))
         PlanCase("a volume that was made for one pod alone ties nobody to its place")
             .given(local).canLeave(false)
-            .given(local.with("claim-0", "metadata", adding: SpecBuilder.owned(by: "Pod/pg0"))).leaving("w-1").moves(
+            .given(local.with("claim-0", "metadata", adding: SpecBuilder.owned(by: "Pod/pg0"))).removing("w-1").moves(
                 pods: [
                     "pg0"
                 ])
@@ -111,12 +111,12 @@ private enum VolumeAttachmentCases {
                 "log/es",
                 on: threeWorkers,
                 of: "StatefulSet",
-                spec: SpecBuilder.apart(from: "es", by: TestLabels.zone)
+                spec: SpecBuilder.antiAffinity(from: "es", by: TestLabels.zone)
             )
             .with("es-2", "spec", adding: SpecBuilder.mounting("data"))
             .volume("disk", SpecBuilder.reached(from: ["c"], by: TestLabels.zone)).claim("log/data", to: "disk")
         PlanCase("an obstacle of anti-affinity names the pod that has the rule")
-            .given(search).leaving("w-3").obstacles(only: [.volume, .podAntiAffinity])
+            .given(search).removing("w-3").obstacles(only: [.volume, .podAntiAffinity])
             .each { $0.pod?.description == "log/es-2" }
     }
 }
@@ -142,10 +142,10 @@ private enum SharedDiskCases {
 
     @PlanCases static var cases: [PlanCase] {
         PlanCase("pods that share a disk are named if the scheduler may part them, whatever other pods they seek")
-            .given(site(), site(jobs: SpecBuilder.beside("jobs"))).only("w-1").tells(.wrongNode, times: 1)
+            .given(site(), site(jobs: SpecBuilder.affinity("jobs"))).only("w-1").reports(.wrongNode, times: 1)
             .saying("…share the volume of shop/files…").advising("…podAffinity…")
         PlanCase("nobody is warned where they stay together, or need not")
-            .given(site(jobs: SpecBuilder.beside("web")), site(nodes: 2), site(mode: "ReadWriteMany")).only("w-1")
+            .given(site(jobs: SpecBuilder.affinity("web")), site(nodes: 2), site(mode: "ReadWriteMany")).only("w-1")
             .never(.wrongNode)
         for (driver, isListed) in [(csi, false), ("nfs.csi.k8s.io", true)] {
             let apart = attaching(nil, by: driver).databases(
@@ -197,7 +197,7 @@ private enum VolumeProvisioningCases {
                 "fast",
                 ["volumeBindingMode": "WaitForFirstConsumer", "allowedTopologies": [topology]]
             )
-        if isEphemeral { return nodes.scratching("sort-0", on: "a-1", class: "fast", source: [:]) }
+        if isEphemeral { return nodes.podWithEphemeralVolume("sort-0", on: "a-1", class: "fast", source: [:]) }
         let claim: FakeAPIJSONValue = ["spec": ["storageClassName": "fast"], "status": ["phase": "Pending"]]
         return nodes.pod("shop/sort-0", on: "a-1", spec: SpecBuilder.mounting("data"))
             .object("PersistentVolumeClaim", "shop/data", claim)
@@ -213,29 +213,31 @@ private enum VolumeProvisioningCases {
                     .pool(name, node.1, for: ["matchLabels": FakeAPIJSONValue(labels)])
             }
             .each(zip(["a", "b", "c"], nodes)) {
-                $0.scratching($1.0, on: $1.1, class: "lvm", source: SpecBuilder.disk(of: "topolvm.io"))
+                $0.podWithEphemeralVolume($1.0, on: $1.1, class: "lvm", source: SpecBuilder.disk(of: "topolvm.io"))
             }
     }
 
     @PlanCases static var cases: [PlanCase] {
         PlanCase("a pod stays where its next volume may be made")
             .given(zonal(["a"], isEphemeral: true), zonal(["a"], isEphemeral: false)).only("a-1").moves(to: ["a-1"])
-            .tells(.volume).saying("…StorageClass…").redirected(to: "b-1").isRefused()
+            .reports(.volume).saying("…StorageClass…").redirected(to: "b-1").isRefused()
             .given(zonal(["a", "b"], isEphemeral: true), zonal(["a", "b"], isEphemeral: false)).only("a-1")
             .holds { $0.moves.first?.to.first == "b" }
 
         let room = "storage of topolvm.io (class lvm)"
         PlanCase("a new volume goes where its driver has enough room, and nowhere else")
-            .given(lvm(free: [5, 20, 120])).leaving("w-1").moves(to: ["w-3"]).redirected(to: "w-2")
-            .claims { claims in
-                guard case .room("w-2", let shortage, wave: 1)? = claims.first, claims.count == 1 else { return false }
-                return (shortage.resource, shortage.wanted, shortage.free) == (room, 100 << 30, 20 << 30)
+            .given(lvm(free: [5, 20, 120])).removing("w-1").moves(to: ["w-3"]).redirected(to: "w-2")
+            .violations { claims in
+                guard case .capacity("w-2", let shortage, wave: 1)? = claims.first, claims.count == 1 else {
+                    return false
+                }
+                return (shortage.resource, shortage.requested, shortage.free) == (room, 100 << 30, 20 << 30)
             }
         PlanCase("where no node has the room, driver and size are named")
-            .given(lvm(free: [5, 20, 20])).canLeave(false).obstacles([.noRoom])
+            .given(lvm(free: [5, 20, 20])).canLeave(false).obstacles([.noCapacity])
             .saying("…asks for 100 GiB of \(room)…lacks 80 GiB…")
         PlanCase("new volumes add up")
-            .given(lvm(free: [0, 150, 150], podsOn: ["w-1", "w-1"])).leaving("w-1").moves(to: ["w-2", "w-3"])
+            .given(lvm(free: [0, 150, 150], podsOn: ["w-1", "w-1"])).removing("w-1").moves(to: ["w-2", "w-3"])
             .given(lvm(free: [0, 150, 20], podsOn: ["w-1", "w-1"])).canLeave(false)
         PlanCase("what a pod leaves is free for the next one")
             .given(lvm(free: [20, 20, 20, 120], podsOn: threeWorkers)).only("w-1", "w-2", "w-3").takes(count: 3)
@@ -268,7 +270,7 @@ extension TestCluster {
     }
 
     /// A pod with a volume of 100 GiB that is made anew with it.
-    fileprivate func scratching(
+    fileprivate func podWithEphemeralVolume(
         _ name: String,
         on node: String,
         class storage: FakeAPIJSONValue,
@@ -290,22 +292,22 @@ private enum DataLossCases {
     /// Two nodes, and a workload of one pod of which each container mounts a volume of this source at one of these places.
     static func mounting(
         _ source: FakeAPIJSONValue,
-        at places: [String],
+        at mountPaths: [String],
         readOnly: Bool = false,
         of kind: String = "ReplicationController"
     ) -> TestCluster {
-        let containers = places.map { place -> FakeAPIJSONValue in
+        let containers = mountPaths.map { mountPath -> FakeAPIJSONValue in
             [
                 "name": "main",
-                "volumeMounts": [["name": "data", "mountPath": .string(place), "readOnly": .bool(readOnly)]],
+                "volumeMounts": [["name": "data", "mountPath": .string(mountPath), "readOnly": .bool(readOnly)]],
             ]
         }
         let spec: FakeAPIJSONValue = ["containers": .array(containers), "volumes": [source.and(["name": "data"])]]
         return TestCluster(workers: 2).workload("shop/db", on: ["w-1"], of: kind, spec: spec)
     }
 
-    static func folder(_ path: String, _ type: String, at place: String = "/var/lib/mysql") -> TestCluster {
-        mounting(["hostPath": ["path": .string(path), "type": .string(type)]], at: [place])
+    static func folder(_ path: String, _ type: String, at mountPath: String = "/var/lib/mysql") -> TestCluster {
+        mounting(["hostPath": ["path": .string(path), "type": .string(type)]], at: [mountPath])
     }
 
     static let scratch: [(medium: String, places: [String], holdsData: Bool)] = [
@@ -330,10 +332,10 @@ private enum DataLossCases {
     }
 
     @PlanCases static var cases: [PlanCase] {
-        for (medium, places, holdsData) in scratch {
-            PlanCase("only what may be data is said to be lost: \(medium) \(places)")
-                .given(mounting(["emptyDir": ["medium": .string(medium)]], at: places))
-                .tells(.emptyDirectory, times: holdsData ? 1 : 0)
+        for (medium, mountPaths, holdsData) in scratch {
+            PlanCase("only what may be data is said to be lost: \(medium) \(mountPaths)")
+                .given(mounting(["emptyDir": ["medium": .string(medium)]], at: mountPaths))
+                .reports(.emptyDirectory, times: holdsData ? 1 : 0)
         }
         PlanCase("data in a folder of the node is named, and no second replica is advised")
             .given(
@@ -341,36 +343,40 @@ private enum DataLossCases {
                 folder("/srv/mysql", "Directory"),
                 folder("/srv/mysql", "DirectoryOrCreate")
             )
-            .tells(.emptyDirectory, times: 1).saying("…the folder /srv/mysql of w-1…")
-            .tells(.singleReplica).advising("…would not have its data…").advising("…replicas…", false)
+            .reports(.emptyDirectory, times: 1).saying("…the folder /srv/mysql of w-1…")
+            .reports(.singleReplica).advising("…would not have its data…").advising("…replicas…", false)
         for (path, type) in harmless {
             PlanCase("nobody is warned of what is no data: \(path)").given(folder(path, type)).never(.emptyDirectory)
         }
-        let (source, places): (FakeAPIJSONValue, [String]) = (["hostPath": ["path": "/srv/mysql"]], ["/var/lib/mysql"])
+        let (source, mountPaths): (FakeAPIJSONValue, [String]) = (
+            ["hostPath": ["path": "/srv/mysql"]], ["/var/lib/mysql"]
+        )
         PlanCase("nobody is warned where the pod only reads, or stays on its node")
-            .given(mounting(source, at: places, readOnly: true), mounting(source, at: places, of: "DaemonSet"))
+            .given(mounting(source, at: mountPaths, readOnly: true), mounting(source, at: mountPaths, of: "DaemonSet"))
             .never(.emptyDirectory)
-            .given(mounting(source, at: places).with("db-1", "spec", adding: SpecBuilder.pinned(to: "w-1")))
+            .given(mounting(source, at: mountPaths).with("db-1", "spec", adding: SpecBuilder.pinned(to: "w-1")))
             .never(.emptyDirectory)
         // Rook's folder lies where its settings say, and its daemons mount it as `/run/ceph`.
-        for (place, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/running", 1)] {
-            PlanCase("a folder in which programs only meet holds no data: \(place)")
-                .given(folder("/srv/rook/exporter", "DirectoryOrCreate", at: place))
-                .tells(.emptyDirectory, times: warnings)
+        for (mountPath, warnings) in [("/run/ceph", 0), ("/csi/", 0), ("/running", 1)] {
+            PlanCase("a folder in which programs only meet holds no data: \(mountPath)")
+                .given(folder("/srv/rook/exporter", "DirectoryOrCreate", at: mountPath))
+                .reports(.emptyDirectory, times: warnings)
         }
         let second: FakeAPIJSONValue = ["volumes": [source.and(["name": "data"])]]
         PlanCase("a workload with several such pods is named once")
-            .given(mounting(source, at: places).pod("shop/db-2", on: "w-2", of: "ReplicationController", spec: second))
-            .tells(.emptyDirectory, times: 1)
+            .given(
+                mounting(source, at: mountPaths).pod("shop/db-2", on: "w-2", of: "ReplicationController", spec: second)
+            )
+            .reports(.emptyDirectory, times: 1)
         let tied = TestCluster().each(twoWorkers) { $0.nodes([$1], labels: ["disk": $1]) }.databases(
             on: ["w-1"],
             source
         )
         PlanCase("data in a volume that is a folder of one machine does not move with its pod")
-            .given(attaching(nil).databases(on: ["w-1"], source)).leaving("w-1")
+            .given(attaching(nil).databases(on: ["w-1"], source)).removing("w-1")
             .obstacle().of(.evictionForbidden).advising("…the PersistentVolume pv-0 a nodeAffinity…")
-            .given(tied.with("pg0", "spec.nodeSelector.disk", "w-1")).leaving("w-1").never(.evictionForbidden)
-            .given(attaching(nil).databases(on: ["w-1"], source, mode: "ReadWriteMany")).leaving("w-1").moves(pods: [
+            .given(tied.with("pg0", "spec.nodeSelector.disk", "w-1")).removing("w-1").never(.evictionForbidden)
+            .given(attaching(nil).databases(on: ["w-1"], source, mode: "ReadWriteMany")).removing("w-1").moves(pods: [
                 "pg0"
             ])
 
@@ -380,12 +386,14 @@ private enum DataLossCases {
             PlanCase("the pod that keeps a deleted claim or volume stays, and nobody can waive that: \(name)")
                 .given(deleted).obstacle().of(.evictionForbidden).on("w-1").waivable(as: nil)
                 .given(deleted).waiving(.volume, pod).waiving(.evictionForbidden, pod).takes(inAnyOrder: ["w-2", "w-3"])
-                .given(kept).waiving(.volume, pod).waiving(.evictionForbidden, pod).takes(count: 3).shown(on: deleted)
+                .given(kept).waiving(.volume, pod).waiving(.evictionForbidden, pod).takes(count: 3).verified(
+                    on: deleted
+                )
                 .isRefused()
         }
         let deleted = bare.with("data", "metadata.deletionTimestamp", "2026-12-21T10:00:00Z")
         PlanCase("so does one without a controller that a waiver lets end")
             .given(deleted).waiving(.barePod, pod).obstacles([.evictionForbidden])
-            .given(bare).waiving(.barePod, pod).shown(on: deleted).isRefused()
+            .given(bare).waiving(.barePod, pod).verified(on: deleted).isRefused()
     }
 }

@@ -46,7 +46,7 @@ private enum WaitForNodeCases {
             .inEachWave { $0.moves.count < 2 }.joined(threeWorkers).isRefused(where: { "\($0)".contains("db-") })
         PlanCase("a pod waits only while no other one can take its place on the node that is back first")
             .given(crowded(pinned: true)).maxOut(2).takes(count: 4).waves(count: 4)
-            .joined(["w-1", "w-3"]).claims { $0.map(\.isOfRoom) == [true] }
+            .joined(["w-1", "w-3"]).violations { $0.map(\.isCapacityViolation) == [true] }
             .given(crowded(pinned: false)).maxOut(2).takes(count: 4).waves(count: 2).joined(["w-1", "w-3"])
             .isRefused(false)
 
@@ -60,7 +60,7 @@ private enum WaitForNodeCases {
             .pods("shop/web", on: ["w-1", "w-1", "w-2", "w-3"], spec: SpecBuilder.spread("web"))
         PlanCase("the last pod of a node waits for it where its spread leaves no other place")
             .given(four).only("w-1").obstacles([]).holds { $0.moves.count { $0.to == "w-1" } == 1 }
-            .tells(.topologySpread).saying("…it waits for w-1…")
+            .reports(.topologySpread).saying("…it waits for w-1…")
         // The search learns late that `x2-0` may have to wait, and then starts again from where that pod stands now.
         let tainted = TestCluster(workers: 3)
             .with("w-2", "spec.taints", [["key": "dedicated", "value": "x", "effect": "NoSchedule"]])
@@ -121,27 +121,29 @@ private enum BlockedNodeCases {
     }
 
     @PlanCases static var cases: [PlanCase] {
-        let apart = database(SpecBuilder.apart(from: "db"))
+        let apart = database(SpecBuilder.antiAffinity(from: "db"))
         for (rule, situation) in [(Finding.Rule.pinnedPod, database(pinned: true)), (.podAntiAffinity, apart)] {
             let cordoned = situation.with("w-1", "spec.unschedulable", true)
             PlanCase("a cordon is the only obstacle of a node whose pod waits for it without the cordon: \(rule)")
                 .given(situation).takes(count: 3)
-                .given(cordoned).obstacles([.foreignCordon]).takes(inAnyOrder: ["w-2", "w-3"])
-                .given(cordoned).waiving(.foreignCordon, ["w-1"]).obstacles([rule]).waivable(as: nil)
+                .given(cordoned).obstacles([.externalCordon]).takes(inAnyOrder: ["w-2", "w-3"])
+                .given(cordoned).waiving(.externalCordon, ["w-1"]).obstacles([rule]).waivable(as: nil)
                 .saying("…it cannot wait for w-1, which stays cordoned")
         }
         // Another node with a GPU could be freed, or have one more.
         PlanCase("the only pod of a workload waits for the only node with a GPU")
-            .given(gpus(["gpu-1"])).only("gpu-1").moves(to: ["gpu-1"]).obstacles([]).tells(.noRoom)
+            .given(gpus(["gpu-1"])).only("gpu-1").moves(to: ["gpu-1"]).obstacles([]).reports(.noCapacity)
             .saying("…nvidia.com/gpu…")
-            .given(gpus(["gpu-1", "gpu-2"])).only("gpu-1").moves(to: []).obstacles([.noRoom]).saying("…nvidia.com/gpu…")
+            .given(gpus(["gpu-1", "gpu-2"])).only("gpu-1").moves(to: []).obstacles([.noCapacity]).saying(
+                "…nvidia.com/gpu…"
+            )
 
         // A pod without a controller keeps the node as well.
         let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
         PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")
             .given(two).obstacles([.pinnedPod, .pinnedPod]).saying("…shop/db lets 1 go at once, and 2 would be away…")
             .then { outcome in
-                let all = try two.pod("shop/debug", on: "w-1", of: nil).plan(outcome.plan.campaign).obstacles
+                let all = try two.pod("shop/debug", on: "w-1", of: nil).plan(outcome.plan.request).obstacles
                 outcome.expect(
                     "others",
                     all.filter { $0.rule != .barePod }.map(\.message),
@@ -157,7 +159,7 @@ private enum BlockedNodeCases {
             .pod("shop/big-x", on: "w-1", cpu: "5")
         let bigger = big.with("big", "spec.replicas", 2).pod("shop/big-y", on: "w-1", cpu: "5")
         PlanCase("a pod that can simply wait is no obstacle beside one that has no room")
-            .given(big).obstacles([.noRoom])
-            .given(bigger.budget("shop/big", ["maxUnavailable": 1])).obstacles(only: [.noRoom])
+            .given(big).obstacles([.noCapacity])
+            .given(bigger.budget("shop/big", ["maxUnavailable": 1])).obstacles(only: [.noCapacity])
     }
 }

@@ -78,7 +78,7 @@ struct AvailabilityTotalsTests {
         #expect(tally.plannedOutages == 0 && tally.unplannedOutages == 1)
         let rest = timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)])
         var unplanned = outage(20, 60, 40)
-        unplanned.repair = .seconds(48)
+        unplanned.repairTime = .seconds(48)
         #expect(rest == [unplanned])
     }
 
@@ -160,7 +160,7 @@ struct NaiveAvailabilityCounter {
         var plannedEnd: Int64 = 0
         var lastUp: Int64?
         // Of the outage that goes on: all its seconds, the last of them, and its place among those that count.
-        var (whole, lastDown, place): (Int64, Int64, Int?) = (0, 0, nil)
+        var (whole, lastDown, index): (Int64, Int64, Int?) = (0, 0, nil)
         // Nobody says anything after second 120.
         for second in -1..<max(window.upperBound, 122) {
             let state = Self.state(own, at: second)
@@ -173,14 +173,14 @@ struct NaiveAvailabilityCounter {
             switch state {
             case .unknown: break
             case .up:
-                if let place, lastDown < window.upperBound { outages[place].repair = whole }
-                (open, whole, place) = (false, 0, nil)
+                if let index, lastDown < window.upperBound { outages[index].repair = whole }
+                (open, whole, index) = (false, 0, nil)
                 lastUp = second
             case .down:
                 if !open { plannedEnd = Self.end(of: maintenance, at: second) }
                 (whole, lastDown) = (whole + 1, second)
-                if place == nil, counts {
-                    place = outages.count
+                if index == nil, counts {
+                    index = outages.count
                     outages.append(CountedOutage(start: second, down: 0, planned: 0))
                 }
                 if !open, counts, let lastUp { delays.append(second - lastUp - 1) }
@@ -216,9 +216,9 @@ struct NaiveAvailabilityCounter {
     }
 
     private static func state(_ observers: [[HealthStep]], at second: Int64) -> HealthState {
-        let words = observers.compactMap { $0.last { $0.at <= moment(second) } }.filter(\.observed)
+        let observations = observers.compactMap { $0.last { $0.at <= moment(second) } }.filter(\.observed)
         // The newest word counts; of two at once the worse one, then the first.
-        guard let best = words.min(by: { ($1.at, $0.healthy) < ($0.at, $1.healthy) }) else { return .unknown }
+        guard let best = observations.min(by: { ($1.at, $0.healthy) < ($0.at, $1.healthy) }) else { return .unknown }
         return best.healthy == 0 && best.wanted > 0 ? .down : .up
     }
 
@@ -228,7 +228,9 @@ struct NaiveAvailabilityCounter {
     }
 
     private static func isBelow(_ budget: [HealthStep], at second: Int64) -> Bool {
-        guard let word = budget.last(where: { $0.at <= moment(second) }), word.observed else { return false }
-        return word.healthy < word.wanted
+        guard let observation = budget.last(where: { $0.at <= moment(second) }), observation.observed else {
+            return false
+        }
+        return observation.healthy < observation.wanted
     }
 }

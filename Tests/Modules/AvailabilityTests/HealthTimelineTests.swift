@@ -24,7 +24,7 @@ struct HealthTimelineTests {
         }
     }
 
-    static let stories: [TimelineCase] = [
+    static let cases: [TimelineCase] = [
         TimelineCase("nothing is known", gap: span(0, 100), up: nil),
         TimelineCase("all is well", step(0, 3, 3), up: 1),
         TimelineCase("one of three is away", step(0, 3, 3), step(10, 2, 3), step(30, 3, 3), below: span(10, 30), up: 1),
@@ -42,7 +42,7 @@ struct HealthTimelineTests {
         TimelineCase(
             "a gap",
             step(0, 0, 1),
-            blind(20),
+            gapStart(20),
             step(60, 1, 1),
             down: span(0, 20),
             gap: span(20, 60),
@@ -66,15 +66,15 @@ struct HealthTimelineTests {
             up: 0.5
         ),
         TimelineCase("steps in any order", step(60, 1, 1), step(0, 1, 1), step(50, 0, 1), down: span(50, 60), up: 0.9),
-        TimelineCase("nobody ever looked", blind(0), gap: span(0, 100), up: nil),
+        TimelineCase("nobody ever looked", gapStart(0), gap: span(0, 100), up: nil),
     ]
 
-    @Test(arguments: stories) func `a timeline tells down, below and unobserved apart`(story: TimelineCase) {
-        let timeline = HealthTimeline(story.steps)
-        #expect(timeline.down(in: span(0, 100)) == story.down)
-        #expect(timeline.belowWanted(in: span(0, 100)) == story.below)
-        #expect(timeline.unobserved(in: span(0, 100)) == story.gaps)
-        #expect(timeline.availability(in: span(0, 100)) == story.availability)
+    @Test(arguments: cases) func `a timeline tells down, below and unobserved apart`(example: TimelineCase) {
+        let timeline = HealthTimeline(example.steps)
+        #expect(timeline.down(in: span(0, 100)) == example.down)
+        #expect(timeline.belowWanted(in: span(0, 100)) == example.below)
+        #expect(timeline.unobserved(in: span(0, 100)) == example.gaps)
+        #expect(timeline.availability(in: span(0, 100)) == example.availability)
     }
 
     @Test func `an empty window holds nothing`() {
@@ -99,12 +99,12 @@ struct PresenceTests {
         ("nobody saw it", [step(-10, 1, 1), step(-5, 1, 1, observed: false)], span(0, 100)),
     ])
     func `a thing is there from when it came until it left for good`(
-        story: String,
+        example: String,
         steps: [HealthStep],
         expected: Interval
     ) {
         let looks = [span(0, 20), span(30, 90)]
-        #expect(HealthTimeline(steps).presence(in: span(0, 100), looks: looks) == expected, "\(story)")
+        #expect(HealthTimeline(steps).presence(in: span(0, 100), observed: looks) == expected, "\(example)")
     }
 }
 

@@ -17,11 +17,11 @@ struct ObservationSourceTests {
             last = truth[Int(second)]
             written.append(step(second, truth[Int(second)], 1))
         }
-        let seen = HealthTimeline(written).seen(in: spans.map { span($0.lowerBound, $0.upperBound) })
-        let looked = (0..<200).filter { second in spans.contains { $0.contains(Int64(second)) } }
+        let seen = HealthTimeline(written).restricted(to: spans.map { span($0.lowerBound, $0.upperBound) })
+        let observed = (0..<200).filter { second in spans.contains { $0.contains(Int64(second)) } }
         let window = span(0, 200)
-        #expect(seen.observed(in: window).duration == .seconds(looked.count))
-        #expect(seen.down(in: window).duration == .seconds(looked.count { truth[$0] == 0 }))
+        #expect(seen.observed(in: window).duration == .seconds(observed.count))
+        #expect(seen.down(in: window).duration == .seconds(observed.count { truth[$0] == 0 }))
         #expect(HealthTimeline.merged([seen, seen]).down(in: window) == seen.down(in: window))
     }
 
@@ -51,7 +51,7 @@ struct ObservationSourceTests {
 
     @Test func `no observer knows nothing`() {
         #expect(HealthTimeline.merged([]).steps.isEmpty)
-        #expect(HealthTimeline([]).seen(in: [span(0, 10)]).steps.isEmpty)
+        #expect(HealthTimeline([]).restricted(to: [span(0, 10)]).steps.isEmpty)
     }
 
     @Test func `a machine that was replaced was away, and one that stays away is not missed`() {
@@ -81,7 +81,7 @@ struct ErrorBudgetTests {
         let budget = ErrorBudget(objective, Self.tally, over: .seconds(1000))
         #expect(budget.allowed.milliseconds == 10_000 || budget.allowed.milliseconds == 9999)
         #expect(budget.spent == .seconds(5))
-        #expect(budget.isKept)
+        #expect(budget.isMet)
         #expect((budget.spentShare ?? 0) > 0.4999 && (budget.spentShare ?? 0) < 0.5001)
     }
 
@@ -89,8 +89,8 @@ struct ErrorBudgetTests {
         let objective = AvailabilityObjective(availability: 0.999, window: .seconds(1000), countsPlanned: false)
         let budget = ErrorBudget(objective, Self.tally, over: .seconds(1000))
         #expect(budget.spent == .seconds(1))
-        #expect(!budget.isKept)
-        #expect(budget.left < .zero)
+        #expect(!budget.isMet)
+        #expect(budget.remaining < .zero)
     }
 
     @Test func `where nothing was observed the budget is whole`() {
@@ -98,6 +98,6 @@ struct ErrorBudgetTests {
         let budget = ErrorBudget(objective, AvailabilityTotals(), over: .seconds(1000))
         #expect(budget.spentShare == 0)
         #expect(ErrorBudget(objective, AvailabilityTotals(), over: .zero).spentShare == nil)
-        #expect(budget.isKept)
+        #expect(budget.isMet)
     }
 }

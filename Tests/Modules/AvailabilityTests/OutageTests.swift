@@ -2,31 +2,31 @@ import Availability
 import Testing
 
 struct OutageTests {
-    private static let stories: [(String, [HealthStep], [Outage])] = [
+    private static let cases: [(String, [HealthStep], [Outage])] = [
         (
             "twice", [step(0, 1, 1), step(10, 0, 1), step(14, 1, 1), step(50, 0, 1), step(60, 1, 1)],
             [outage(10, 14, 4), outage(50, 60, 10)]
         ),
         ("scaled up, then to zero", [step(0, 0, 1), step(10, 0, 2), step(20, 0, 0)], [outage(0, 20, 20)]),
-        ("a gap within it", [step(0, 0, 1), blind(10), step(30, 0, 1), step(35, 1, 1)], [outage(0, 35, 15)]),
-        ("a gap hides its end", [step(0, 0, 1), blind(10), step(30, 1, 1)], [outage(0, 10, 10)]),
+        ("a gap within it", [step(0, 0, 1), gapStart(10), step(30, 0, 1), step(35, 1, 1)], [outage(0, 35, 15)]),
+        ("a gap hides its end", [step(0, 0, 1), gapStart(10), step(30, 1, 1)], [outage(0, 10, 10)]),
         ("it goes on", [step(90, 0, 1)], [outage(90, 100, 10, isOver: false)]),
-        ("it is not seen to end", [step(5, 0, 1), blind(10)], [outage(5, 10, 5, isOver: false)]),
+        ("it is not seen to end", [step(5, 0, 1), gapStart(10)], [outage(5, 10, 5, isOver: false)]),
         ("outside of the window", [step(-20, 0, 1), step(-10, 1, 1), step(110, 0, 1)], []),
     ]
 
-    @Test(arguments: stories)
-    func `an outage lasts from down to up`(story: String, steps: [HealthStep], outages: [Outage]) {
+    @Test(arguments: cases)
+    func `an outage lasts from down to up`(name: String, steps: [HealthStep], outages: [Outage]) {
         #expect(HealthTimeline(steps).outages(in: span(0, 100)) == outages)
     }
 
     @Test func `one that ends after the window is over, and its repair belongs to the time when it ended`() throws {
         let timeline = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(130, 1, 1)])
         let first = try #require(timeline.outages(in: span(0, 100)).first)
-        #expect(first.down == .seconds(10) && first.isOver && first.repair == nil)
+        #expect(first.down == .seconds(10) && first.isOver && first.repairTime == nil)
         let second = try #require(timeline.outages(in: span(100, 200)).first)
-        #expect(second.down == .seconds(30) && second.isOver && second.repair == .seconds(40))
-        #expect(timeline.outages(in: span(80, 130)).first?.repair == .seconds(40))
+        #expect(second.down == .seconds(30) && second.isOver && second.repairTime == .seconds(40))
+        #expect(timeline.outages(in: span(80, 130)).first?.repairTime == .seconds(40))
     }
 
     @Test func `the mean time to repair is that of all outages of all things, but for those that go on`() {

@@ -6,16 +6,18 @@ import Testing
 struct ProbeSpanTests {
     private let good = ProbeResult.good(.zero)
 
-    private func fold(_ looks: [(Int64, ProbeResult)], every interval: Duration = .seconds(1)) -> [ProbeUpOrDownPeriod]
-    {
+    private func fold(
+        _ results: [(Int64, ProbeResult)],
+        every interval: Duration = .seconds(1)
+    ) -> [ProbeUpOrDownPeriod] {
         var fold = ProbeUpOrDownPeriodBuilder(every: interval)
-        for (at, look) in looks { fold.take(look, at: Instant(milliseconds: at)) }
+        for (at, result) in results { fold.add(result, at: Instant(milliseconds: at)) }
         return fold.changes()
     }
 
     private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeUpOrDownPeriod {
         let (start, end) = (Instant(milliseconds: start), Instant(milliseconds: end))
-        return ProbeUpOrDownPeriod(start: start, end: end, isUp: isUp, lead: .milliseconds(lead))
+        return ProbeUpOrDownPeriod(start: start, end: end, isUp: isUp, sinceLastSuccess: .milliseconds(lead))
     }
 
     @Test func `it is down from the first failed look to the first good one, and led in by the last good one`() {
@@ -62,23 +64,23 @@ struct ProbeSpanTests {
             moments.append(at)
         }
         func isUp(_ at: Int64) -> Bool { moments.count { $0 <= at } % 2 == 0 }
-        let looks = stride(from: Int64(0), to: 20_000, by: 100).map { due -> (Int64, ProbeResult) in
+        let results = stride(from: Int64(0), to: 20_000, by: 100).map { due -> (Int64, ProbeResult) in
             let at = due + Int64(random.below(90))
             return (at, isUp(at) ? .good(.milliseconds(1)) : .failed)
         }
-        let spans = fold(looks, every: .milliseconds(interval))
+        let spans = fold(results, every: .milliseconds(interval))
         let id = ProbeID(workload: "a/b", name: "n", source: "tcp", interval: .milliseconds(interval))
         let record = ProbeRecord(id, sources: [spans])
-        let window = Interval(from: Instant(milliseconds: looks[0].0), to: Instant(milliseconds: looks[199].0))
+        let window = Interval(from: Instant(milliseconds: results[0].0), to: Instant(milliseconds: results[199].0))
         let outages = record.timeline.outages(in: window)
-        let truth = (looks[0].0..<looks[199].0).count { !isUp($0) }
+        let truth = (results[0].0..<results[199].0).count { !isUp($0) }
         let measured = outages.reduce(.zero) { $0 + $1.down }
         let slack = Duration.milliseconds(2 * interval) * outages.count
         #expect(measured <= .milliseconds(truth) + slack && measured + slack >= .milliseconds(truth))
-        #expect(record.longestDown(outages) >= .milliseconds(truth) - .milliseconds(2 * interval))
+        #expect(record.maxPossibleDowntime(outages) >= .milliseconds(truth) - .milliseconds(2 * interval))
         #expect(record.timeline.unobserved(in: window).isEmpty)
         // Another way: each look stands for the time to the next.
-        let counted = zip(looks, looks.dropFirst()).reduce(Int64(0)) { sum, pair in
+        let counted = zip(results, results.dropFirst()).reduce(Int64(0)) { sum, pair in
             pair.0.1 == .failed ? sum + pair.1.0 - pair.0.0 : sum
         }
         #expect(measured == .milliseconds(counted))
@@ -93,7 +95,7 @@ struct ProbeSpanTests {
         #expect(record.timeline.observed(in: window).duration == .seconds(12))
         let outages = record.timeline.outages(in: window)
         #expect(outages.count == 1)
-        #expect(record.longestDown(outages) == outages[0].down + .seconds(1))
+        #expect(record.maxPossibleDowntime(outages) == outages[0].down + .seconds(1))
     }
 }
 
@@ -106,10 +108,10 @@ struct LatencyTests {
         for time in times { histogram.record(.microseconds(time)) }
         let sorted = times.sorted()
         for part in [0.01, 0.5, 0.9, 0.99, 1] {
-            let place = max(0, Int((part * Double(sorted.count)).rounded(.up)) - 1)
-            let exact = Double(sorted[place])
-            let told = histogram.percentile(part).map { ($0 / .microseconds(1)).rounded() } ?? -1
-            #expect(told >= exact && told <= exact + max(1, exact / 128), "\(part): \(told) of \(exact)")
+            let index = max(0, Int((part * Double(sorted.count)).rounded(.up)) - 1)
+            let exact = Double(sorted[index])
+            let reported = histogram.percentile(part).map { ($0 / .microseconds(1)).rounded() } ?? -1
+            #expect(reported >= exact && reported <= exact + max(1, exact / 128), "\(part): \(reported) of \(exact)")
         }
         #expect(histogram.longest == .microseconds(sorted[sorted.count - 1]))
         #expect(histogram.count == times.count)

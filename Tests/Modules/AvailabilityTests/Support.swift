@@ -4,7 +4,7 @@ import ClusterModel
 typealias HealthStep = HealthTimeline.Step
 
 /// From this second on nobody looks at a thing that was down.
-func blind(_ second: Int64) -> HealthStep { step(second, 0, 1, observed: false) }
+func gapStart(_ second: Int64) -> HealthStep { step(second, 0, 1, observed: false) }
 
 func step(_ second: Int64, _ healthy: Int, _ wanted: Int, observed: Bool = true) -> HealthStep {
     HealthStep(at: moment(second), healthy: healthy, wanted: wanted, observed: observed)

@@ -32,8 +32,8 @@ struct ControlPlaneTests {
     )
     func `the labels of every installer are known`(labels: Labels) {
         let plane = plane(["a": labels, "b": ["kubernetes.io/role": "node"]])
-        #expect(plane.servers == ["a": .sound])
-        #expect(plane.members == ["a": .sound])
+        #expect(plane.servers == ["a": .healthy])
+        #expect(plane.members == ["a": .healthy])
     }
 
     @Test func `a taint tells as much as a label`() {
@@ -48,7 +48,7 @@ struct ControlPlaneTests {
         let plane = plane([
             "a": ["node-role.kubernetes.io/control-plane": "true"], "b": ["node-role.kubernetes.io/etcd": "true"],
         ])
-        #expect(plane.servers == ["a": .sound] && plane.members == ["b": .sound])
+        #expect(plane.servers == ["a": .healthy] && plane.members == ["b": .healthy])
     }
 
     @Test func `a node that only serves the API has no etcd`() {
@@ -64,8 +64,8 @@ struct ControlPlaneTests {
     func `static pods tell it without any label`(namespace: String, server: String, member: String) {
         let places = [(server, "a"), (member, "a"), (member, "b"), ("etcd-guard", "c")]
         let plane = plane([:], places.map { pod($0, on: $1, in: namespace) })
-        #expect(plane.servers == ["a": .sound])
-        #expect(plane.members == ["a": .sound, "b": .sound])
+        #expect(plane.servers == ["a": .healthy])
+        #expect(plane.members == ["a": .healthy, "b": .healthy])
     }
 
     @Test func `pods of an etcd for somebody else are none of the cluster's`() {
@@ -79,8 +79,8 @@ struct ControlPlaneTests {
             [:],
             [pod("front", on: "a", ["component": "kube-apiserver"]), pod("store", on: "b", ["k8s-app": "etcd"])]
         )
-        #expect(plane.servers == ["a": .sound])
-        #expect(plane.members == ["b": .sound])
+        #expect(plane.servers == ["a": .healthy])
+        #expect(plane.members == ["b": .healthy])
     }
 
     @Test func `an API server of some application is none of the cluster's`() {
@@ -92,18 +92,18 @@ struct ControlPlaneTests {
     @Test func `etcd in a namespace of its own is the cluster's only where nothing else tells of one`() {
         let pods = ["a", "b", "c"].map { pod("etcd", on: $0, in: "storage") } + [pod("kube-apiserver", on: "d")]
         #expect(plane([:], pods).members.keys.sorted() == ["a", "b", "c"])
-        #expect(plane([:], pods + [pod("etcd", on: "d")]).members == ["d": .sound])
+        #expect(plane([:], pods + [pod("etcd", on: "d")]).members == ["d": .healthy])
     }
 
     @Test func `a single pod of an unknown etcd does not say that the others lack theirs`() {
         let plane = plane(["a": member, "b": member, "c": member], [pod("etcd", on: "a", in: "shop")])
-        #expect(plane.members == ["a": .sound, "b": .sound, "c": .sound])
+        #expect(plane.members == ["a": .healthy, "b": .healthy, "c": .healthy])
     }
 
     @Test(arguments: ["etcd-manager-cilium", "etcd-manager-events", "etcd-server-events", "etcd-proxy"])
     func `members of a second etcd do not count for the majority`(name: String) {
         let pods = [pod("etcd-manager-main", on: "a"), pod(name, on: "b", ["app": "etcd"])]
-        #expect(plane([:], pods).members == ["a": .sound])
+        #expect(plane([:], pods).members == ["a": .healthy])
     }
 
     @Test func `of two pods for one member the broken one counts`() {
@@ -116,8 +116,8 @@ struct ControlPlaneTests {
     @Test func `a member is as healthy as its pod`() {
         let broken = pod("etcd", on: "b", ready: false)
         let plane = plane(["a": member, "b": member, "c": member], [pod("etcd", on: "a"), broken])
-        #expect(plane.members == ["a": .sound, "b": .notReady(broken.id), "c": .missing])
-        #expect(plane.servers == ["a": .sound, "b": .sound, "c": .sound])
+        #expect(plane.members == ["a": .healthy, "b": .notReady(broken.id), "c": .missing])
+        #expect(plane.servers == ["a": .healthy, "b": .healthy, "c": .healthy])
     }
 
     @Test func `the addresses of the API tell which nodes serve it`() {

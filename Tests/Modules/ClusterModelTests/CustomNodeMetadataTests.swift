@@ -18,9 +18,9 @@ import Testing
         ("cpu-model.node.kubevirt.io/Haswell", "true", false), ("katacontainers.io/kata-runtime", "true", false),
         ("amd.feature.node.kubernetes.io/gpu", "1", false),
     ])
-    func `a label goes over where people gave it`(key: String, value: String, goes: Bool) {
+    func `a label goes over where people gave it`(key: String, value: String, isCopied: Bool) {
         let traits = CustomNodeMetadata(labels: [key: value], taints: [], of: ["w-1", "10.0.0.1"])
-        #expect(traits.labels == (goes ? [key: value] : [:]))
+        #expect(traits.labels == (isCopied ? [key: value] : [:]))
     }
 
     @Test(arguments: [
@@ -31,9 +31,9 @@ import Testing
         ("DeletionCandidateOfClusterAutoscaler", false), ("karpenter.sh/disrupted", false),
         ("ebs.csi.aws.com/agent-not-ready", false), ("nvidia.com/gpu", true),
     ])
-    func `a taint goes over where people gave it`(key: String, goes: Bool) {
+    func `a taint goes over where people gave it`(key: String, isCopied: Bool) {
         let taint = Taint(key: key, effect: .noSchedule)
-        #expect(CustomNodeMetadata(labels: [:], taints: [taint], of: []).taints == (goes ? [taint] : []))
+        #expect(CustomNodeMetadata(labels: [:], taints: [taint], of: []).taints == (isCopied ? [taint] : []))
     }
 
     @Test(arguments: [
@@ -43,9 +43,9 @@ import Testing
         ("evenkeel.io/cordoned-by", false), ("machineconfiguration.openshift.io/currentConfig", false),
         ("machine.openshift.io/machine", false), ("weave.works/kured-reboot-in-progress", false),
     ])
-    func `an annotation goes over where people gave it`(key: String, goes: Bool) {
+    func `an annotation goes over where people gave it`(key: String, isCopied: Bool) {
         let traits = CustomNodeMetadata(labels: [:], taints: [], annotations: [key: "x"], of: [])
-        #expect(traits.annotations == (goes ? [key: "x"] : [:]))
+        #expect(traits.annotations == (isCopied ? [key: "x"] : [:]))
     }
 
     @Test func `a node keeps its own zone, gets every other label, and has each taint once`() {
@@ -59,9 +59,9 @@ import Testing
             )
         }
         let (old, new) = (node(zone: "a", pool: "gpu"), node(zone: "b", pool: "spare"))
-        let heir = new.gaining(old.traits)
-        #expect(heir.labels == ["topology.kubernetes.io/zone": "b", "pool": "gpu"])
-        #expect(heir.taints == old.taints)
-        #expect(heir.gaining(old.traits) == heir)
+        let replacement = new.adding(old.customMetadata)
+        #expect(replacement.labels == ["topology.kubernetes.io/zone": "b", "pool": "gpu"])
+        #expect(replacement.taints == old.taints)
+        #expect(replacement.adding(old.customMetadata) == replacement)
     }
 }

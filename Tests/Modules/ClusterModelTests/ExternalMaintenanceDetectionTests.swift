@@ -11,10 +11,10 @@ struct ExternalMaintenanceDetectionTests {
         case condition(String)
     }
 
-    private func work(_ signs: [NodeMarker]) -> ExternalMaintenance? {
+    private func work(_ markers: [NodeMarker]) -> ExternalMaintenance? {
         var (labels, annotations, conditions, taints): (Labels, Labels, [String: String], [Taint]) = ([:], [:], [:], [])
-        for sign in signs {
-            switch sign {
+        for marker in markers {
+            switch marker {
             case .label(let key, let value): labels[key] = value
             case .annotation(let key, let value): annotations[key] = value
             case .taint(let key, let value, let effect): taints.append(Taint(key: key, value: value, effect: effect))
@@ -32,7 +32,7 @@ struct ExternalMaintenanceDetectionTests {
     private static let aws = "aws-node-termination-handler"
 
     /// By what the sources and manuals of the operators say that they write.
-    static let workers: [(name: String, stage: ExternalMaintenance.State, signs: [NodeMarker])] = [
+    static let activeMarkers: [(name: String, stage: ExternalMaintenance.State, signs: [NodeMarker])] = [
         ("the machine-config operator", .working, [openShift("state", "Degraded")]),
         ("the machine-config operator", .working, [openShift("state", "Done")] + drain),
         ("kured", .working, [.annotation("weave.works/kured-reboot-in-progress", "2026-12-01T00:00:00Z")]),
@@ -71,17 +71,17 @@ struct ExternalMaintenanceDetectionTests {
         ),
     ]
 
-    @Test(arguments: workers)
+    @Test(arguments: activeMarkers)
     func `what others write on a node tells who is at work`(
         name: String,
         stage: ExternalMaintenance.State,
-        signs: [NodeMarker]
+        markers: [NodeMarker]
     ) {
-        #expect(work(signs)?.worker == name)
-        #expect(work(signs)?.stage == stage)
+        #expect(work(markers)?.agent == name)
+        #expect(work(markers)?.state == stage)
     }
 
-    static let idlers: [[NodeMarker]] = [
+    static let inactiveMarkers: [[NodeMarker]] = [
         [openShift("state", "Done"), openShift("desiredConfig", "a"), openShift("currentConfig", "a")],
         [.annotation("weave.works/kured-most-recent-reboot-needed", "2026-12-01T00:00:00Z")],
         [.label("nvidia.com/gpu-driver-upgrade-state", "upgrade-done")], [.taint("gpu")],
@@ -90,8 +90,8 @@ struct ExternalMaintenanceDetectionTests {
         [.label("cloud.sap/maintenance-state", "operational")], [.label("provisioner.cast.ai/managed-by", "cast.ai")],
     ]
 
-    @Test(arguments: idlers)
-    func `work that is done or has not begun is none`(signs: [NodeMarker]) { #expect(work(signs) == nil) }
+    @Test(arguments: inactiveMarkers)
+    func `work that is done or has not begun is none`(markers: [NodeMarker]) { #expect(work(markers) == nil) }
 
     @Test func `locks of workloads and pods that upgrade a node tell it too`() {
         var kured = Workload(id: WorkloadID(kind: "DaemonSet", namespace: "kube-system", name: "kured"))
@@ -102,7 +102,7 @@ struct ExternalMaintenanceDetectionTests {
             node: "b"
         )
         let nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: .zero) }
-        let work = Cluster(nodes: nodes, pods: [upgrade], workloads: [kured]).foreignWork
-        #expect(work.mapValues(\.worker) == ["a": "kured", "b": "the system-upgrade-controller"])
+        let work = Cluster(nodes: nodes, pods: [upgrade], workloads: [kured]).externalMaintenance
+        #expect(work.mapValues(\.agent) == ["a": "kured", "b": "the system-upgrade-controller"])
     }
 }

@@ -76,7 +76,7 @@ struct LiveClusterTests {
     }
 
     private func expectSame(_ live: LiveCluster, _ whole: Cluster) {
-        #expect(live.picture == whole)
+        #expect(live.snapshot == whole)
         for name in (0..<4).map({ "n-\($0)" }) {
             #expect(live.node(name) == whole.node(name))
             #expect(live.pods(on: name) == whole.pods(on: name))
@@ -84,7 +84,7 @@ struct LiveClusterTests {
         for pod in whole.pods {
             #expect(live.pod(pod.id) == pod)
             #expect(live.budgets(of: pod) == whole.budgets(of: pod))
-            #expect(live.isBehindAnother(pod) == isBehindAnother(pod, in: whole))
+            #expect(live.isBlockedByEarlierOrdinal(pod) == isBehindAnother(pod, in: whole))
         }
         let healthy = Dictionary(grouping: whole.pods.filter(\.isHealthy)) { $0.workload }.mapValues(\.count)
         for workload in whole.workloads.keys { #expect(live.healthyPods[workload] == healthy[workload]) }
@@ -96,7 +96,7 @@ struct LiveClusterTests {
             let selected = whole.pods.filter { budget.selects($0) && !$0.isFinished }
             #expect(live.count(under: budget).healthy == selected.count(where: \.isHealthy))
             #expect(live.surplus(under: budget) == surplus(of: selected, in: whole))
-            #expect(live.count(under: budget).wanted == whole.expectedPods(of: budget))
+            #expect(live.count(under: budget).desired == whole.expectedPods(of: budget))
         }
     }
 

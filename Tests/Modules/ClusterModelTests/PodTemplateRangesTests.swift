@@ -4,7 +4,7 @@ import Testing
 struct PodTemplateRangesTests {
     private static func pod(_ name: String, like other: Pod? = nil) -> Pod {
         var pod = Pod(id: PodID(namespace: "shop", name: name), uid: name, labels: ["app": String(name.prefix(3))])
-        if let other { pod.become(twinOf: other) }
+        if let other { pod.shareTemplate(with: other) }
         return pod
     }
 
@@ -16,7 +16,7 @@ struct PodTemplateRangesTests {
 
     private static func labels(in cluster: Cluster) -> (answers: [String?], questions: Int) {
         var questions = 0
-        let answers = cluster.mapByTraits { pod in
+        let answers = cluster.mapByTemplate { pod in
             questions += 1
             return pod.labels["app"]
         }
@@ -27,7 +27,7 @@ struct PodTemplateRangesTests {
         let (answers, questions) = Self.labels(in: Self.cluster)
         #expect(answers == ["web", "web", "web", "web"])
         #expect(questions == 3)
-        #expect(Self.cluster.rowNumbers == [0, 0, 1, 2])
+        #expect(Self.cluster.templateNumbers == [0, 0, 1, 2])
     }
 
     @Test func `a pod that changes answers for itself`() {
@@ -36,7 +36,7 @@ struct PodTemplateRangesTests {
         changed.labels = ["app": "db"]
         cluster.apply(.pod(changed))
         #expect(Self.labels(in: cluster).answers == ["web", "db", "web", "web"])
-        #expect(cluster.places { $0.labels["app"] == "db" } == [1])
+        #expect(cluster.podIndices { $0.labels["app"] == "db" } == [1])
         #expect(cluster.hasPod { $0.labels["app"] == "db" })
         cluster.apply(.podGone(changed.id, uid: changed.uid))
         #expect(Self.labels(in: cluster).answers == ["web", "web", "web"])
@@ -46,7 +46,7 @@ struct PodTemplateRangesTests {
     @Test func `other pods make other rows`() {
         let cluster = Self.cluster
         let fewer = cluster.withPods(Array(cluster.pods.dropFirst(2)))
-        #expect(fewer.rowNumbers == [0, 1])
-        #expect(fewer.withPods([]).rowNumbers.isEmpty)
+        #expect(fewer.templateNumbers == [0, 1])
+        #expect(fewer.withPods([]).templateNumbers.isEmpty)
     }
 }

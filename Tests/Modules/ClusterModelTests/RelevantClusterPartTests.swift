@@ -19,21 +19,21 @@ struct RelevantClusterPartTests {
             Self.pod("web-1", of: "web", on: "a"), Self.pod("web-2", of: "web", on: "b"),
             Self.pod("cart-1", of: "cart", on: "b", cpu: 300), Self.pod("cart-2", of: "cart", on: "c", cpu: 300),
         ]
-        let near = Cluster(nodes: Self.nodes, pods: pods).surroundings(of: ["a"])
+        let near = Cluster(nodes: Self.nodes, pods: pods).relevantPart(forDraining: ["a"])
         #expect(near.pods.map(\.id.name) == ["web-1", "web-2"])
         #expect(near.nodes.map(\.allocatable.cpu) == [1000, 700, 700])
         #expect(near.nodes.map(\.allocatable.pods) == [10, 9, 9])
     }
 
     @Test func `whoever has a say in where the leaving pods may stand is left in the picture`() {
-        var (here, rival, stranger) = (
+        var (here, rival, unrelated) = (
             Self.pod("web-1", of: "web", on: "a"), Self.pod("cart-1", of: "cart", on: "b"),
             Self.pod("mail-1", of: "mail", on: "c")
         )
         here.hostPorts = [HostPort(port: 80)]
         rival.hostPorts = [HostPort(port: 80)]
-        stranger.claims = ["mail"]
-        let near = Cluster(nodes: Self.nodes, pods: [here, rival, stranger]).surroundings(of: ["a"])
+        unrelated.claims = ["mail"]
+        let near = Cluster(nodes: Self.nodes, pods: [here, rival, unrelated]).relevantPart(forDraining: ["a"])
         #expect(near.pods.map(\.id.name) == ["cart-1", "web-1"])
     }
 
@@ -41,14 +41,14 @@ struct RelevantClusterPartTests {
         let pods = ["x", "y", "z"].map { Self.pod("\($0)-1", of: $0, on: $0 == "x" ? "a" : "b") }
         var cluster = Cluster(nodes: Self.nodes, pods: pods)
         let partners = pods.prefix(2).compactMap(\.workload)
-        for workload in partners { cluster.partners[workload] = partners }
-        #expect(cluster.surroundings(of: ["a"]).pods.map(\.id.name) == ["x-1", "y-1"])
+        for workload in partners { cluster.serviceGroups[workload] = partners }
+        #expect(cluster.relevantPart(forDraining: ["a"]).pods.map(\.id.name) == ["x-1", "y-1"])
     }
 
     @Test func `who has ended takes no room`() {
         var finished = Self.pod("job-1", of: "job", on: "c")
         finished.phase = .succeeded
-        let near = Cluster(nodes: Self.nodes, pods: [finished]).surroundings(of: ["a"])
+        let near = Cluster(nodes: Self.nodes, pods: [finished]).relevantPart(forDraining: ["a"])
         #expect(near.pods.isEmpty)
         #expect(near.nodes.map(\.allocatable.cpu) == [1000, 1000, 1000])
     }

@@ -13,11 +13,11 @@ struct ServerVersionTests {
             )
         }
         var cluster = Cluster(nodes: nodes, serverVersion: old)
-        cluster.apply(.serverBehaviour(node: "cp-1", new))
+        cluster.apply(.effectiveServerVersion(node: "cp-1", new))
         #expect(cluster.serverVersion == old)
-        cluster.apply(.serverBehaviour(node: "cp-2", old))
+        cluster.apply(.effectiveServerVersion(node: "cp-2", old))
         #expect(cluster.serverVersion == old)
-        cluster.apply(.serverBehaviour(node: "cp-2", new))
+        cluster.apply(.effectiveServerVersion(node: "cp-2", new))
         #expect(cluster.serverVersion == new)
     }
 }

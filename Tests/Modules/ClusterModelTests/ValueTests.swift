@@ -45,7 +45,7 @@ struct ResourcesTests {
         #expect(!large.covers(request))
         let shortage = large.firstShortage(of: request)
         #expect(shortage?.resource == resource)
-        #expect(shortage?.wanted == wanted)
+        #expect(shortage?.requested == wanted)
         #expect(shortage?.free == free)
     }
 

@@ -10,6 +10,6 @@ struct WellKnownKeysTests {
         ("topology.gke.io/zone", true), ("karpenter.sh/nodepool", true), ("gke.io.example/zone", false),
     ])
     func `a key that people have named is not known, whatever its domain`(key: String, isKnown: Bool) {
-        #expect(WellKnownKeys.contain(key) == isKnown)
+        #expect(WellKnownKeys.contains(key) == isKnown)
     }
 }

@@ -11,7 +11,10 @@ struct GateAndHookSettingsTests {
         ("http: 'https://x/y'", .http("https://x/y")), ("tcp: 'db:5432'", .tcp(host: "db", port: 5432)),
         ("command: 'true'", .command("true")), ("controlPlane: true", .controlPlane), ("workloads: true", .workloads),
         ("approval: /tmp/yes", .approval(file: "/tmp/yes")),
-        ("objective: shop/web", .objective(name: "shop/web", below: GateSettings.fastestBurn, over: .seconds(3600))),
+        (
+            "objective: shop/web",
+            .objective(name: "shop/web", below: GateSettings.defaultMaxBurnRate, over: .seconds(3600))
+        ),
         ("objective: shop/web, below: 1, over: 30d", .objective(name: "shop/web", below: 1, over: .seconds(2_592_000))),
     ]
 
@@ -26,17 +29,24 @@ struct GateAndHookSettingsTests {
             "prometheus: up, server: 'http://p', below: 1.5, stable: 10m, timeout: 11m, at: [nodes, end]"
         )
         #expect(
-            full == .init(name: "a", places: [.nodes, .end], kind: kind, timeout: .seconds(660), stable: .seconds(600))
+            full
+                == .init(
+                    name: "a",
+                    phases: [.nodes, .end],
+                    kind: kind,
+                    timeout: .seconds(660),
+                    stableFor: .seconds(600)
+                )
         )
         #expect(try gate("command: 'true', via: cp-1")?.via == "cp-1")
-        #expect(try gate("at: [nodes], tcp: 'db:1', via: $NODE")?.via == GateSettings.ownNode)
+        #expect(try gate("at: [nodes], tcp: 'db:1', via: $NODE")?.via == GateSettings.currentNodePlaceholder)
     }
 
     @Test func `hooks are read`() throws {
         let text =
             "hooks: [{on: [halted, finished], webhook: 'https://h', retries: 5}, {on: [nodeFailed], command: log}]"
-        let first = HookSettings(moments: [.halted, .finished], target: .webhook("https://h"), retries: 5)
-        #expect(try load(text).hooks == [first, HookSettings(moments: [.nodeFailed], target: .command("log"))])
+        let first = HookSettings(triggers: [.halted, .finished], target: .webhook("https://h"), retries: 5)
+        #expect(try load(text).hooks == [first, HookSettings(triggers: [.nodeFailed], target: .command("log"))])
     }
 
     private static let chat = """

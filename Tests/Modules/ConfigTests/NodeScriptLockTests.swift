@@ -43,8 +43,8 @@ import Testing
         let (node, busy) = (try FakeNode(shell, hasFlock), ScriptFencingToken.RejectionReason.busy)
         try node.machine.write(node.text("echo same"), to: "same")
         try node.machine.write(node.text("echo other", node: "n/2"), to: "other")
-        #expect(try node.run("sh -s <~/other; sh -s <~/same 2>~/errors") == "other\n\(busy.code)")
-        #expect(try node.machine.text("errors") == busy.mark + "\n")
+        #expect(try node.run("sh -s <~/other; sh -s <~/same 2>~/errors") == "other\n\(busy.exitCode)")
+        #expect(try node.machine.text("errors") == busy.marker + "\n")
         #expect(try node.run("sleep 20 >/dev/null 2>&1 & echo $! >~/id") == "0")
         #expect(try node.run("kill $(cat ~/id); echo next; exit 3") == "next\n3")
     }
@@ -54,9 +54,11 @@ import Testing
         shell: [String],
         hasFlock: Bool
     ) throws {
-        let (node, overtaken) = (try FakeNode(shell, hasFlock), ScriptFencingToken.RejectionReason.overtaken.code)
-        #expect(try node.run("echo new", ScriptFencingToken(token: 1_800_000_000_007, work: "run/0")) == "new\n0")
-        #expect(try node.run("echo old", ScriptFencingToken(token: 1_800_000_000_006, work: "run/0")) == "\(overtaken)")
+        let (node, overtaken) = (try FakeNode(shell, hasFlock), ScriptFencingToken.RejectionReason.overtaken.exitCode)
+        #expect(try node.run("echo new", ScriptFencingToken(token: 1_800_000_000_007, stepID: "run/0")) == "new\n0")
+        #expect(
+            try node.run("echo old", ScriptFencingToken(token: 1_800_000_000_006, stepID: "run/0")) == "\(overtaken)"
+        )
         #expect(try node.run("echo next", ScriptFencingToken(token: 1_800_000_000_007)) == "next\n0")
         #expect(try node.run("echo by hand") == "by hand\n0", "whoever has no ticket is no run")
     }
@@ -66,16 +68,19 @@ import Testing
         shell: [String],
         hasFlock: Bool
     ) throws {
-        let (node, ended) = (try FakeNode(shell, hasFlock), "\(ScriptFencingToken.RejectionReason.ended.code)")
+        let (node, ended) = (try FakeNode(shell, hasFlock), "\(ScriptFencingToken.RejectionReason.ended.exitCode)")
         func run(_ token: Int64, _ work: String, ending code: Int32 = 0, isOnce: Bool = true) throws -> String {
-            try node.run("echo ran; exit \(code)", ScriptFencingToken(token: token, work: work, isOnce: isOnce))
+            try node.run(
+                "echo ran; exit \(code)",
+                ScriptFencingToken(token: token, stepID: work, skipsIfSucceeded: isOnce)
+            )
         }
         #expect(try run(1, "run/0", ending: 3) == "ran\n3")
         #expect(try run(2, "run/0") == "ran\n0", "it had failed")
         #expect(try node.run("exit 1", ScriptFencingToken(token: 2)) == "1", "a look leaves no trace")
         #expect(try run(3, "run/0") == ended)
         #expect(try run(3, "run/0", isOnce: false) == "ran\n0", "another attempt is meant")
-        let question = ScriptFencingToken(token: 3, work: "run/0").asking
+        let question = ScriptFencingToken(token: 3, stepID: "run/0").forStatusQuery
         #expect(try node.run("exit 1", question) == ended)
         #expect(try run(3, "run/1") == "ran\n0")
         #expect(try node.run("exit 1", question) == "1", "another script has run since")

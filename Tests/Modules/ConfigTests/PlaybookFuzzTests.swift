@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite struct PlaybookFuzzTests {
-    private static let words = [
+    private static let tokens = [
         "name", "steps", "stages", "roles", "inputs", "run", "check", "upload", "file", "to", "mode", "sha256",
         "timeout", "nodes", "worker", "true", ":", ": ", "- ", "\n", "\n  ", "\n    ", "{", "}", "[", "]", "|", ">",
         "&a", "*a", "<<", "!!int", "'", "\"", "#", "${", "}", "%", "@", "`", "\t", "\0", "ü", "日本", "5m", "0755", "---",
@@ -25,7 +25,7 @@ import Testing
     func `random text is read or refused`(seed: Int) {
         var generator = SplitMix(seed: UInt64(seed))
         let count = Int.random(in: 1..<120, using: &generator)
-        tryBoth((0..<count).compactMap { _ in Self.words.randomElement(using: &generator) }.joined())
+        tryBoth((0..<count).compactMap { _ in Self.tokens.randomElement(using: &generator) }.joined())
     }
 
     @Test(arguments: 0..<TestThoroughness.cases(100, of: 300))
@@ -34,11 +34,11 @@ import Testing
         let files = ["playbooks/kubeadm-upgrade.yaml", "docs/evenkeel.example.yaml"]
         var bytes = Array(try Project.text(of: files[seed % files.count]).utf8)
         for _ in 0..<Int.random(in: 1..<8, using: &generator) {
-            let place = Int.random(in: bytes.indices, using: &generator)
+            let offset = Int.random(in: bytes.indices, using: &generator)
             switch Int.random(in: 0..<3, using: &generator) {
-            case 0: bytes[place] = UInt8.random(in: 0...255, using: &generator)
-            case 1: bytes.remove(at: place)
-            default: bytes.insert(contentsOf: Array(Self.words[place % Self.words.count].utf8), at: place)
+            case 0: bytes[offset] = UInt8.random(in: 0...255, using: &generator)
+            case 1: bytes.remove(at: offset)
+            default: bytes.insert(contentsOf: Array(Self.tokens[offset % Self.tokens.count].utf8), at: offset)
             }
         }
         tryBoth(String(decoding: bytes, as: UTF8.self))

@@ -10,7 +10,7 @@ import Testing
         return (resolved.playbook, resolved.text.text)
     }
 
-    private func complaint(_ text: String, _ files: [String: String] = [:]) -> String {
+    private func errorMessage(_ text: String, _ files: [String: String] = [:]) -> String {
         do { return "no complaint about \(try resolve(text, files).playbook.name)" } catch { return "\(error)" }
     }
 
@@ -102,7 +102,7 @@ import Testing
         ] as [(String, [String: String], String)]
     )
     func `a mistake is refused in the file that has it`(keys: String, files: [String: String], expected: String) {
-        let text = complaint("name: p\n\(keys)", files)
+        let text = errorMessage("name: p\n\(keys)", files)
         #expect(text.contains(expected), "\(text)")
     }
 
@@ -112,7 +112,7 @@ import Testing
                 ("30.yaml", Self.base), ("f.sh", ":"),
             ]
         #expect(
-            complaint("name: p\ninclude: 0.yaml", Dictionary(uniqueKeysWithValues: files)).contains(
+            errorMessage("name: p\ninclude: 0.yaml", Dictionary(uniqueKeysWithValues: files)).contains(
                 "more than 100 files"
             )
         )

@@ -30,9 +30,9 @@ import Testing
     }
 
     @Test func `a value too long for a variable is refused without being shown`() {
-        let value = String(repeating: "é", count: RemoteScriptRenderer.longestText / 2 + 1)
+        let value = String(repeating: "é", count: RemoteScriptRenderer.maxTextBytes / 2 + 1)
         let error = #expect(throws: PlaybookInputError.self) { try playbook.resolveInputs(given: ["TOKEN": value]) }
-        #expect(error == .unfit(playbook: "p", [.tooLong(name: "TOKEN", bytes: 98306)]))
+        #expect(error == .invalid(playbook: "p", [.tooLong(name: "TOKEN", bytes: 98306)]))
         #expect(error?.description.contains("é") == false)
     }
 

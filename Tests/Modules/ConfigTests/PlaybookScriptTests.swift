@@ -85,15 +85,15 @@ import Testing
         #expect(refusal("x", ["x": "v", "_A9": "v"]) == nil)
         for name in ["9A", "A-B", "A B", "", "Ä"] { #expect(refusal("x", [name: "v"]) == .badName(name)) }
         #expect(refusal("x", ["A": "a\0"]) == .containsNUL("variable A") && refusal("a\0") == .containsNUL("script"))
-        let long = String(repeating: "x", count: RemoteScriptRenderer.longestText + 1)
+        let long = String(repeating: "x", count: RemoteScriptRenderer.maxTextBytes + 1)
         #expect(refusal("x", ["A": long]) == .tooLong("variable A", bytes: long.count))
         #expect(refusal(long) == .tooLong("script", bytes: long.count))
     }
 
     @Test func `the longest script and value that are taken also run`() throws {
-        let long = String(repeating: "'", count: RemoteScriptRenderer.longestText)
-        let script = "printf %s \"${#A}\" #" + String(repeating: "x", count: RemoteScriptRenderer.longestText - 20)
-        #expect(try run(script, ["A": long]).text == "\(RemoteScriptRenderer.longestText)")
+        let long = String(repeating: "'", count: RemoteScriptRenderer.maxTextBytes)
+        let script = "printf %s \"${#A}\" #" + String(repeating: "x", count: RemoteScriptRenderer.maxTextBytes - 20)
+        #expect(try run(script, ["A": long]).text == "\(RemoteScriptRenderer.maxTextBytes)")
     }
 
     @Test func `root is reached without a password`() {

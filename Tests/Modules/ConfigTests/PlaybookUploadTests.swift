@@ -27,6 +27,6 @@ import Testing
         ("${", "${"), ("${A", "${A"), ("$${A}", "$one"),
     ])
     func `variables are replaced once, and only where they are written in full`(text: String, expected: String) {
-        #expect(PlaybookPathTemplate(text).replaced(by: ["A": "one", "B": "two ${A}"]) == expected)
+        #expect(PlaybookPathTemplate(text).expanded(with: ["A": "one", "B": "two ${A}"]) == expected)
     }
 }

@@ -16,7 +16,7 @@ struct PolicyOptionTests {
 
     private func policy(_ text: String, typed: [String] = [], for key: String = "") throws -> PolicySettings {
         var policy = try Settings.load(file: "e.yaml", text: "policy: {\(text)}").policy
-        try PolicyOption.table.first { $0.key == key }?.take(typed, &policy)
+        try PolicyOption.table.first { $0.key == key }?.applyFlag(typed, &policy)
         return policy
     }
 

@@ -40,8 +40,8 @@ import Testing
             """
         )
         var expected = Settings(cluster: "customer-a", kubernetes: .init(kubeconfig: "admin.conf", context: "ops"))
-        let way = NodeSSHSettings(port: 22022, user: "gpu", identity: "gpu-key", jump: [])
-        expected.nodes = [NodeSettings(match: .name(GlobPattern("gpu-*")), way: way)]
+        let sshSettings = NodeSSHSettings(port: 22022, user: "gpu", identity: "gpu-key", jump: [])
+        expected.nodes = [NodeSettings(match: .name(GlobPattern("gpu-*")), ssh: sshSettings)]
         expected.windows = [try #require(MaintenanceWindowSettings("Sat 01:00-05:00 Asia/Seoul"))]
         expected.ssh.user = "ops"
         expected.ssh.port = 2222
@@ -54,7 +54,7 @@ import Testing
         expected.ssh.jump = ["bastion", "ops@[::1]:2222"]
         expected.ssh.sudoPasswordFile = "pw"
         expected.ssh.config = "ssh_config"
-        expected.ssh.written = Set(SettingsSection.ssh.keys)
+        expected.ssh.explicitKeys = Set(SettingsSection.ssh.keys)
         expected.policy.maxOut = .percent(10)
         expected.policy.defaultBudget = .none
         expected.policy.oneZoneAtATime = true
@@ -112,11 +112,12 @@ import Testing
         let gpu = ["pool": "gpu"]
         let seventh = NodeSSHSettings(host: "10.9.9.7", port: 2022, user: "accel", jump: ["b"])
         #expect(
-            settings.way(to: "gpu-7", labels: gpu) == seventh && settings.way(to: "gpu-8", labels: gpu).port == 2022
+            settings.sshSettings(to: "gpu-7", labels: gpu) == seventh
+                && settings.sshSettings(to: "gpu-8", labels: gpu).port == 2022
         )
         let direct = NodeSSHSettings(port: 3022, user: "accel", identity: "k", jump: [])
-        #expect(settings.way(to: "t", labels: ["pool": "tpu"]) == direct)
-        #expect(settings.way(to: "w", labels: [:]) == NodeSSHSettings(user: "ops", jump: ["b"]))
+        #expect(settings.sshSettings(to: "t", labels: ["pool": "tpu"]) == direct)
+        #expect(settings.sshSettings(to: "w", labels: [:]) == NodeSSHSettings(user: "ops", jump: ["b"]))
     }
 
     @Test func `sudo is used only where it is needed`() {
@@ -153,7 +154,7 @@ import Testing
             whole.ssh.knownHosts == "/root/c" && whole.ssh.config == "/site/d"
                 && whole.ssh.sudoPasswordFile == "/site/e"
         )
-        #expect(whole.nodes.map(\.way.identity) == ["/root/f"])
+        #expect(whole.nodes.map(\.ssh.identity) == ["/root/f"])
         #expect(whole.gates.map(\.kind) == [.approval(file: "/site/g")])
         #expect(Settings.default.resolvingPaths(folder: "/f", home: "/h").kubernetes.kubeconfig == nil)
         #expect(Settings.resolve("x", folder: "", home: "/h") == "x")

@@ -81,7 +81,7 @@ extension Playbook {
         #expect(settings.deadMachines?.perDay == 1 && settings.balancer?.via == ["lb-1"])
         (settings.nodes, settings.probes, settings.objectives, settings.gates, settings.hooks) = ([], [], [], [], [])
         (settings.maintenance, settings.deadMachines, settings.switchOver, settings.balancer) = ([], nil, nil, nil)
-        (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.written) = (
+        (settings.policy.pools, settings.policy.canary, settings.policy.waivers, settings.ssh.explicitKeys) = (
             [], nil, [], []
         )
         #expect(settings == .default)

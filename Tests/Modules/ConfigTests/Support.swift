@@ -35,10 +35,10 @@ final class ShellSandbox {
     @discardableResult
     func run(_ command: [String], input: String = "") throws -> (text: String, errors: String, code: Int32) {
         try write(input, to: "in")
-        let words = ["-c", #"exec env "$@" <~/in >~/out 2>~/err"#, "sh"] + command
+        let arguments = ["-c", #"exec env "$@" <~/in >~/out 2>~/err"#, "sh"] + command
         let code = try ChildProcess.run(
             "/bin/sh",
-            words,
+            arguments,
             environment: ["HOME": folder, "PATH": "\(folder)/bin:/usr/bin:/bin"]
         )
         return (try text("out"), try text("err"), code)

@@ -16,6 +16,6 @@ struct URLTextTests {
     }
 
     @Test func `of a webhook only the server is shown`() {
-        #expect("https://kim:wolves@hooks.internal/T0/B0/wolves?x=1".urlOfServer == "https://hooks.internal")
+        #expect("https://kim:wolves@hooks.internal/T0/B0/wolves?x=1".urlWithoutPath == "https://hooks.internal")
     }
 }

@@ -9,7 +9,7 @@ import Testing
         let testDescription: String
         let text: String
         /// Without the file's name.
-        let complaints: [String]
+        let expectedErrors: [String]
 
         /// A case of a file in `Problems` is `== NAME`, the text, and a line with `!! ` for each complaint.
         static func all(in name: String) throws -> [InvalidFile] {
@@ -22,19 +22,19 @@ import Testing
                 return InvalidFile(
                     testDescription: String(name),
                     text: String(text),
-                    complaints: Array(parts.dropFirst())
+                    expectedErrors: Array(parts.dropFirst())
                 )
             }
         }
 
-        func expectRefusal<Value>(by load: (_ file: String, _ text: String) throws(YAMLValidationError) -> Value) {
+        func expectErrors<Value>(by load: (_ file: String, _ text: String) throws(YAMLValidationError) -> Value) {
             let error = #expect(throws: YAMLValidationError.self) { _ = try load("f.yaml", text) }
-            #expect(error?.description == complaints.map { "f.yaml:\($0)" }.joined(separator: "\n"))
+            #expect(error?.description == expectedErrors.map { "f.yaml:\($0)" }.joined(separator: "\n"))
         }
     }
 
     /// What would not show in a file of cases.
-    private static let unseen = [
+    private static let inlineCases = [
         ("a tab", "name: a\nsteps:\n\t- name: x\n", "3:1: a tab cannot indent YAML (use spaces)"),
         (
             "a control character", "name: a\r\ndescription: b\u{1}\r\n",
@@ -45,16 +45,16 @@ import Testing
             "name: a\nsteps: [{name: s, run: \(String(repeating: "x", count: 98_305))}]",
             "2:24: steps[0].run: the script has 98305 bytes, more than 98304 (put the bulk in a file on the node)"
         ),
-    ].map { InvalidFile(testDescription: $0, text: $1, complaints: [$2]) }
+    ].map { InvalidFile(testDescription: $0, text: $1, expectedErrors: [$2]) }
 
-    @Test(arguments: try InvalidFile.all(in: "playbooks.txt") + unseen)
+    @Test(arguments: try InvalidFile.all(in: "playbooks.txt") + inlineCases)
     func `a bad playbook is refused with the place and the fix`(bad: InvalidFile) {
-        bad.expectRefusal(by: Playbook.load)
+        bad.expectErrors(by: Playbook.load)
     }
 
     @Test(arguments: try InvalidFile.all(in: "settings.txt"))
     func `bad settings are refused with the place and the fix`(bad: InvalidFile) {
-        bad.expectRefusal(by: Settings.load)
+        bad.expectErrors(by: Settings.load)
     }
 
     @Test func `problems come in the order of the lines`() {

@@ -12,7 +12,7 @@ struct AWSCredentialTests {
     private struct StubAWSTransport: AWSTransport {
         var answers: [String: String] = [:]
 
-        func carry(_ request: AWSRequest) async throws -> AWSResponse {
+        func send(_ request: AWSRequest) async throws -> AWSResponse {
             let found = answers.first { request.url.absoluteString.hasSuffix($0.key) }
             return AWSResponse(status: found == nil ? 404 : 200, body: Data((found?.value ?? "").utf8))
         }
@@ -30,10 +30,10 @@ struct AWSCredentialTests {
         AWSCredentialProvider(
             environment: environment,
             profile: AWSProfile("work", config: profile, credentials: ""),
-            isChosen: isChosen,
-            carrier: StubAWSTransport(answers: answers),
+            isProfileExplicit: isChosen,
+            transport: StubAWSTransport(answers: answers),
             time: VirtualTimeExecutor(at: Instant(milliseconds: 0)),
-            program: { command in
+            runCommand: { command in
                 if command.contains("broken") { throw UserError("it ended with 1") }
                 return Data(
                     #"{"Version":1,"AccessKeyId":"\#(command.split(separator: " ")[0])","SecretAccessKey":"S"}"#.utf8

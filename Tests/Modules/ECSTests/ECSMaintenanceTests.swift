@@ -13,28 +13,31 @@ struct ECSMaintenanceTests {
     private static let hosts = ["i-1", "i-2", "i-3"].map { FakeECS.FakeInstance(name: $0) }
     private static let shop = [
         FakeECS.Service(name: "web", desired: 4), FakeECS.Service(name: "tool", desired: 1),
-        FakeECS.Service(name: "worker", desired: 4, least: 50, most: 100),
+        FakeECS.Service(name: "worker", desired: 4, minimumHealthyPercent: 50, maximumPercent: 100),
         FakeECS.Service(name: "agent", desired: 3, isDaemon: true),
     ]
 
-    private func fewest(_ night: ECSRunHarness, _ service: String) -> Int {
-        night.practice.world.withLock { world in world.services.first { $0.name == service }?.fewest ?? 0 }
+    private func minHealthyTasks(_ harness: ECSRunHarness, _ service: String) -> Int {
+        harness.fakeECS.state.withLock { world in world.services.first { $0.name == service }?.minHealthySeen ?? 0 }
     }
 
-    private func isWhole(_ night: ECSRunHarness) -> Bool {
-        night.practice.world.withLock { world in
+    private func isCleanedUp(_ harness: ECSRunHarness) -> Bool {
+        harness.fakeECS.state.withLock { world in
             world.hosts.allSatisfy { $0.status == "ACTIVE" && $0.attributes.isEmpty } && world.tags.isEmpty
         }
     }
 
     @Test func `every host is serviced, and no service has less than its limits say`() throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        let plan = try #require(try harness.plan())
         #expect(plan.obstacles.isEmpty && plan.nodes.count == 3)
-        #expect(try night.run(plan) == .finished)
-        #expect(night.served.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
-        #expect(fewest(night, "web") == 4 && fewest(night, "tool") == 1 && fewest(night, "worker") == 2)
-        #expect(isWhole(night))
+        #expect(try harness.run(plan) == .finished)
+        #expect(harness.maintainedHosts.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
+        #expect(
+            minHealthyTasks(harness, "web") == 4 && minHealthyTasks(harness, "tool") == 1
+                && minHealthyTasks(harness, "worker") == 2
+        )
+        #expect(isCleanedUp(harness))
     }
 
     /// The developer guide rounds the least number up, and the greatest down.
@@ -45,48 +48,48 @@ struct ECSMaintenanceTests {
         _ most: Int,
         _ fewest: Int
     ) throws {
-        let service = FakeECS.Service(name: "x", desired: desired, least: least, most: most)
-        let night = ECSRunHarness(Self.hosts, [service])
-        let plan = try #require(try night.plan())
+        let service = FakeECS.Service(name: "x", desired: desired, minimumHealthyPercent: least, maximumPercent: most)
+        let harness = ECSRunHarness(Self.hosts, [service])
+        let plan = try #require(try harness.plan())
         #expect(plan.obstacles.isEmpty, "\(plan.findings)")
-        #expect(try night.run(plan) == .finished)
-        #expect(self.fewest(night, "x") == fewest)
+        #expect(try harness.run(plan) == .finished)
+        #expect(self.minHealthyTasks(harness, "x") == fewest)
     }
 
     @Test(arguments: 1...TestThoroughness.cases(1, of: 40))
     func `a run that is ended again and again services each host once, and leaves nothing behind`(_ seed: Int) throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        let plan = try #require(try harness.plan())
         let pauses = (0..<5).map { Duration.seconds((seed * 37 + $0 * 61) % 150 + 3) }
-        #expect(try night.run(plan, killedAfter: pauses) == .finished)
-        #expect(Set(night.served.withLock { $0 }) == ["i-1", "i-2", "i-3"])
-        #expect(fewest(night, "web") == 4 && fewest(night, "tool") == 1)
-        #expect(isWhole(night))
+        #expect(try harness.run(plan, killedAfter: pauses) == .finished)
+        #expect(Set(harness.maintainedHosts.withLock { $0 }) == ["i-1", "i-2", "i-3"])
+        #expect(minHealthyTasks(harness, "web") == 4 && minHealthyTasks(harness, "tool") == 1)
+        #expect(isCleanedUp(harness))
     }
 
     @Test func `AWS asks to wait, and is waited for`() throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        night.practice.world.withLock { $0.throttles = 5 }
-        let plan = try #require(try night.plan())
-        #expect(try night.run(plan) == .finished)
-        #expect(isWhole(night))
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        harness.fakeECS.state.withLock { $0.throttles = 5 }
+        let plan = try #require(try harness.plan())
+        #expect(try harness.run(plan) == .finished)
+        #expect(isCleanedUp(harness))
     }
 
     @Test func `a host that its group has replaced meanwhile is skipped`() throws {
-        let night = ECSRunHarness(Self.hosts + [FakeECS.FakeInstance(name: "i-4")], Self.shop)
-        let plan = try #require(try night.plan())
-        night.practice.world.withLock { world in
+        let harness = ECSRunHarness(Self.hosts + [FakeECS.FakeInstance(name: "i-4")], Self.shop)
+        let plan = try #require(try harness.plan())
+        harness.fakeECS.state.withLock { world in
             world.hosts.removeAll { $0.name == "i-4" }
             world.tasks.removeAll { $0.host == "i-4" }
             world.hosts.append(FakeECS.FakeInstance(name: "i-5"))
         }
-        #expect(try night.run(plan) == .finished)
-        #expect(night.served.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
+        #expect(try harness.run(plan) == .finished)
+        #expect(harness.maintainedHosts.withLock { $0.sorted() } == ["i-1", "i-2", "i-3"])
     }
 
     @Test(arguments: [
-        (FakeECS.Service(name: "x", desired: 1, most: 150), "wants at least 1 and at most 1 of its 1 tasks"),
-        (FakeECS.Service(name: "x", desired: 4, most: 100), "wants at least 4 and at most 4 of its 4 tasks"),
+        (FakeECS.Service(name: "x", desired: 1, maximumPercent: 150), "wants at least 1 and at most 1 of its 1 tasks"),
+        (FakeECS.Service(name: "x", desired: 4, maximumPercent: 100), "wants at least 4 and at most 4 of its 4 tasks"),
         (FakeECS.Service(name: "x", desired: 2, isDeploying: true), "a deployment of x is under way"),
         (FakeECS.Service(name: "x", desired: 2, hasFailed: true), "the last deployment of x has failed"),
     ])
@@ -94,21 +97,21 @@ struct ECSMaintenanceTests {
         _ service: FakeECS.Service,
         _ words: String
     ) throws {
-        let night = ECSRunHarness(Self.hosts, [service])
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, [service])
+        let plan = try #require(try harness.plan())
         #expect(plan.obstacles.contains { $0.message.contains(words) }, "\(plan.findings)")
     }
 
     @Test func `no waiver is offered for a service whose tasks ECS never lets go`() throws {
-        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "x", desired: 1, most: 150)])
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "x", desired: 1, maximumPercent: 150)])
+        let plan = try #require(try harness.plan())
         #expect(plan.obstacles.map(\.rule) == [.evictionForbidden])
         #expect(plan.obstacles.first?.subject == nil)
     }
 
     @Test func `tasks that take the same port of each host have nowhere to go`() throws {
-        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "edge", desired: 3, port: 80)])
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "edge", desired: 3, port: 80)])
+        let plan = try #require(try harness.plan())
         #expect(plan.nodes.isEmpty)
         #expect(plan.obstacles.contains { $0.rule == .hostPort }, "\(plan.findings)")
     }
@@ -120,18 +123,18 @@ struct ECSMaintenanceTests {
     }
 
     @Test func `tasks with a network interface of their own move where one is free`() throws {
-        let night = Self.network(of: 3, tasks: 4, ["ecs.instance-type": "c5.large"])
-        let plan = try #require(try night.plan())
+        let harness = Self.network(of: 3, tasks: 4, ["ecs.instance-type": "c5.large"])
+        let plan = try #require(try harness.plan())
         #expect(plan.nodes.count == 3 && plan.obstacles.isEmpty, "\(plan.findings)")
-        #expect(try night.run(plan) == .finished)
-        #expect(fewest(night, "web") == 4)
+        #expect(try harness.run(plan) == .finished)
+        #expect(minHealthyTasks(harness, "web") == 4)
     }
 
     @Test func `tasks with a network interface of their own stay where no other host has one left`() throws {
-        let night = Self.network(of: 3, tasks: 6, ["ecs.instance-type": "c5.large"])
-        let plan = try #require(try night.plan())
+        let harness = Self.network(of: 3, tasks: 6, ["ecs.instance-type": "c5.large"])
+        let plan = try #require(try harness.plan())
         #expect(plan.nodes.isEmpty)
-        #expect(plan.obstacles.contains { $0.rule == .noRoom && $0.message.contains("1 ENI") }, "\(plan.findings)")
+        #expect(plan.obstacles.contains { $0.rule == .noCapacity && $0.message.contains("1 ENI") }, "\(plan.findings)")
     }
 
     @Test func `of a host of unknown type only what it runs is known to fit, unless a person says more`() throws {
@@ -158,10 +161,10 @@ struct ECSMaintenanceTests {
 
     @Test func `a host that is registered twice is the one that has an agent`() throws {
         let old = FakeECS.FakeInstance(name: "i-2", isConnected: false, registration: "-old")
-        let night = ECSRunHarness(Self.hosts + [old], Self.shop)
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts + [old], Self.shop)
+        let plan = try #require(try harness.plan())
         #expect(plan.obstacles.isEmpty && plan.nodes.sorted() == ["i-1", "i-2", "i-3"], "\(plan.findings)")
-        #expect(try night.run(plan) == .finished)
+        #expect(try harness.run(plan) == .finished)
     }
 
     @Test func `a host that could not be registered takes no tasks`() throws {
@@ -186,7 +189,7 @@ struct ECSMaintenanceTests {
         _ fix: String
     ) throws {
         func plan(_ least: Int, _ most: Int) throws -> Plan {
-            let web = FakeECS.Service(name: "web", desired: desired, least: least, most: most)
+            let web = FakeECS.Service(name: "web", desired: desired, minimumHealthyPercent: least, maximumPercent: most)
             return try #require(try ECSRunHarness(Self.hosts, [web]).plan())
         }
         let stuck = try plan(least, most)
@@ -210,9 +213,9 @@ struct ECSMaintenanceTests {
     }
 
     @Test func `a task without a service is waited for, or waived`() throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        night.practice.world.withLock { $0.start(nil, on: "i-2") }
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        harness.fakeECS.state.withLock { $0.start(nil, on: "i-2") }
+        let plan = try #require(try harness.plan())
         #expect(plan.nodes.sorted() == ["i-1", "i-3"])
         #expect(plan.obstacles.map(\.rule) == [.barePod])
         let texts = plan.findings.flatMap { [$0.message, $0.fix] }
@@ -220,11 +223,11 @@ struct ECSMaintenanceTests {
     }
 
     @Test func `a host that somebody else drains is left to them`() throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        night.practice.world.withLock { $0.hosts[0].status = "DRAINING" }
-        let plan = try #require(try night.plan())
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        harness.fakeECS.state.withLock { $0.hosts[0].status = "DRAINING" }
+        let plan = try #require(try harness.plan())
         #expect(!plan.nodes.contains("i-1"))
-        #expect(plan.obstacles.contains { $0.node == "i-1" && $0.rule == .foreignCordon })
+        #expect(plan.obstacles.contains { $0.node == "i-1" && $0.rule == .externalCordon })
     }
 
     @Test(
@@ -235,45 +238,45 @@ struct ECSMaintenanceTests {
         _ owner: String,
         _ expected: [String]
     ) throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        let states = try night.play { () -> [String] in
-            let cluster = try await night.connect()
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        let states = try harness.play { () -> [String] in
+            let cluster = try await harness.connect()
             _ = try await cluster.acquireLease(holder: "run-1 (kim@desk)", duration: .seconds(30))
             for node in ["i-1", "i-3"] { _ = try await cluster.cordon(node: node, owner: owner) }
             let seen = try await cluster.snapshot()
             let pod = try #require(seen.pods.first { $0.node == "i-1" })
             _ = try await cluster.evict(pod: pod.id, uid: pod.uid)
-            return night.practice.world.withLock { $0.hosts.map(\.status) }
+            return harness.fakeECS.state.withLock { $0.hosts.map(\.status) }
         }
         #expect(states == expected)
     }
 
     @Test func `a host that somebody else drains can be emptied with a waiver`() throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        let outcome = try night.play { () -> EvictionOutcome in
-            let cluster = try await night.connect()
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        let outcome = try harness.play { () -> EvictionOutcome in
+            let cluster = try await harness.connect()
             let seen = try await cluster.snapshot()
             let pod = try #require(seen.pods.first { $0.node == "i-1" })
-            night.practice.world.withLock { $0.hosts[0].status = "DRAINING" }
+            harness.fakeECS.state.withLock { $0.hosts[0].status = "DRAINING" }
             return try await cluster.evict(pod: pod.id, uid: pod.uid)
         }
         #expect(outcome == .admitted)
     }
 
     @Test func `a host with nothing but tasks of its own is closed by a drain, too`() throws {
-        let night = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "agent", desired: 3, isDaemon: true)])
-        #expect(try night.drain("i-1") == .finished)
-        let states = night.practice.world.withLock { $0.hosts.map(\.status) }
+        let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "agent", desired: 3, isDaemon: true)])
+        #expect(try harness.drain("i-1") == .finished)
+        let states = harness.fakeECS.state.withLock { $0.hosts.map(\.status) }
         #expect(states == ["DRAINING", "ACTIVE", "ACTIVE"])
-        let left = night.practice.world.withLock { world in world.tasks.count { $0.host == "i-1" && $0.isLive } }
+        let left = harness.fakeECS.state.withLock { world in world.tasks.count { $0.host == "i-1" && $0.isLive } }
         #expect(left == 0)
     }
 
     @Test(arguments: BackendContract.allCases)
     func `a cluster keeps the contract of all backends`(rule: BackendContract) async throws {
-        let (night, time) = (ECSRunHarness(Self.hosts, Self.shop), AutoAdvancingClock(at: ECSRunHarness.start))
-        let (one, other) = (try await night.connect(time: time), try await night.connect(time: time))
-        try await rule.hold(at: BackendContract.ClientPair(one, other, node: "i-1", time: time))
+        let (harness, time) = (ECSRunHarness(Self.hosts, Self.shop), AutoAdvancingClock(at: ECSRunHarness.start))
+        let (one, other) = (try await harness.connect(time: time), try await harness.connect(time: time))
+        try await rule.check(at: BackendContract.ClientPair(one, other, node: "i-1", time: time))
     }
 
     @Test(arguments: [
@@ -282,10 +285,10 @@ struct ECSMaintenanceTests {
         ("ExpiredTokenException", "AWS does not take the credentials"),
     ])
     func `what AWS refuses is told in one line`(_ type: String, _ words: String) throws {
-        let night = ECSRunHarness(Self.hosts, Self.shop)
-        night.practice.world.withLock { $0.refusal = (400, type) }
+        let harness = ECSRunHarness(Self.hosts, Self.shop)
+        harness.fakeECS.state.withLock { $0.refusal = (400, type) }
         do {
-            _ = try night.plan()
+            _ = try harness.plan()
             Issue.record("nothing was refused")
         } catch let error as ClusterAPIError {
             #expect("\(error)".hasPrefix(words) && !"\(error)".contains("\n"), "\(error)")

@@ -33,13 +33,13 @@ struct ECSPlacementRulesTests {
         ] as [(String, Bool?)]
     )
     func `an expression is judged as ECS does, or not at all`(_ text: String, _ holds: Bool?) {
-        #expect(PlacementExpression(text).holds(for: Self.host) == holds)
+        #expect(PlacementExpression(text).matches(for: Self.host) == holds)
     }
 
     @Test func `services of a capacity provider stay on its hosts`() {
         var other = Self.host
         (other.ec2InstanceId, other.capacityProviderName) = ("i-2", "spot")
-        let choice = ECSPlacementRules([Self.host, other]).choice([], providers: ["spot"])
+        let choice = ECSPlacementRules([Self.host, other]).eligibleHosts([], providers: ["spot"])
         #expect(choice.affinity.first?.matchFields.first?.values == ["i-2"] && choice.unknown.isEmpty)
     }
 

@@ -16,13 +16,13 @@ import Synchronization
 final class ECSRunHarness: Sendable {
     static let start = Instant(milliseconds: 1_780_000_000_000)
 
-    let practice: FakeECS
+    let fakeECS: FakeECS
     let stage = VirtualTimeExecutor(at: start)
     private let journal = InMemoryRunJournal()
-    let served = Mutex<[String]>([])
+    let maintainedHosts = Mutex<[String]>([])
 
     init(_ hosts: [FakeECS.FakeInstance], _ services: [FakeECS.Service]) {
-        practice = FakeECS(at: Self.start, hosts: hosts, services: services)
+        fakeECS = FakeECS(at: Self.start, hosts: hosts, services: services)
     }
 
     func connect(time: (any WallClock)? = nil) async throws -> ECSCluster {
@@ -31,19 +31,19 @@ final class ECSRunHarness: Sendable {
         let identity = AWSCredentialProvider(
             environment: keys,
             profile: nil,
-            isChosen: false,
-            carrier: practice,
+            isProfileExplicit: false,
+            transport: fakeECS,
             time: time,
-            program: { _ in throw ClusterAPIError.refused("no program") }
+            runCommand: { _ in throw ClusterAPIError.refused("no program") }
         )
         guard let endpoint = URL(string: "https://ecs.example") else { throw ClusterAPIError.refused("no URL") }
-        let api = ECSAPI(endpoint: endpoint, region: "x", identity: identity, carrier: practice, time: time)
+        let api = ECSAPI(endpoint: endpoint, region: "x", credentialProvider: identity, transport: fakeECS, time: time)
         return try await ECSCluster.connect(to: "shop", by: api, time: time)
     }
 
     /// Plays `body` until it ends; nil where it never would.
     func play<Value: Sendable>(_ body: @escaping @Sendable () async throws -> Value) throws -> Value? {
-        try stage.play(body, pass: { self.practice.pass(to: $0) })?.get()
+        try stage.run(body, pass: { self.fakeECS.pass(to: $0) })?.get()
     }
 
     func plan(_ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(1), defaultBudget: nil)) throws -> Plan? {
@@ -52,7 +52,7 @@ final class ECSRunHarness: Sendable {
             return Planner(
                 cluster: cluster,
                 policy: policy,
-                campaign: PlanRequest(purpose: .service),
+                request: PlanRequest(purpose: .maintenance),
                 createdAt: Self.start
             ).plan()
         }
@@ -64,7 +64,7 @@ final class ECSRunHarness: Sendable {
             let end = try play { try await self.runUntil(self.stage.now + pause, plan) }
             if let end, let conclusion = end { return conclusion }
         }
-        return try play { try await self.campaign(plan).run() }
+        return try play { try await self.makeExecutor(plan).run() }
     }
 
     /// Empties a host by hand.
@@ -74,7 +74,7 @@ final class ECSRunHarness: Sendable {
             let plan = Planner(
                 cluster: try await cluster.snapshot(),
                 policy: MaintenancePolicy(maxOut: .count(1), defaultBudget: nil),
-                campaign: PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true),
+                request: PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true),
                 createdAt: Self.start
             ).plan()
             let record = try RunRecord(
@@ -85,7 +85,7 @@ final class ECSRunHarness: Sendable {
                 process: 1,
                 at: self.stage.now
             )
-            let drain = NodeDrain(node, plan, as: record, limit: .seconds(600), podLimit: nil)
+            let drain = NodeDrain(node, plan, as: record, timeout: .seconds(600), podLimit: nil)
             let run = drain.run(
                 on: cluster,
                 journal: self.journal,
@@ -100,7 +100,7 @@ final class ECSRunHarness: Sendable {
     /// Nil where its time was up first.
     private func runUntil(_ end: Instant, _ plan: Plan) async throws -> RunConclusion? {
         try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
-            group.addTask { try await self.campaign(plan).run() }
+            group.addTask { try await self.makeExecutor(plan).run() }
             group.addTask {
                 try await self.stage.sleep(until: end)
                 return nil
@@ -110,7 +110,7 @@ final class ECSRunHarness: Sendable {
         }
     }
 
-    private func campaign(_ plan: Plan) async throws -> RunExecutor {
+    private func makeExecutor(_ plan: Plan) async throws -> RunExecutor {
         let outline = RunSpec(
             waves: plan.waves,
             steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
@@ -128,7 +128,7 @@ final class ECSRunHarness: Sendable {
         return RunExecutor(
             RunSetup(
                 run: run,
-                outline: outline,
+                spec: outline,
                 jobs: Dictionary(uniqueKeysWithValues: jobs),
                 holder: "run-1 (kim@desk)"
             ),
@@ -136,16 +136,16 @@ final class ECSRunHarness: Sendable {
             shell: self,
             journal: journal,
             time: stage,
-            judge: LiveWaveValidator(policy: plan.policy, campaign: plan.campaign, run: run.id, time: stage),
+            validator: LiveWaveValidator(policy: plan.policy, planRequest: plan.request, run: run.id, time: stage),
             report: { _ in }
         )
     }
 }
 
 extension ECSRunHarness: NodeShell {
-    func reach(_ node: NodeSSHTarget) async throws {}
+    func checkConnection(_ node: NodeSSHTarget) async throws {}
 
-    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
         StepReport(name: "needed", outcome: .done)
     }
 
@@ -158,9 +158,9 @@ extension ECSRunHarness: NodeShell {
         rebootedFrom: String?,
         pass: StepGuard
     ) async throws -> StepReport {
-        served.withLock { $0.append(node.node) }
+        maintainedHosts.withLock { $0.append(node.node) }
         setConnection(of: node.node, false)
-        practice.world.withLock { world in
+        fakeECS.state.withLock { world in
             for index in world.tasks.indices where world.tasks[index].host == node.node {
                 world.tasks[index].status = "STOPPED"
             }
@@ -171,7 +171,7 @@ extension ECSRunHarness: NodeShell {
     }
 
     private func setConnection(of host: String, _ isConnected: Bool) {
-        practice.world.withLock { world in
+        fakeECS.state.withLock { world in
             guard let index = world.hosts.firstIndex(where: { $0.name == host }) else { return }
             world.hosts[index].isConnected = isConnected
         }
@@ -183,11 +183,11 @@ private final class InMemoryRunJournal: RunJournal {
     private let record = Mutex<(runs: [RunRecord], events: [RecordedEvent])>(([], []))
 
     func begin(_ run: RunRecord) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
-    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
+    func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
         record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
     }
-    func observe(_ samples: [RunHealthSample], run: String) async throws {}
+    func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
     func runs() async throws -> [RunRecord] { record.withLock(\.runs) }
     func events(of run: String) async throws -> [RecordedEvent] { record.withLock(\.events) }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }

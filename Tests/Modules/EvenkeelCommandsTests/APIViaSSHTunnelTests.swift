@@ -6,9 +6,9 @@ extension EndToEndTests {
     /// The API reached through a node's SSH, by the command itself.
     struct APIViaSSHTunnelTests {
         /// Changes the settings to a way through a node, whose kubeconfig lies on the nodes, which are this machine.
-        private func reach(_ site: SSHClusterFixture, via way: String, kubeconfig: String? = nil) throws {
+        private func reach(_ site: SSHClusterFixture, via route: String, kubeconfig: String? = nil) throws {
             if site.scratch.has("kubeconfig") { try site.scratch.move("kubeconfig", to: "on-node") }
-            let line = "kubernetes: {via: \(way), kubeconfig: \(kubeconfig ?? site.scratch.path("on-node"))}"
+            let line = "kubernetes: {via: \(route), kubeconfig: \(kubeconfig ?? site.scratch.path("on-node"))}"
             try site.scratch.replace(/kubernetes:.*/, with: line, in: "evenkeel.yaml")
         }
 
@@ -17,7 +17,7 @@ extension EndToEndTests {
                 try reach(site, via: "127.0.78.1")
                 try await site.plan()
                 try await site.run("run plan.json --quiet")
-                await site.expectServiced()
+                await site.expectMaintained()
                 for line in ["doctor", "lock show", "drain worker-5 --dry-run", "facts --selector role!=bystander"] {
                     try await site.run(line, exits: nil).omits("evenkeel:")
                 }
@@ -36,7 +36,7 @@ extension EndToEndTests {
         }
 
         @Test func `what is wrong with the way is said in one line`() async throws {
-            let ways: [(via: String, kubeconfig: String?, clue: String)] = [
+            let routes: [(via: String, kubeconfig: String?, clue: String)] = [
                 ("127.0.78.1", "/nothing", "127.0.78.1: there is no /nothing: is it a control-plane node?"),
                 ("127.0.78.1", "/etc", "127.0.78.1: /etc is there, but cannot be read even as root"),
                 ("127.0.78.99", nil, "connection refused; check that sshd runs"),
@@ -44,9 +44,9 @@ extension EndToEndTests {
                 ("127.0.78.1, context: other", nil, "it has no context \u{201C}other\u{201D}"),
             ]
             try await SSHClusterFixture.with { site in
-                for way in ways {
-                    try reach(site, via: way.via, kubeconfig: way.kubeconfig)
-                    try await site.run("lock show", exits: 1).complains(way.clue)
+                for route in routes {
+                    try reach(site, via: route.via, kubeconfig: route.kubeconfig)
+                    try await site.run("lock show", exits: 1).complains(route.clue)
                 }
                 // An API server that is not up on the node is named with the node.
                 try reach(site, via: "127.0.78.1")
@@ -57,7 +57,7 @@ extension EndToEndTests {
         }
 
         /// Ends the sshd whose process is in `gate.pid` with all of its connections, as a node does that goes down.
-        private static let killGate = #"""
+        private static let killTunnelHostScript = #"""
             if test "$NODE" = worker-2; then
                 gate=$(cat "${SERVICED%/*}/gate.pid")
                 for stat in /proc/[0-9]*/stat; do
@@ -70,7 +70,7 @@ extension EndToEndTests {
             """#
 
         @Test func `a run goes on through the next node when the one that it goes through dies`() async throws {
-            try await SSHClusterFixture.with(script: Self.killGate) { site in
+            try await SSHClusterFixture.with(script: Self.killTunnelHostScript) { site in
                 try await TestSSHServer.with(site.scratch.makeFolder("gate"), addresses: ["127.0.78.9"]) { sshd in
                     try site.scratch.write("\(sshd.id)\n", to: "gate.pid")
                     try await site.shell("cat gate/known_hosts >> known_hosts")
@@ -79,7 +79,7 @@ extension EndToEndTests {
                     try site.configure("nodes: [{match: {name: 127.0.78.9}, ssh: \(login)}]")
                     try await site.plan()
                     try await site.run("run plan.json --verbose")
-                    await site.expectServiced()
+                    await site.expectMaintained()
                 }
             }
         }

@@ -6,7 +6,7 @@ import Testing
 /// What may befall a site that nobody can enter, by malice or by accident.
 struct AgentFaultTests {
     /// A step that takes a second on the first node.
-    private static let slow = #"\#(SSHClusterFixture.counting); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 1"#
+    private static let slow = #"\#(SSHClusterFixture.countingScript); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 1"#
 
     @Test func `neither links, pipes and endless files nor a clock that was ahead lock the site out`() async throws {
         let oddities = """
@@ -15,11 +15,11 @@ struct AgentFaultTests {
             """
         try await SSHClusterFixture.takingOrders { site in
             try await site.shell(oddities)
-            #expect(try await site.look().errors == "")
+            #expect(try await site.pollOnce().errors == "")
             try await site.order("orders/5.order", "--action check")
             try site.scratch.replace(/"latest":[0-9]+/, with: #""latest":4070908800000"#, in: "state/agent/agent.json")
-            try await site.look().says("--trust-clock")
-            try await site.run("\(SSHClusterFixture.look) --trust-clock").says("order 1, check, signed by kim, lee")
+            try await site.pollOnce().says("--trust-clock")
+            try await site.run("\(SSHClusterFixture.pollOnce) --trust-clock").says("order 1, check, signed by kim, lee")
         }
     }
 
@@ -28,46 +28,47 @@ struct AgentFaultTests {
             try await site.plan()
             try await site.order("work/1.order")
             try await site.pushOrders()
-            async let away = site.look(exits: 1)
-            try await site.waitForFirstService()
+            async let away = site.pollOnce(exits: 1)
+            try await site.waitForFirstMaintenance()
             try site.scratch.move("box.git", to: "gone.git")
             try await away.says("git")
-            #expect(site.serviced == SSHClusterFixture.workers)
+            #expect(site.maintainedNodes == SSHClusterFixture.workers)
             try site.scratch.move("gone.git", to: "box.git")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
             try await site.overview().prints("finished, 4 of 4 nodes")
         }
     }
 
-    @Test(arguments: [SSHClusterFixture.look, "agent --state-dir state"])
+    @Test(arguments: [SSHClusterFixture.pollOnce, "agent --state-dir state"])
     func `an agent that has to end halts the run first, and the next one resumes it`(agent: String) async throws {
         try await SSHClusterFixture.takingOrders(script: Self.slow) { site in
             try await site.plan()
             try await site.order("orders/1.order")
-            let ended = try await site.tool.run(agent.words, with: .terminate) { _ in
-                try await site.waitForFirstService()
+            let ended = try await site.tool.run(agent.unwrapped, with: .terminate) { _ in
+                try await site.waitForFirstMaintenance()
                 return true
             }
             ended.ends(.exited(0)).says("safe halt")
             #expect(try await site.status("--state-dir state").at("state") == "paused")
-            #expect((1..<SSHClusterFixture.workers.count).contains(site.serviced.count))
-            try await site.finish(SSHClusterFixture.look)
+            #expect((1..<SSHClusterFixture.workers.count).contains(site.maintainedNodes.count))
+            try await site.finish(SSHClusterFixture.pollOnce)
         }
     }
 
     @Test func `an agent without its record follows no old order, and a new one has the site's secrets`() async throws {
-        try await SSHClusterFixture.takingOrders(script: #"[ "$TOKEN" = wolves ] && \#(SSHClusterFixture.counting)"#) {
-            site in
+        try await SSHClusterFixture.takingOrders(
+            script: #"[ "$TOKEN" = wolves ] && \#(SSHClusterFixture.countingScript)"#
+        ) { site in
             try site.requireToken("wolves")
             try await site.plan()
             try site.configure("secrets: secrets")
             try await site.order("orders/1.order")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
             try site.scratch.remove("state", "serviced")
-            try await site.look().says("make it again with `--serial 2`")
-            #expect(site.serviced.isEmpty)
+            try await site.pollOnce().says("make it again with `--serial 2`")
+            #expect(site.maintainedNodes.isEmpty)
             try await site.order("orders/2.order", "plan.json --serial 2")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
         }
     }
 
@@ -76,9 +77,9 @@ struct AgentFaultTests {
             try await site.plan()
             try await site.order("orders/1.order")
             await site.delete("worker-4")
-            try await site.look()
+            try await site.pollOnce()
             try await site.overview().prints("no longer in the cluster")
-            #expect(try site.snapshots().count == 1 && site.serviced.isEmpty)
+            #expect(try site.snapshots().count == 1 && site.maintainedNodes.isEmpty)
         }
     }
 
@@ -87,9 +88,9 @@ struct AgentFaultTests {
             try await site.order("orders/1.order", "--action check")
             // The file of the names has no place.
             try site.scratch.makeFolder("state/agent/names-2.tsv")
-            try await site.look()
+            try await site.pollOnce()
             try await site.overview().prints("customer-a needs you: snapshot: ")
-            try await site.look()
+            try await site.pollOnce()
             #expect(try site.snapshots() == [])
         }
     }

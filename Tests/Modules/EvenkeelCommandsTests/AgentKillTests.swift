@@ -11,10 +11,10 @@ extension EndToEndTests {
         /// Looks, and is killed before the effect of this number.
         ///
         /// - Returns: whether it came to its end before.
-        private static func look(_ site: SSHClusterFixture, killedBefore effect: Int) async throws -> Bool {
+        private static func poll(_ site: SSHClusterFixture, killedBefore effect: Int) async throws -> Bool {
             let variables = try await CrashInjector(site.scratch).variables(before: effect)
             let result = try await EvenkeelProcess(folder: site.scratch.folder, variables: variables).run(
-                SSHClusterFixture.look.words
+                SSHClusterFixture.pollOnce.unwrapped
             )
             #expect([.exited(0), .signaled(9)].contains(result.status), "\(effect): \(result.errors)")
             return result.status == .exited(0)
@@ -31,9 +31,9 @@ extension EndToEndTests {
                 try await site.plan()
                 try await site.order("orders/0.order", signers: ["mallory"])
                 try await site.order("orders/1.order")
-                let isOver = try await Self.look(site, killedBefore: effect)
+                let isOver = try await Self.poll(site, killedBefore: effect)
                 if effect == Self.last { #expect(isOver, "a look has more effects by now") }
-                try await site.finish(SSHClusterFixture.look)
+                try await site.finish(SSHClusterFixture.pollOnce)
                 let reports = try Self.reports(site)
                 #expect(reports.contains("0 of 2 people"), "\(effect)")
                 #expect(reports.contains(#""serial" : 1"#) && reports.contains(#""state" : "finished""#), "\(effect)")
@@ -45,11 +45,11 @@ extension EndToEndTests {
         func `an agent that is killed at any point of its renewal is renewed afterwards`(effect: Int) async throws {
             try await SSHClusterFixture.takingOrders { site in
                 try site.writeProgram()
-                try await site.orderRenewal()
-                _ = try await Self.look(site, killedBefore: effect)
-                try await site.look()
+                try await site.orderSelfUpdate()
+                _ = try await Self.poll(site, killedBefore: effect)
+                try await site.pollOnce()
                 #expect(try site.scratch.text("state/agent/programs/current.json").contains("sha256"), "\(effect)")
-                try await site.look()
+                try await site.pollOnce()
                 #expect(try Self.reports(site).contains(#""serial" : 1"#))
             }
         }

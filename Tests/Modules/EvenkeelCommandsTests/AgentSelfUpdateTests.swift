@@ -10,13 +10,13 @@ struct AgentSelfUpdateTests {
         try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try site.writeProgram()
-            try await site.orderRenewal()
-            try await site.look().says("the new program is in use")
+            try await site.orderSelfUpdate()
+            try await site.pollOnce().says("the new program is in use")
             let commands = starts(site).map { $0.replacing(" --state-dir state", with: "") }
             #expect(commands == ["--version", "agent --once --trial", "agent --once"])
             try await site.order("orders/2.order")
-            try await site.finish(SSHClusterFixture.look)
-            #expect(starts(site).last == SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
+            #expect(starts(site).last == SSHClusterFixture.pollOnce)
         }
     }
 
@@ -27,11 +27,11 @@ struct AgentSelfUpdateTests {
             try isGood ? site.writeProgram() : site.writeProgram("exit 3")
             try await site.order("1.order", "plan.json --program next")
             try await site.run("bundle 1.order --file orders/1.bundle")
-            #expect(try await site.look().errors.contains("the old one stays") != isGood)
-            #expect(site.serviced == (isGood ? SSHClusterFixture.workers : []))
+            #expect(try await site.pollOnce().errors.contains("the old one stays") != isGood)
+            #expect(site.maintainedNodes == (isGood ? SSHClusterFixture.workers : []))
             let before = starts(site)
-            #expect(before.last == (isGood ? SSHClusterFixture.look : "--version"))
-            try await site.look()
+            #expect(before.last == (isGood ? SSHClusterFixture.pollOnce : "--version"))
+            try await site.pollOnce()
             #expect(starts(site).count - before.count == (isGood ? 1 : 0))
         }
     }
@@ -44,10 +44,10 @@ struct AgentSelfUpdateTests {
     func `the old program stays where the new one does not report`(body: String, reason: String) async throws {
         try await SSHClusterFixture.takingOrders { site in
             try site.writeProgram(body)
-            try await site.orderRenewal(within: "2s")
-            try await site.look().says(reason, "the old one stays")
+            try await site.orderSelfUpdate(within: "2s")
+            try await site.pollOnce().says(reason, "the old one stays")
             let before = starts(site)
-            try await site.look()
+            try await site.pollOnce()
             #expect(starts(site) == before)
             try await site.overview("--output json").prints(#""serial" : 1"#)
         }
@@ -56,7 +56,7 @@ struct AgentSelfUpdateTests {
     @Test func `a service goes on as the new program, and ends when it is told to`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try site.writeProgram()
-            try await site.orderRenewal()
+            try await site.orderSelfUpdate()
             var begun = 0
             let result = try await site.tool.run(["agent", "--state-dir", "state"], with: .terminate) { line in
                 if line.contains("checks for orders every") { begun += 1 }
@@ -70,9 +70,9 @@ struct AgentSelfUpdateTests {
     @Test func `a program that was changed on its way is never started`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try site.writeProgram()
-            try await site.orderRenewal()
+            try await site.orderSelfUpdate()
             try site.scratch.replace("exec", with: "EXEC", in: "orders/1.bundle")
-            try await site.look().says("is not the one that was signed")
+            try await site.pollOnce().says("is not the one that was signed")
             #expect(starts(site).isEmpty)
         }
     }
@@ -83,7 +83,7 @@ struct AgentSelfUpdateTests {
             try await site.order("1.order", "--action renew --program \(site.scratch.path("next"))")
             try await site.run("bundle 1.order --output work/1.bundle")
             try await site.pushOrders()
-            try await site.look().says("the new program is in use")
+            try await site.pollOnce().says("the new program is in use")
             let left = try site.scratch.names(in: "state/agent/repository-bundles")
             #expect(left.filter { $0.hasSuffix(".bundle") } == [])
         }

@@ -10,26 +10,26 @@ struct AgentTests {
             try await site.plan()
             try site.configure("objectives: [{workload: shop/*, availability: 1%}]")
             try await site.order("orders/1.order", signers: ["kim", "mallory"])
-            try await site.look().says("1 of 2 people")
-            try await site.run("order show orders/1.order").prints(SSHClusterFixture.counting, "worker-3")
+            try await site.pollOnce().says("1 of 2 people")
+            try await site.run("order show orders/1.order").prints(SSHClusterFixture.countingScript, "worker-3")
 
             // A key that was revoked signs nothing any more.
             try await site.order("orders/2.order")
             try site.scratch.replace("lee ", with: #"lee valid-before="20200101","#, in: "signers")
-            try await site.look().says("1 of 2 people")
+            try await site.pollOnce().says("1 of 2 people")
             try await site.overview().prints("2.order: 1 of 2 people")
-            #expect(site.serviced.isEmpty)
+            #expect(site.maintainedNodes.isEmpty)
             try site.scratch.replace(#"valid-before="20200101","#, with: "", in: "signers")
 
             try await site.run("order verify orders/2.order --signers signers --approvals 2")
             try site.scratch.copy("orders/2.order", to: "orders/2a.order")
             try site.scratch.replace("worker-1", with: "worker-2", in: "orders/2a.order")
-            try await site.finish(SSHClusterFixture.look).says("2a.order: refused", "signed by kim, lee")
+            try await site.finish(SSHClusterFixture.pollOnce).says("2a.order: refused", "signed by kim, lee")
 
             // The same order again, under another name.
             try site.scratch.copy("orders/2.order", to: "orders/3.order")
             try await site.order("orders/4.order", for: "--cluster-id another --serial 9")
-            try await site.finish(SSHClusterFixture.look).says("is for another cluster")
+            try await site.finish(SSHClusterFixture.pollOnce).says("is for another cluster")
             // So short a night says nothing of an objective.
             try await site.overview().prints("finished, 4 of 4 nodes").omits("kept")
         }
@@ -50,7 +50,7 @@ struct AgentTests {
             try await site.order("work/1.order")
             try await site.shell(traps)
             try await site.pushOrders()
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
             #expect(!site.scratch.has("hooked"))
             try await site.shell("git -C reports pull --quiet")
             #expect(site.scratch.has("\(SSHClusterFixture.reports)/00000002.json"))
@@ -58,7 +58,7 @@ struct AgentTests {
             // Another commit, or the branch as it was before the order: ways to hide that there ever was one.
             for rewrite in ["commit --quiet --amend -m other", "reset --quiet --hard HEAD~1"] {
                 try await site.shell("cd work && git \(rewrite) && git push --quiet --force ../box.git orders")
-                try await site.look(exits: 1).says("git fetch")
+                try await site.pollOnce(exits: 1).says("git fetch")
             }
             try await site.overview().prints("it gets no orders")
         }
@@ -67,7 +67,7 @@ struct AgentTests {
     @Test func `a plan from an anonymous snapshot of the site runs there`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.order("orders/1.order", "--action check")
-            try await site.look()
+            try await site.pollOnce()
             let snapshot = "\(SSHClusterFixture.reports)/" + (try #require(try site.snapshots().first))
             let names = try AnonymizedNameMap(text: site.scratch.text("state/agent/names-2.tsv"))
             let bystander = try #require(names?.alias(of: SSHClusterFixture.bystander))
@@ -75,9 +75,9 @@ struct AgentTests {
             try await site.run("plan maintenance \(options) --save plan.json").prints("evenkeel order make plan.json")
             #expect(try !site.scratch.text("plan.json").contains("worker"))
             try await site.run("run plan.json --state-dir state", exits: nil).says("anonymous snapshot")
-            #expect(site.serviced.isEmpty)
+            #expect(site.maintainedNodes.isEmpty)
             try await site.order("orders/2.order")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
         }
     }
 
@@ -86,23 +86,23 @@ struct AgentTests {
             let patches = "maintenance: [{playbook: count.yaml, selector: role!=bystander}]\n"
             try site.scratch.write(patches, to: "patches.yaml")
             try await site.order("orders/1.order", "patches.yaml --action maintain")
-            try await site.run("order show orders/1.order").prints(SSHClusterFixture.counting, "role!=bystander")
-            try await site.look().says("name a window")
-            #expect(site.serviced.isEmpty)
+            try await site.run("order show orders/1.order").prints(SSHClusterFixture.countingScript, "role!=bystander")
+            try await site.pollOnce().says("name a window")
+            #expect(site.maintainedNodes.isEmpty)
 
             try site.configure(#"windows: ["daily 00:00-24:00"]"#)
             try await site.order("orders/2.order", "patches.yaml --action maintain")
-            for _ in 1...2 { try await site.finish(SSHClusterFixture.look) }
+            for _ in 1...2 { try await site.finish(SSHClusterFixture.pollOnce) }
             try await site.overview().prints("it maintains itself by order 1")
 
             // The next window.
             try site.scratch.write("{}", to: "state/maintenance/record.json")
             let signers = try site.scratch.text("signers")
             try site.scratch.replace(/lee.*/, with: "", in: "signers")
-            try await site.look().says("1 of 2 people have signed the standing order 1")
+            try await site.pollOnce().says("1 of 2 people have signed the standing order 1")
             try site.scratch.write(signers, to: "signers")
             try await site.order("orders/3.order", "--action revoke")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
         }
     }
 
@@ -110,22 +110,22 @@ struct AgentTests {
     @Test(arguments: [7, 1])
     func `an order to pause stops a campaign that is on its way`(serial: Int) async throws {
         try await SSHClusterFixture.takingOrders(
-            script: #"\#(SSHClusterFixture.counting); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 3"#
+            script: #"\#(SSHClusterFixture.countingScript); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 3"#
         ) {
             site in
             try await site.plan()
             try await site.order("orders/1.order")
             try await site.order("pause.order", "--action pause --serial \(serial)")
-            async let campaign = site.look()
-            try await site.waitForFirstService()
+            async let poll = site.pollOnce()
+            try await site.waitForFirstMaintenance()
             try site.scratch.move("pause.order", to: "orders/2.order")
-            try await campaign.says("order \(serial) stops the run")
-            #expect(site.serviced.count < SSHClusterFixture.workers.count)
+            try await poll.says("order \(serial) stops the run")
+            #expect(site.maintainedNodes.count < SSHClusterFixture.workers.count)
             #expect(try await site.status("--state-dir state").at("state") == "paused")
-            try await site.look().says("2.order: order \(serial), pause")
+            try await site.pollOnce().says("2.order: order \(serial), pause")
             try await site.overview().prints("needs you", "waits for a person").omits("2.order")
             try await site.order("orders/3.order", "--action resume")
-            try await site.finish(SSHClusterFixture.look)
+            try await site.finish(SSHClusterFixture.pollOnce)
         }
     }
 }

@@ -245,11 +245,12 @@ struct BadInputTests {
     ) throws {
         let settings = try Settings.load(file: "e.yaml", text: text)
         let (idle, site) = (
-            try TableDrivenPolicyFlags<PlanFlagScope>.parse(options.words).systemOptions, try ClusterOptions.parse([])
+            try TableDrivenPolicyFlags<PlanFlagScope>.parse(options.unwrapped).systemOptions,
+            try ClusterOptions.parse([])
         )
         guard let clue else { return try site.requireEffect(of: idle, settings) }
         let refusal = try #require(throws: CommandError.self) { try site.requireEffect(of: idle, settings) }
-        #expect(refusal.description.hasPrefix("\(options.words[0]): ") && refusal.description.contains(clue))
+        #expect(refusal.description.hasPrefix("\(options.unwrapped[0]): ") && refusal.description.contains(clue))
         #expect(refusal.code == .usage)
     }
 }

@@ -14,7 +14,7 @@ extension EndToEndTests {
                 broken = node
                 await site.server.withCluster { $0.setPodNetwork(node: node, works: false) }
             }
-            #expect(site.serviced == [broken])
+            #expect(site.maintainedNodes == [broken])
             #expect(await site.cordoned() == [broken])
             try await site.run("status", exits: nil).prints(broken, "plugin")
             return (broken, result)
@@ -27,7 +27,7 @@ extension EndToEndTests {
                 #expect(await site.pods(on: node).isEmpty)
                 await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
                 try await site.run("resume").omits("not proven")
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -48,7 +48,7 @@ extension EndToEndTests {
                     result.says("no right to create it")
                     await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
                     try await site.run("resume")
-                    await site.expectServiced()
+                    await site.expectMaintained()
                 }
             }
         }

@@ -15,13 +15,13 @@ extension EndToEndTests {
         func `a webhook's no is waited out, whatever its code`(code: Int) async throws {
             try await SSHClusterFixture.planned { site in
                 let veto = FakeAPIFaults.WebhookDenial(code: code, message: "a checkout is going on")
-                await site.server.withCluster { $0.faults.vetoes["cart"] = veto }
-                let result = try await site.meddle(with: run, at: "a checkout is going on") { line in
+                await site.server.withCluster { $0.faults.evictionDenials["cart"] = veto }
+                let result = try await site.intervene(with: run, at: "a checkout is going on") { line in
                     #expect(line.contains("must wait"), "\(line)")
-                    await site.server.withCluster { $0.faults.vetoes["cart"] = nil }
+                    await site.server.withCluster { $0.faults.evictionDenials["cart"] = nil }
                 }
                 result.says(" is gone")
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -33,13 +33,13 @@ extension EndToEndTests {
                 }
                 // The budget keeps every pod, as CloudNativePG's for a primary does.
                 await budget(["selector": ["matchLabels": FakeAPIJSONValue(primary)], "maxUnavailable": 0])
-                await site.server.withCluster { _ = $0.settle() }
+                await site.server.withCluster { _ = $0.advanceUntilIdle() }
                 try await site.plan()
                 try await site.follow(run) { line in
                     if line.contains("must wait") { await budget(["maxUnavailable": 1]) }
                     if line.contains("drained") { await budget(["maxUnavailable": 0]) }
                 }
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -88,7 +88,7 @@ extension EndToEndTests {
                 }
                 result.says("extra-1 has joined the cluster", "extra-2 has joined the cluster")
                 #expect(sizes.isEmpty)
-                await site.expectServiced()
+                await site.expectMaintained()
                 let left = await site.nodes().flatMap { $0.at("metadata.annotations").stringMembers.map(\.key) }
                 #expect(left.allSatisfy { !$0.contains("scale-down") && !$0.contains("evenkeel") }, "\(left)")
             }
@@ -97,21 +97,21 @@ extension EndToEndTests {
         // MARK: Colleagues
 
         /// Without one or two nodes there is room for two replicas that stand apart, and not for three.
-        private func withRoom(_ body: (SSHClusterFixture) async throws -> Void) async throws {
+        private func withSpareCapacity(_ body: (SSHClusterFixture) async throws -> Void) async throws {
             try await SSHClusterFixture.with { site in
                 for workload in ["shop/deployments/web", "shop/deployments/cart", "data/statefulsets/postgres"] {
                     await site.send("PATCH", "/apis/apps/v1/namespaces/\(workload)", ["spec": ["replicas": 2]])
                 }
-                await site.server.withCluster { _ = $0.settle() }
+                await site.server.withCluster { _ = $0.advanceUntilIdle() }
                 try await site.plan()
                 try await body(site)
             }
         }
 
         @Test func `later nodes that colleagues delete or cordon are passed by and named`() async throws {
-            try await withRoom { site in
+            try await withSpareCapacity { site in
                 var later: [String] = []
-                let result = try await site.meddle(with: run, at: ": cordoned") { line in
+                let result = try await site.intervene(with: run, at: ": cordoned") { line in
                     later = SSHClusterFixture.workers.filter { !line.contains($0) }
                     await site.cordon(later[0])
                     await site.delete(later[1])
@@ -119,18 +119,18 @@ extension EndToEndTests {
                 let kept = try #require(later.first)
                 result.prints("\(kept) (was cordoned by somebody else meanwhile")
                 #expect(await site.cordoned() == [kept])
-                #expect(site.serviced.count == 2 && !site.serviced.contains(kept))
+                #expect(site.maintainedNodes.count == 2 && !site.maintainedNodes.contains(kept))
                 try await site.run("resume --require-all", exits: 1).says("has come to its end")
             }
         }
 
         @Test func `a node that is deleted right before its cordon is passed by and named`() async throws {
-            try await withRoom { site in
+            try await withSpareCapacity { site in
                 let waves = try FakeAPIJSONValue(parsing: site.scratch.text("plan.json")).at("waves.nodes")
                 let first = try #require(waves.items.first?.strings.first)
-                try await site.meddle(with: run, at: "checked on the live cluster") { _ in await site.delete(first) }
+                try await site.intervene(with: run, at: "checked on the live cluster") { _ in await site.delete(first) }
                     .says("\(first): skipped: is no longer in the cluster")
-                #expect(site.serviced == SSHClusterFixture.workers.filter { $0 != first })
+                #expect(site.maintainedNodes == SSHClusterFixture.workers.filter { $0 != first })
                 try await site.run("resume", exits: 1).says("has come to its end")
             }
         }
@@ -146,11 +146,11 @@ extension EndToEndTests {
                     if theirs.isEmpty, line.contains(": cordoned") {
                         theirs = SSHClusterFixture.workers.filter { !line.contains($0) }.suffix(1)
                     }
-                    await site.setKubelet("v1.36.2", on: site.serviced + theirs)
+                    await site.setKubelet("v1.36.2", on: site.maintainedNodes + theirs)
                 }
                 let passed = try #require(theirs.first)
                 result.says("\(passed): skipped: is at v1.36.2 already")
-                await site.expectServiced(SSHClusterFixture.workers.filter { $0 != passed })
+                await site.expectMaintained(SSHClusterFixture.workers.filter { $0 != passed })
                 try await site.run("resume", exits: 1).says("has come to its end")
             }
         }
@@ -167,10 +167,10 @@ extension EndToEndTests {
                 try site.scratch.replace("steps:", with: more, in: "count.yaml")
                 try await site.plan()
                 let others = ["worker-1", "worker-3", "worker-4"]
-                try await site.meddle(with: run, at: ": cordoned") { _ in
+                try await site.intervene(with: run, at: ": cordoned") { _ in
                     #expect(site.scratch.lines("fetched").sorted() == others)
                 }
-                #expect(site.serviced == others)
+                #expect(site.maintainedNodes == others)
                 let plan = try await site.run("plan maintenance \(SSHClusterFixture.selection) --only-needed")
                 #expect(!plan.says("nothing is to be done on worker-2").output.contains("worker-2 "), plan.transcript)
             }

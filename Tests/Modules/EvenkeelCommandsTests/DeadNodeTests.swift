@@ -15,7 +15,7 @@ extension EndToEndTests {
             var cluster = SSHClusterFixture.cluster(now: SSHClusterFixture.now + .seconds(-400))
             // Each kubelet has reported once.
             cluster.advance(to: cluster.now + .seconds(330))
-            try await APIOnlyFixture.with(cluster: cluster.losing("worker-1")) { site in
+            try await APIOnlyFixture.with(cluster: cluster.withUnreachableNode("worker-1")) { site in
                 let pods = await site.pods(on: "worker-1")
                 try #require(!pods.isEmpty)
                 try await body(site, pods)
@@ -74,10 +74,10 @@ extension EndToEndTests {
         }
 
         /// No way leads to the address of everybody.
-        private static let silent = "255.255.255.255"
+        private static let unreachableAddress = "255.255.255.255"
 
         /// Writes settings by which the machine of `worker-1` is at this host.
-        private func place(at host: String, _ site: APIOnlyFixture) async throws {
+        private func setSSHHost(at host: String, _ site: APIOnlyFixture) async throws {
             try await site.shell("touch known_hosts; test -e id || ssh-keygen -q -t ed25519 -N '' -f id")
             let login = "ssh: {knownHosts: known_hosts, identity: id, user: ops, port: 9}\n"
             try site.scratch.write(login, to: "evenkeel.yaml")
@@ -89,18 +89,18 @@ extension EndToEndTests {
                 let drain = #"drain worker-1 --off-check 'test "$NODE" = worker-1'"#
                 // Nothing listens on port 9 of 127.0.78.1, and a refusal comes from a machine that runs.
                 for host in ["127.0.78.1", "no-such-host.invalid"] {
-                    try await place(at: host, site)
+                    try await setSSHHost(at: host, site)
                     try await site.run(drain, exits: 1).says("is not proven off")
                     #expect(await site.writes().isEmpty, "\(host)")
                 }
-                try await place(at: Self.silent, site)
+                try await setSSHHost(at: Self.unreachableAddress, site)
                 try await site.run(drain)
             }
         }
 
         @Test func `evenkeel maintain frees the pods of a dead machine by itself`() async throws {
             try await withDeadNode { site, _ in
-                try await place(at: Self.silent, site)
+                try await setSSHHost(at: Self.unreachableAddress, site)
                 try site.configure(#"deadMachines: {offCheck: 'test "$NODE" = worker-1', after: 1s}"#)
                 try site.configure(#"hooks: [{on: [blocked], command: "cat >> told"}]"#)
                 try await site.run("maintain --once")
@@ -112,7 +112,7 @@ extension EndToEndTests {
 
         @Test func `the agent frees the pods of a dead machine too`() async throws {
             try await withDeadNode { site, _ in
-                try await place(at: Self.silent, site)
+                try await setSSHHost(at: Self.unreachableAddress, site)
                 try site.configure(#"deadMachines: {offCheck: 'test "$NODE" = worker-1', after: 1s}"#)
                 try site.configure("orders: {from: orders, signers: signers}")
                 try await site.run("agent --once")
@@ -122,12 +122,12 @@ extension EndToEndTests {
 
         @Test func `a new pod knows how many nodes were freed today`() async throws {
             try await withDeadNode { site, _ in
-                try await place(at: Self.silent, site)
+                try await setSSHHost(at: Self.unreachableAddress, site)
                 try site.configure("deadMachines: {offCheck: 'true', after: 1s}")
                 var pod = site.tool
                 pod.variables["KUBERNETES_SERVICE_HOST"] = "127.0.0.1"
-                try await pod.run("maintain --once --state-dir first".words).says("worker-1 is off")
-                try await pod.run("maintain --once --state-dir second".words).ends(.exited(0))
+                try await pod.run("maintain --once --state-dir first".unwrapped).says("worker-1 is off")
+                try await pod.run("maintain --once --state-dir second".unwrapped).ends(.exited(0))
                 #expect(try site.scratch.text("second/maintenance/machines.json").contains(#""node":"worker-1""#))
             }
         }

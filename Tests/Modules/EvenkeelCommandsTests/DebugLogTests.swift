@@ -57,7 +57,7 @@ extension EndToEndTests {
 
         @Test func `a dropped error is logged with its file and line`() async throws {
             try await ScratchFolder.with { scratch in
-                try await EvenkeelProcess(folder: scratch.folder).run("status --log-file debug.log".words).omits(
+                try await EvenkeelProcess(folder: scratch.folder).run("status --log-file debug.log".unwrapped).omits(
                     "dropped"
                 )
                 scratch.expectLogEntry("error dropped at=", ".swift:", "No such file or directory")
@@ -99,7 +99,7 @@ extension EndToEndTests {
             let script = """
                 echo "hunter2-output $TOKEN" >&2 # hunter2-script
                 test -e "$SERVICED.failed" || { touch "$SERVICED.failed"; exit 3; }
-                \(SSHClusterFixture.counting)
+                \(SSHClusterFixture.countingScript)
                 """
             let answer: TestWebServer.ResponseScript = { asked in
                 if asked.path.contains("/hook/") { return .text("hunter2-response", status: 500) }
@@ -127,7 +127,7 @@ extension EndToEndTests {
                     try await Self.requiringToken("hunter2-bearer", site) {
                         try await site.run("run plan.json --input-file secrets --log-file debug.log")
                     }
-                    #expect(web.asked.contains { $0.body.contains("hunter2-body") })
+                    #expect(web.requests.contains { $0.body.contains("hunter2-body") })
                     let server = "server=127.0.0.1:\(web.port)"
                     site.scratch.expectLogEntry("hook request method=POST \(server) status=500")
                     site.scratch.expectLogEntry("probe request method=GET \(server) status=200")

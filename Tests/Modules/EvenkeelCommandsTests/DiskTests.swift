@@ -23,7 +23,7 @@ extension EndToEndTests {
         }
 
         @Test(.enabled(if: canMount), arguments: TestThoroughness.cases(1, among: DiskFault.allCases))
-        func `The disk is full or read-only`(trouble: DiskFault) async throws {
+        func `The disk is full or read-only`(fault: DiskFault) async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await LoopbackDisk.with(site.scratch, at: "state") { disk in
                     var shown: [String] = []
@@ -32,11 +32,11 @@ extension EndToEndTests {
                         if !isBroken, line.contains("worker-") { shown.append(line) }
                         guard !isBroken, line.contains("drained") else { return false }
                         isBroken = true
-                        try await disk.suffer(trouble)
+                        try await disk.inject(fault)
                         return false
                     }
                     let last = try #require(failed.errorLines.last)
-                    switch trouble {
+                    switch fault {
                     // The reserve beside the journal takes what is still to be said: the run ends or halts, as others do.
                     case .full: #expect([.exited(0), .exited(4)].contains(failed.status), "\(failed.errors)")
                     case .readOnly:
@@ -52,8 +52,8 @@ extension EndToEndTests {
                     try await disk.recover()
                     // What was said to have happened is there, to the last line.
                     let run = try #require(try await site.status().at("run").string)
-                    let story = try await site.run("history show \(run)")
-                    for line in shown { story.prints(line.split(separator: " ").suffix(2).joined(separator: " ")) }
+                    let history = try await site.run("history show \(run)")
+                    for line in shown { history.prints(line.split(separator: " ").suffix(2).joined(separator: " ")) }
                     if failed.status != .exited(0) { try await site.run("resume") }
                     await site.expectDoneOnce()
                 }
@@ -64,9 +64,9 @@ extension EndToEndTests {
         func `a state folder that cannot be written is refused before anything is done`() async throws {
             try await SSHClusterFixture.planned { site in
                 try await LoopbackDisk.with(site.scratch, at: "state") { disk in
-                    try await disk.suffer(.readOnly)
+                    try await disk.inject(.readOnly)
                     try await site.run("run plan.json --quiet", exits: 1).complains("/state")
-                    await site.expectServiced([])
+                    await site.expectMaintained([])
                     try await disk.recover()
                     try await site.finish("run plan.json")
                 }
@@ -97,8 +97,8 @@ private struct LoopbackDisk {
 
     private func mount() async throws { try await shell("mount -o loop,errors=remount-ro disk.img \"$0\"") }
 
-    func suffer(_ trouble: EndToEndTests.DiskTests.DiskFault) async throws {
-        switch trouble {
+    func inject(_ fault: EndToEndTests.DiskTests.DiskFault) async throws {
+        switch fault {
         case .full: try await shell("dd if=/dev/zero of=\"$0/others\" bs=4k status=none 2>/dev/null || true")
         // What an unreadable block does: the kernel takes it for one.
         case .readOnly:

@@ -75,7 +75,7 @@ import Testing
         """
 
     /// What has happened at the site when a reader types a line that begins so.
-    private static let stories: KeyValuePairs = [
+    private static let setupScripts: KeyValuePairs = [
         // A plan that a page shows first has needed the file.
         "evenkeel init": "rm -f evenkeel.yaml",
         "evenkeel pause": begin,
@@ -105,7 +105,7 @@ import Testing
     ]
 
     /// What a test cannot have as the page has it.
-    private static let otherwise: KeyValuePairs = [
+    private static let replacements: KeyValuePairs = [
         "/etc/evenkeel/": "",
         // Other tests use these folders of this machine.
         " /run/evenkeel-locks /var/tmp/evenkeel /var/lib/evenkeel": "",
@@ -131,7 +131,7 @@ import Testing
     private static let endless = ["evenkeel watch", "evenkeel board", "evenkeel agent --config", "evenkeel maintain"]
 
     /// Lines that begin at a site of their own, as what the page had them do before stands in their way.
-    private static let apart = [
+    private static let needNewCluster = [
         "evenkeel run --", "evenkeel drain worker-7 --off-check", "evenkeel run plan.json --powered-off",
         "evenkeel copy-node-metadata worker-7 ",
     ]
@@ -140,7 +140,7 @@ import Testing
     private static func parts(of page: MarkdownPage) -> [[CommandLineText]] {
         let code = page.lines.filter { $0.kind == .code }.map { (place: "\(page.path):\($0.number)", text: $0.text) }
         return CommandLineText.all(in: code).reduce(into: [[]]) { parts, line in
-            let isOther = apart.contains { line.text.hasPrefix($0) }
+            let isOther = needNewCluster.contains { line.text.hasPrefix($0) }
             if isOther { parts.append([]) }
             parts[parts.count - 1].append(line)
         }.filter { !$0.isEmpty }
@@ -157,7 +157,7 @@ import Testing
 
     private static func type(_ line: CommandLineText, at site: HandbookFixture) async throws {
         let typed = line.text.replacing(/\ +#\ .*$/, with: "")
-        let text = otherwise.reduce(typed) { $0.replacing($1.key, with: $1.value) }
+        let text = replacements.reduce(typed) { $0.replacing($1.key, with: $1.value) }
         do {
             try await prepare(text, at: site)
         } catch {
@@ -172,7 +172,7 @@ import Testing
         if !text.hasPrefix("evenkeel init") { try await provide("evenkeel.yaml", at: site) }
         for (name, _) in files where reads(text, name) { try await provide(name, at: site) }
         if text.contains("--trial") || text.hasPrefix("evenkeel run --") { await site.serve(old) }
-        if let story = stories.first(where: { text.hasPrefix($0.key) }) { try await site.shell(story.value) }
+        if let setup = setupScripts.first(where: { text.hasPrefix($0.key) }) { try await site.shell(setup.value) }
         if text.hasPrefix("evenkeel run --") { await site.serve(new, as: old) }
     }
 

@@ -14,7 +14,7 @@ struct DocumentedCommandTests {
         // one with the most options, and all of them in `make conformance`.
         var taken: Set<String> = []
         for line in lines.sorted(by: { $0.options.count > $1.options.count }) {
-            guard taken.insert(TestThoroughness.isWanted ? line.text : line.command).inserted else { continue }
+            guard taken.insert(TestThoroughness.isEnabled ? line.text : line.command).inserted else { continue }
             do {
                 _ = try Evenkeel.parseAsRoot(Array(line.words.dropFirst()))
             } catch  where Evenkeel.exitCode(for: error).isSuccess {

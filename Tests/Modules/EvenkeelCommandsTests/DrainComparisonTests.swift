@@ -26,9 +26,9 @@ extension EndToEndTests {
                 cluster.create(.deployment("shop", name, replicas: 5, pod: FakePodTemplate(cpu: "10m", memory: "16Mi")))
                 cluster.create(.budget("shop", name, maxUnavailable: 1))
             }
-            cluster.settle()
+            cluster.advanceUntilIdle()
             for number in 1...4 { cluster.create(.node(name: "spare-\(number)", zone: "b")) }
-            cluster.settle()
+            cluster.advanceUntilIdle()
             return cluster
         }
 
@@ -54,7 +54,7 @@ extension EndToEndTests {
                 let home = site.scratch.folder
                 let kubectl = EvenkeelProcess(folder: home, variables: ["HOME": home], program: kubectlPath)
                 let options = "--kubeconfig kubeconfig --ignore-daemonsets --delete-emptydir-data"
-                try await kubectl.run("drain \(Self.node) \(options)".words).ends(.exited(0))
+                try await kubectl.run("drain \(Self.node) \(options)".unwrapped).ends(.exited(0))
             }
             print("evenkeel: \(ours); kubectl: \(theirs)")
             #expect(ours.time <= theirs.time)

@@ -48,7 +48,7 @@ extension EndToEndTests {
                 #expect(work.at("runs.purpose") == ["drain worker-2"])
                 #expect(work.at("nodes.node") == ["worker-2", "worker-3"])
                 #expect(work.at("nodes.services") == [1, 0])
-                #expect(work.at("nodes.secondsOutOfService").items.allSatisfy { (0.01..<600).contains($0.figure) })
+                #expect(work.at("nodes.secondsOutOfService").items.allSatisfy { (0.01..<600).contains($0.doubleOrNaN) })
             }
         }
 

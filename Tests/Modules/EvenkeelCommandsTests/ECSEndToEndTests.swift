@@ -23,14 +23,14 @@ extension EndToEndTests {
 
         private func site(_ body: (ScratchFolder, FakeECS) async throws -> Void) async throws {
             let begin = SSHClusterFixture.now
-            let practice = FakeECS(at: begin, hosts: Self.hosts, services: Self.services)
-            let ready = practice.world.withLock { $0.now }
+            let ecs = FakeECS(at: begin, hosts: Self.hosts, services: Self.services)
+            let ready = ecs.state.withLock { $0.now }
             let service: TestWebServer.ResponseScript = { asked in
-                _ = practice.pass(
+                _ = ecs.pass(
                     to: ready + .milliseconds((SSHClusterFixture.now.milliseconds - begin.milliseconds) * Self.speed)
                 )
                 let headers = Dictionary(asked.headers.map { ($0.name, $0.value) }, uniquingKeysWith: { $1 })
-                let answer = try? practice.answer(asked.data, headers: headers)
+                let answer = try? ecs.answer(asked.data, headers: headers)
                 return .text(String(decoding: answer?.body ?? Data(), as: UTF8.self), status: answer?.status ?? 500)
             }
             try await ScratchFolder.with { scratch in
@@ -38,7 +38,7 @@ extension EndToEndTests {
                 try await TestSSHServer.with(scratch, addresses: addresses) { sshd in
                     try await TestWebServer.serve(service) { web in
                         try write(scratch, sshd: sshd.port, web: web.port)
-                        try await body(scratch, practice)
+                        try await body(scratch, ecs)
                     }
                 }
             }
@@ -61,13 +61,13 @@ extension EndToEndTests {
                 for pause in 3 5 7; do timeout --signal KILL $pause "$0" resume; done
                 "$0" resume || true
                 """
-            try await site { scratch, practice in
+            try await site { scratch, ecs in
                 let run = try await scratch.shell(script)
                 #expect(scratch.lines("serviced").sorted() == ["i-1", "i-2", "i-3"], run.transcript)
-                practice.world.withLock { world in
+                ecs.state.withLock { world in
                     #expect(world.hosts.allSatisfy { $0.status == "ACTIVE" && $0.attributes.count == 1 })
                     #expect(world.tags.isEmpty)
-                    #expect(world.services.allSatisfy { $0.isDaemon || $0.fewest == $0.desired })
+                    #expect(world.services.allSatisfy { $0.isDaemon || $0.minHealthySeen == $0.desired })
                 }
                 try await scratch.run("report", exits: nil).prints("3 of 3 nodes done")
             }

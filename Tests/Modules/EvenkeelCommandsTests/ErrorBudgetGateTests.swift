@@ -16,7 +16,7 @@ struct ErrorBudgetGateTests {
     /// A run that began half an hour ago and saw shop/web without a pod for so long.
     private static func obstacle(
         down seconds: Int,
-        below limit: Double = GateSettings.fastestBurn,
+        below limit: Double = GateSettings.defaultMaxBurnRate,
         workload: String = "shop/web"
     ) async throws -> String? {
         try await ScratchFolder.with { scratch in

@@ -14,7 +14,7 @@ extension EndToEndTests {
                 let labels = ["node-role.kubernetes.io/control-plane": ""]
                 cluster.create(.node(name: "cp-\(index + 1)", labels: labels, address: address))
             }
-            try await APIOnlyFixture.with(cluster: cluster.losing("cp-3")) { site in
+            try await APIOnlyFixture.with(cluster: cluster.withUnreachableNode("cp-3")) { site in
                 try await LocalEtcdCluster.with(site.scratch) { try await body(site, $0) }
             }
         }

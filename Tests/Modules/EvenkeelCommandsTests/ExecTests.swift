@@ -21,7 +21,7 @@ extension EndToEndTests {
             var jump: String { "\(NSUserName())@127.0.79.1:\(port)" }
         }
 
-        private func withRack(_ body: (SSHHostsFixture) async throws -> Void) async throws {
+        private func withHosts(_ body: (SSHHostsFixture) async throws -> Void) async throws {
             try await ScratchFolder.with { scratch in
                 try scratch.write("# the rack\n\n" + Self.addresses.joined(separator: "\n") + "\n", to: "hosts")
                 try await TestSSHServer.with(scratch, addresses: Self.addresses) {
@@ -36,30 +36,37 @@ extension EndToEndTests {
         }
 
         @Test func `a command runs once on every address, with its input and the address as a prefix`() async throws {
-            try await withRack { rack in
-                let script = "echo out; echo err >&2; echo x >>\(rack.scratch.path("count"))"
-                let result = try await rack.run("\(rack.exec) -- '\(script)'")
+            try await withHosts { machines in
+                let script = "echo out; echo err >&2; echo x >>\(machines.scratch.path("count"))"
+                let result = try await machines.run("\(machines.exec) -- '\(script)'")
                 #expect(result.output == everywhere("out") && result.errors == everywhere("err"), result.transcript)
-                #expect(rack.scratch.lines("count").count == 3)
-                try await rack.run("exec --hosts-file - \(rack.login) -- 'echo hi'", input: "127.0.79.2\n127.0.79.2\n")
-                    .prints(exactly: "127.0.79.2: hi\n")
-                try await rack.run("\(rack.exec) --stdin - -- cat", input: "a\nb\n")
+                #expect(machines.scratch.lines("count").count == 3)
+                try await machines.run(
+                    "exec --hosts-file - \(machines.login) -- 'echo hi'",
+                    input: "127.0.79.2\n127.0.79.2\n"
+                )
+                .prints(exactly: "127.0.79.2: hi\n")
+                try await machines.run("\(machines.exec) --stdin - -- cat", input: "a\nb\n")
                     .prints(exactly: everywhere("a", "b"))
-                try rack.scratch.write("echo \"$1\"\n", to: "script")
-                try await rack.run("\(rack.exec) --stdin script -- 'sh -s hi'").prints(exactly: everywhere("hi"))
-                try await rack.run("\(rack.exec) --jump \(rack.jump) -- 'echo hi'").prints(exactly: everywhere("hi"))
+                try machines.scratch.write("echo \"$1\"\n", to: "script")
+                try await machines.run("\(machines.exec) --stdin script -- 'sh -s hi'").prints(
+                    exactly: everywhere("hi")
+                )
+                try await machines.run("\(machines.exec) --jump \(machines.jump) -- 'echo hi'").prints(
+                    exactly: everywhere("hi")
+                )
             }
         }
 
         @Test func `facts are a table, and JSON has every machine, also those that cannot be reached`() async throws {
-            try await withRack { rack in
-                let facts = "facts --hosts-file hosts \(rack.login)"
-                let rows = try await rack.run(facts).output.split(separator: "\n")
+            try await withHosts { machines in
+                let facts = "facts --hosts-file hosts \(machines.login)"
+                let rows = try await machines.run(facts).output.split(separator: "\n")
                 #expect(rows.map { String($0.prefix { $0 != " " }) } == ["NODE"] + Self.addresses)
 
                 let hosts = ["127.0.79.1", "127.0.79.99"]
-                try rack.scratch.write(hosts.joined(separator: "\n") + "\n", to: "hosts")
-                let asked = try await rack.run("\(facts) --output json", exits: 1)
+                try machines.scratch.write(hosts.joined(separator: "\n") + "\n", to: "hosts")
+                let asked = try await machines.run("\(facts) --output json", exits: 1)
                 #expect(asked.errorLines.last == "evenkeel: 1 of 2 failed")
                 try #require(try asked.json.at("node").strings == hosts)
                 let (found, lost) = (try asked.json.items[0].at("facts"), try asked.json.items[1])
@@ -67,8 +74,8 @@ extension EndToEndTests {
                 #expect(found.at("disks.path").strings.contains("/"))
                 #expect(lost.at("facts").isNull && lost.at("error").string?.isEmpty == false)
 
-                try await rack.run("\(rack.exec) -- true", exits: 1).says("evenkeel: 1 of 2 failed")
-                let ran = try await rack.run("\(rack.exec) --output json -- 'exit 3'", exits: 1)
+                try await machines.run("\(machines.exec) -- true", exits: 1).says("evenkeel: 1 of 2 failed")
+                let ran = try await machines.run("\(machines.exec) --output json -- 'exit 3'", exits: 1)
                 #expect(ran.errorLines.last == "evenkeel: 2 of 2 failed")
                 #expect(try ran.json.at("node").strings == hosts)
                 #expect(try ran.json.at("exitStatus") == [3, .null])
@@ -77,14 +84,14 @@ extension EndToEndTests {
         }
 
         @Test func `a command that outlives its time is given up, and Ctrl-C says what it broke off`() async throws {
-            try await withRack { rack in
-                try await rack.run("\(rack.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
+            try await withHosts { machines in
+                try await machines.run("\(machines.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
                     .says("evenkeel: 3 of 3 failed")
                 // Only the first machine ends.
                 let script =
-                    "echo out; echo err >&2; mkdir \(rack.scratch.path("first")) && exit; exec tail -f /dev/null"
-                let words = "\(rack.exec) --parallel 1 -- '\(script)'".words
-                let result = try await rack.tool.run(words, with: .interrupt) { $0.hasSuffix(": err") }
+                    "echo out; echo err >&2; mkdir \(machines.scratch.path("first")) && exit; exec tail -f /dev/null"
+                let words = "\(machines.exec) --parallel 1 -- '\(script)'".unwrapped
+                let result = try await machines.tool.run(words, with: .interrupt) { $0.hasSuffix(": err") }
                 result.ends(.exited(130)).prints(exactly: "127.0.79.1: out\n")
                 let last = "evenkeel: interrupted on 2 of 3 machines: a command that has begun may continue there\n"
                 #expect(result.errors.hasSuffix(last), result.transcript)
@@ -92,47 +99,49 @@ extension EndToEndTests {
         }
 
         @Test func `new servers are trusted only on request, and held to their key from then on`() async throws {
-            try await withRack { rack in
-                let (strict, accepting) = ("\(rack.exec) -- true", "\(rack.exec) --accept-new-host-keys -- true")
-                try rack.scratch.write("", to: "known_hosts")
-                try await rack.run(strict, exits: 1).says("unknown host key")
-                try await rack.run(accepting)
-                #expect(rack.scratch.lines("known_hosts").count == 3)
-                try await rack.run(strict)
+            try await withHosts { machines in
+                let (strict, accepting) = (
+                    "\(machines.exec) -- true", "\(machines.exec) --accept-new-host-keys -- true"
+                )
+                try machines.scratch.write("", to: "known_hosts")
+                try await machines.run(strict, exits: 1).says("unknown host key")
+                try await machines.run(accepting)
+                #expect(machines.scratch.lines("known_hosts").count == 3)
+                try await machines.run(strict)
                 // Another key under the same names, as after a new installation, or with somebody in between.
-                let stranger = try rack.scratch.text("stranger_key.pub").split(separator: " ")[1]
-                try rack.scratch.replace(/AAAA\S+/, with: String(stranger), in: "known_hosts")
-                #expect(try await rack.run(accepting, exits: 1).errors.ranges(of: "SHA256:").count > 1)
-                #expect(rack.scratch.lines("known_hosts").count == 3)
+                let stranger = try machines.scratch.text("stranger_key.pub").split(separator: " ")[1]
+                try machines.scratch.replace(/AAAA\S+/, with: String(stranger), in: "known_hosts")
+                #expect(try await machines.run(accepting, exits: 1).errors.ranges(of: "SHA256:").count > 1)
+                #expect(machines.scratch.lines("known_hosts").count == 3)
             }
         }
 
         @Test func `an encrypted key that nobody can be asked about is one clear line`() async throws {
-            try await withRack { rack in
-                try await rack.shell("ssh-keygen -q -p -P '' -N 'open sesame' -f client_key")
-                try await rack.run("\(rack.exec) -- true", exits: 1).says("passphrase")
+            try await withHosts { machines in
+                try await machines.shell("ssh-keygen -q -p -P '' -N 'open sesame' -f client_key")
+                try await machines.run("\(machines.exec) -- true", exits: 1).says("passphrase")
             }
         }
 
         @Test func `the ssh configuration gives what nobody else does`() async throws {
-            try await withRack { rack in
+            try await withHosts { machines in
                 let config = """
                     Host m2
                       HostName 127.0.79.2
-                      ProxyJump \(rack.jump)
+                      ProxyJump \(machines.jump)
                     Host m1
                       HostName 127.0.79.1
                     Host *
                       User nobody-at-all
-                      Port \(rack.port)
-                      IdentityFile \(rack.scratch.path("client_key"))
-                      UserKnownHostsFile \(rack.scratch.path("known_hosts"))
+                      Port \(machines.port)
+                      IdentityFile \(machines.scratch.path("client_key"))
+                      UserKnownHostsFile \(machines.scratch.path("known_hosts"))
                       BindInterface lo
                     """
-                try rack.scratch.write(config, to: "ssh_config")
-                try rack.scratch.write("m1\nm2\n", to: "hosts")
-                try rack.configure("ssh: {config: ssh_config, user: \(NSUserName())}")
-                let result = try await rack.run("exec --hosts-file hosts --output json -- 'echo hi'")
+                try machines.scratch.write(config, to: "ssh_config")
+                try machines.scratch.write("m1\nm2\n", to: "hosts")
+                try machines.configure("ssh: {config: ssh_config, user: \(NSUserName())}")
+                let result = try await machines.run("exec --hosts-file hosts --output json -- 'echo hi'")
                 #expect(try result.json.at("node") == ["m1", "m2"])
                 #expect(result.errors.ranges(of: "bindinterface is not supported").count == 1)
             }

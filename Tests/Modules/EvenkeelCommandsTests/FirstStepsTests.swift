@@ -25,9 +25,9 @@ struct FirstStepsTests {
 
     @Test func `the doctor finds nothing where all is well, and names what is broken with a fix`() async throws {
         try await APIOnlyFixture.with { site in
-            let bill = try await site.run("doctor --output json").json
-            #expect(bill.at("nodes") == 5 && bill.at("checksPassed").figure > 0)
-            #expect(!bill.at("findings.severity").strings.contains("broken"))
+            let report = try await site.run("doctor --output json").json
+            #expect(report.at("nodes") == 5 && report.at("checksPassed").doubleOrNaN > 0)
+            #expect(!report.at("findings.severity").strings.contains("broken"))
             #expect(await site.writes().isEmpty)
             await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 0]])
             await site.server.withCluster { $0.setReady(node: "worker-5", false) }

@@ -31,7 +31,7 @@ extension EndToEndTests {
                 let obstacle = try await Self.obstacle(.http("\(server.url)/healthz"))
                 #expect((obstacle == nil) == isOpen, "\(obstacle ?? "")")
                 if !isOpen { #expect(obstacle?.contains("answers \(status)") == true, "\(obstacle ?? "")") }
-                #expect(server.asked.first?.path == "/healthz")
+                #expect(server.requests.first?.path == "/healthz")
             }
         }
 
@@ -76,7 +76,7 @@ extension EndToEndTests {
                 let obstacle = try await Self.obstacle(gate)
                 #expect((obstacle == nil) == (answer.clue == nil), "\(obstacle ?? "")")
                 if let clue = answer.clue { #expect(obstacle?.contains(clue) == true, "\(obstacle ?? "")") }
-                let line = server.asked.first?.path ?? ""
+                let line = server.requests.first?.path ?? ""
                 #expect(line.hasPrefix("/api/v1/query?query=sum(rate(http_5xx"), "\(line)")
                 // A plus sign would be read as a space.
                 #expect(line.contains("%2B"), "\(line)")
@@ -86,7 +86,7 @@ extension EndToEndTests {
         private static let halted = RunEvent.halted(reason: "no \"room\"")
 
         /// Tells a hook of these events, and answers the notes that it leaves for people.
-        private func tell(
+        private func notify(
             _ hook: HookSettings,
             _ events: RunEvent...,
             time: AutoAdvancingClock = AutoAdvancingClock(longest: .seconds(15))
@@ -96,7 +96,7 @@ extension EndToEndTests {
             let notes = Mutex<[String]>([])
             let hooks = HookRunner([hook], run: run, time: time) { note in notes.withLock { $0.append(note) } }
             let value = try await hooks.during {
-                for event in events { hooks.tell(.event(event, at: now)) }
+                for event in events { hooks.handle(.event(event, at: now)) }
                 return 7
             }
             #expect(value == 7, "no hook costs the run its result")
@@ -106,11 +106,11 @@ extension EndToEndTests {
         @Test func `a webhook is told once more until it has understood, in JSON`() async throws {
             let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 500 : 204) }
             try await TestWebServer.serve(script) { server async throws in
-                let hook = HookSettings(moments: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
+                let hook = HookSettings(triggers: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
                 // Nobody asked to be told of the second.
-                #expect(try await tell(hook, Self.halted, .finished) == [])
-                #expect(server.asked.count == 2)
-                for request in server.asked {
+                #expect(try await notify(hook, Self.halted, .finished) == [])
+                #expect(server.requests.count == 2)
+                for request in server.requests {
                     #expect(request.method == "POST" && request.path == "/hook")
                     #expect(request.headers["content-type"] == ["application/json"])
                     #expect(request.body.contains(#""event" : "halted""#), "\(request)")
@@ -124,14 +124,14 @@ extension EndToEndTests {
             let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 503 : 200) }
             try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(
-                    moments: [.nodeFailed],
+                    triggers: [.nodeFailed],
                     target: .webhook("\(server.url)/chat"),
                     body: .object(["text": .text("{{cluster}}/{{node}}: {{reason}}"), "icon": .null])
                 )
-                let failed = RunEvent.nodeFailed(node: "n1", phase: .servicing, reason: "no \"room\"\n{{node}}")
-                #expect(try await tell(hook, failed) == [])
-                #expect(server.asked.count == 2)
-                for request in server.asked {
+                let failed = RunEvent.nodeFailed(node: "n1", phase: .inMaintenance, reason: "no \"room\"\n{{node}}")
+                #expect(try await notify(hook, failed) == [])
+                #expect(server.requests.count == 2)
+                for request in server.requests {
                     #expect(request.body.contains(#""text" : "shop/n1: no \"room\"\n{{node}}""#), "\(request)")
                     #expect(request.body.contains(#""icon" : null"#))
                 }
@@ -139,19 +139,19 @@ extension EndToEndTests {
         }
 
         @Test func `what a hook was not told by the end is named`() async throws {
-            let hook = HookSettings(moments: [.nodeFailed, .halted], target: .command("sleep 60"))
-            let failed = RunEvent.nodeFailed(node: "n1", phase: .servicing, reason: "exit 3")
-            let notes = try await tell(hook, failed, Self.halted, time: AutoAdvancingClock())
+            let hook = HookSettings(triggers: [.nodeFailed, .halted], target: .command("sleep 60"))
+            let failed = RunEvent.nodeFailed(node: "n1", phase: .inMaintenance, reason: "exit 3")
+            let notes = try await notify(hook, failed, Self.halted, time: AutoAdvancingClock())
             #expect(notes == ["evenkeel: a hook was not notified in time of nodeFailed (n1), halted"])
         }
 
         @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
             try await TestWebServer.serve { server in
                 server.answer(status: 500)
-                let hook = HookSettings(moments: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
-                let note = try await tell(hook, .finished).first ?? ""
+                let hook = HookSettings(triggers: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
+                let note = try await notify(hook, .finished).first ?? ""
                 #expect(note.contains("could not be notified of finished") && note.contains("answers 500"), "\(note)")
-                #expect(server.asked.count == 3)
+                #expect(server.requests.count == 3)
             }
         }
     }

@@ -81,13 +81,13 @@ struct HelpTests {
         #expect(lines.count > 25)
         for line in lines {
             let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
-            let command = DeprecatedCLINames.renewed(parts[0].split(separator: " ").map(String.init))
+            let command = DeprecatedCLINames.modernized(parts[0].split(separator: " ").map(String.init))
             let path = ["evenkeel"] + command
             let entry = try #require(Self.entries.first { $0.path == path }, "\(parts[0]) is gone")
             // Hidden ones are accepted too.
             let text = Evenkeel.helpMessage(for: entry.command, includeHidden: true, columns: 200)
             for option in parts.dropFirst().joined().split(separator: " ") where option.hasPrefix("-") {
-                let name = DeprecatedCLINames.renewed(command + [String(option).replacing("=", with: "")])[
+                let name = DeprecatedCLINames.modernized(command + [String(option).replacing("=", with: "")])[
                     command.count
                 ]
                 let pattern = try Regex("(^|[ ,/])\(NSRegularExpression.escapedPattern(for: name))([ ,/]|$)")

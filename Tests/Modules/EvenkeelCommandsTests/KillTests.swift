@@ -44,7 +44,7 @@ extension EndToEndTests {
                 try site.scratch.copy("kubeconfig", to: "working")
                 try site.scratch.replace(/127\.0\.0\.1:\d+/, with: "127.0.0.1:1", in: "kubeconfig")
                 for line in ["resume", "abort", "run plan.json"] {
-                    let waiting = try await site.tool.run(line.words, with: .terminate) {
+                    let waiting = try await site.tool.run(line.unwrapped, with: .terminate) {
                         $0.contains("waiting for the API")
                     }
                     waiting.ends(.signaled(15)).says("step \u{201C}count\u{201D} on worker-").says("connection refused")
@@ -68,7 +68,7 @@ extension EndToEndTests {
                     return true
                 }
                 killed.ends(.signaled(9))
-                try await site.meddle(with: "run plan.json", at: "continues run-") { _ in
+                try await site.intervene(with: "run plan.json", at: "continues run-") { _ in
                     #expect(site.scratch.lines("begun").count == 1)
                     try gate.open()
                 }
@@ -115,9 +115,11 @@ extension EndToEndTests {
             try await SSHClusterFixture.with { site in
                 await site.cordon(SSHClusterFixture.bystander)
                 let earlier = EvenkeelProcess(folder: site.scratch.folder, program: earlierProgram)
-                let planned = try await earlier.run("plan service \(SSHClusterFixture.selection) --output json".words)
+                let planned = try await earlier.run(
+                    "plan service \(SSHClusterFixture.selection) --output json".unwrapped
+                )
                 try site.scratch.write(planned.ends(.exited(0)).output, to: "plan.json")
-                let killed = try await earlier.run("run plan.json --verbose --state a".words) { $0.contains(text) }
+                let killed = try await earlier.run("run plan.json --verbose --state a".unwrapped) { $0.contains(text) }
                 killed.ends(.signaled(9))
                 await site.releaseLease()
                 try await site.finish("resume \(from)")

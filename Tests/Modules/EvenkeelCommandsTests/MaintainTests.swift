@@ -29,7 +29,7 @@ extension SSHClusterFixture {
     ) async throws -> EvenkeelProcess.CommandOutput {
         var tool = tool
         tool.variables = ["KUBERNETES_SERVICE_HOST": "127.0.0.1"]
-        return try await tool.run("\(line) --state-dir \(state)".words)
+        return try await tool.run("\(line) --state-dir \(state)".unwrapped)
     }
 }
 
@@ -97,7 +97,7 @@ extension EndToEndTests {
                 )
                 try site.maintainAlways()
                 try await site.run("maintain --once")
-                await site.expectServiced(["worker-1", "worker-3", "worker-4"])
+                await site.expectMaintained(["worker-1", "worker-3", "worker-4"])
                 #expect(try await site.status().at("state") == "finished")
                 #expect(try await site.lastOutcome() == "partlyDone" && site.hooks.contains("worker-2 was not done"))
             }
@@ -111,7 +111,7 @@ extension EndToEndTests {
                 )
                 try site.scratch.remove("state/evenkeel/practice/origin.json")
                 try await site.kill("resume", at: "waits for the maintenance window")
-                #expect(site.serviced.isEmpty)
+                #expect(site.maintainedNodes.isEmpty)
                 try await site.finish("resume --window 'daily 00:00-24:00'")
             }
         }
@@ -127,7 +127,7 @@ extension EndToEndTests {
                 try await site.run("pause").prints("is paused")
                 try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
                 try await site.run("maintain --once")
-                #expect(site.serviced.isEmpty && site.hooks.contains("it was paused by ops@"), "\(site.hooks)")
+                #expect(site.maintainedNodes.isEmpty && site.hooks.contains("it was paused by ops@"), "\(site.hooks)")
                 try await site.finish("resume --window 'daily 00:00-24:00'")
             }
         }

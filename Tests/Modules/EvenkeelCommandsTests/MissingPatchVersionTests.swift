@@ -11,7 +11,7 @@ struct MissingPatchVersionTests {
         var plan = HopPlanner(
             cluster: Cluster(nodes: []),
             policy: MaintenancePolicy(),
-            campaign: PlanRequest(purpose: .upgrade(to: try #require(Version(target)))),
+            request: PlanRequest(purpose: .upgrade(to: try #require(Version(target)))),
             createdAt: Instant(milliseconds: 0)
         ).plan()
         plan.waves = versions.map { Wave(number: 1, rounds: 1, nodes: [], moves: [], version: Version($0)) }
@@ -19,7 +19,7 @@ struct MissingPatchVersionTests {
     }
 
     /// The wanted version, those of the waves, and what the message ends with.
-    static let ways: [(target: String, versions: [String], end: String)] = [
+    static let upgradePaths: [(target: String, versions: [String], end: String)] = [
         (
             "1.36", ["1.34", "1.34", "1.35", "1.36"],
             "v1.36, v1.34, v1.35: it needs the patch too: write, for example, --to 1.36.1 --through 1.34.1 --through 1.35.1"
@@ -37,7 +37,7 @@ struct MissingPatchVersionTests {
         }
     }
 
-    @Test(arguments: ways)
+    @Test(arguments: upgradePaths)
     func `all missing patches are asked for at once`(target: String, versions: [String], end: String) async {
         let error = await #expect(throws: UserError.self) { try await check(plan(to: target, through: versions)) }
         #expect(error?.description.hasSuffix(end) == true)

@@ -20,14 +20,14 @@ extension EndToEndTests {
                 .node(name: "spare-1", zone: "b", address: "127.0.78.7"),
                 .deployment("shop", "model", replicas: 2, pod: FakePodTemplate(spec: spec)),
             ])
-            try await APIOnlyFixture.with(cluster: isDead ? cluster.losing("gpu-1") : cluster) { site in
+            try await APIOnlyFixture.with(cluster: isDead ? cluster.withUnreachableNode("gpu-1") : cluster) { site in
                 await site.annotate("gpu-1", ["example.com/owner": "vision"])
                 await site.annotate("gpu-1", ["projectcalico.org/IPv4Address": "127.0.78.6/24"])
                 try await body(site)
             }
         }
 
-        private func expectInheritance(_ name: String, zone: String, _ site: APIOnlyFixture) async {
+        private func expectMetadataCopied(_ name: String, zone: String, _ site: APIOnlyFixture) async {
             let node = await site.node(name)
             let (labels, annotations) = (node.at("metadata.labels"), node.at("metadata.annotations"))
             #expect(labels.at("pool") == "gpu" && labels.at("rack") == "r-7")
@@ -40,7 +40,7 @@ extension EndToEndTests {
 
         /// `spare-1` has all that `gpu-1` had, and that node is gone.
         private func expectReplaced(_ site: APIOnlyFixture) async {
-            await expectInheritance("spare-1", zone: "b", site)
+            await expectMetadataCopied("spare-1", zone: "b", site)
             #expect(await site.pods(on: "spare-1").count { $0.hasPrefix("model-") } == 2)
             #expect(await site.isDeleted("gpu-1"))
         }
@@ -65,9 +65,9 @@ extension EndToEndTests {
         @Test func `a run that dies amid the handover goes on, and by default the old node is kept`() async throws {
             try await withGPU { site in
                 try await site.savePlan("replace gpu-1 --with spare-1")
-                _ = try await site.tool.run(run.words) { $0.contains("spare-1 has its labels") }
+                _ = try await site.tool.run(run.unwrapped) { $0.contains("spare-1 has its labels") }
                 try await site.run(run)
-                await expectInheritance("spare-1", zone: "b", site)
+                await expectMetadataCopied("spare-1", zone: "b", site)
                 #expect(await site.cordoned() == ["gpu-1"])
                 #expect(await site.pods(on: "gpu-1").isEmpty)
             }
@@ -81,7 +81,7 @@ extension EndToEndTests {
                 await site.server.withCluster { _ = $0.create(.node(name: "gpu-1", address: "127.0.78.6")) }
                 try await site.run("copy-node-metadata gpu-1 --dry-run").prints("would get")
                 try await site.run("copy-node-metadata gpu-1")
-                await expectInheritance("gpu-1", zone: "a", site)
+                await expectMetadataCopied("gpu-1", zone: "a", site)
                 try await site.run("copy-node-metadata gpu-1").prints("already")
             }
         }
@@ -104,7 +104,7 @@ extension EndToEndTests {
                 let pod = try #require(await site.pods(on: "gpu-1").first)
                 await site.hold(pod)
                 try await site.savePlan("replace gpu-1 --with spare-1")
-                let killed = try await site.tool.run("\(run) --powered-off gpu-1 --verbose".words) { line in
+                let killed = try await site.tool.run("\(run) --powered-off gpu-1 --verbose".unwrapped) { line in
                     guard line.contains("gpu-1: cordoned") else { return false }
                     while await !site.isOutOfService("gpu-1") { try await Task.sleep(for: .milliseconds(5)) }
                     return true

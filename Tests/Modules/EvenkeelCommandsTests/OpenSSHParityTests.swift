@@ -11,7 +11,7 @@ extension EndToEndTests {
 
         private static let first = "Host b1\n HostName 127.0.81.1\n"
         private static let connect = "bash FOLDER/connect %h %p"
-        private static let ways: KeyValuePairs<String, ConnectionCase> = [
+        private static let connectionCases: KeyValuePairs<String, ConnectionCase> = [
             "jumps of jumps": ("\(first)Host b2\n HostName 127.0.81.2\n ProxyJump b1\nHost m\n ProxyJump b2", 3),
             "a list of jumps": ("Host m\n ProxyJump 127.0.81.1,127.0.81.2", 3),
             "a command": ("Host m\n ProxyCommand \(connect)", 1),
@@ -42,15 +42,17 @@ extension EndToEndTests {
                 try scratch.configure("ssh: {config: ssh_config, agent: false}")
                 try scratch.write("m\n", to: "hosts")
                 try await LoginRecordingServer.with(scratch) { machines in
-                    for (name, way) in Self.ways.prefix(TestThoroughness.cases(2, of: Self.ways.count)) {
-                        let config = way.config.replacing("FOLDER", with: scratch.folder) + machines.commonConfig
+                    for (name, route) in Self.connectionCases.prefix(
+                        TestThoroughness.cases(2, of: Self.connectionCases.count)
+                    ) {
+                        let config = route.config.replacing("FOLDER", with: scratch.folder) + machines.commonConfig
                         try scratch.write(config, to: "ssh_config")
                         let other = try await scratch.tool.shell(
                             "ssh -F ssh_config -o BatchMode=yes m echo hello </dev/null"
                         )
                         let expected = try machines.takeLogins()
                         // A certificate is told in lines of its own.
-                        #expect(other.output == "hello\n" && expected.count >= way.logins, "\(name): \(other.errors)")
+                        #expect(other.output == "hello\n" && expected.count >= route.logins, "\(name): \(other.errors)")
                         let result = try await scratch.run("exec --hosts-file hosts -- 'echo hello'", exits: nil)
                         #expect(result.output == "m: hello\n", "\(name): \(result.errors)")
                         #expect(try machines.takeLogins() == expected, "\(name)")
@@ -109,13 +111,13 @@ private struct LoginRecordingServer {
 
     /// Who has logged in since the last call: from and to which address, as whom, with which key.
     func takeLogins() throws -> [String] {
-        var (logins, way) = ([String](), "")
+        var (logins, route) = ([String](), "")
         // sshd ends its lines with a carriage return, too, and both are one character.
         let lines = try scratch.text("log").split(whereSeparator: \.isNewline)
         for line in lines.map({ $0.split(separator: " ") }) {
-            if line.starts(with: ["Connection", "from"]), line.count > 6 { way = "\(line[2]) to \(line[6])" }
+            if line.starts(with: ["Connection", "from"]), line.count > 6 { route = "\(line[2]) to \(line[6])" }
             if line.starts(with: ["Accepted"]), line.count > 9 {
-                logins.append("\(way) as \(line[3]) by \(line[9...])")
+                logins.append("\(route) as \(line[3]) by \(line[9...])")
             }
         }
         // The server appends, so that an empty file goes on.

@@ -6,7 +6,7 @@ import Testing
 
 extension SSHClusterFixture {
     /// Has short times to wait, for the command that is to halt.
-    fileprivate func impatient(_ line: String = "run plan.json") throws -> String {
+    fileprivate func withShortTimeouts(_ line: String = "run plan.json") throws -> String {
         let timeouts = "timeouts: {drain: 3s, nodeReady: 2s, recover: 3s}\n"
         try scratch.write(try scratch.text("evenkeel.yaml") + timeouts, to: "impatient.yaml")
         return "\(line) --config impatient.yaml"
@@ -48,7 +48,7 @@ extension EndToEndTests {
         @Test(arguments: [Signal.interrupt, .terminate, .terminalClosed])
         func `a signal gives back what is only drained, and resume goes on`(signal: Signal) async throws {
             try await SSHClusterFixture.planned { site in
-                let stopped = try await site.tool.run("run plan.json --verbose".words, with: signal) {
+                let stopped = try await site.tool.run("run plan.json --verbose".unwrapped, with: signal) {
                     $0.contains(" leaves")
                 }
                 stopped.ends(.exited(130)).says("stopping safely")
@@ -78,7 +78,7 @@ extension EndToEndTests {
 
         @Test func `step “…”: exit status N`() async throws {
             let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk of $NODE is full; exit 3; }"#
-            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.counting)") { site in
+            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.countingScript)") { site in
                 try await site.run("run plan.json", exits: 4).says("step \u{201C}count\u{201D}: exit status 3")
                 let node = try #require(await site.cordoned().first)
                 try await site.run("history show \(node)").prints("the disk of \(node) is full")
@@ -93,7 +93,7 @@ extension EndToEndTests {
                     $0.hasPrefix("web")
                 }
                 for pod in pods { await site.hold(pod) }
-                try await site.run(site.impatient(), exits: 4).says("not drained in 3", "shop/web-")
+                try await site.run(site.withShortTimeouts(), exits: 4).says("not drained in 3", "shop/web-")
                 for pod in pods { await site.hold(pod, false) }
                 try await site.finish()
             }
@@ -102,7 +102,7 @@ extension EndToEndTests {
         @Test func `drained, but … has only N of M pods healthy`() async throws {
             try await SSHClusterFixture.with { site in
                 await site.holdStarts(true)
-                try await site.run(site.impatient("drain worker-1"), exits: 4)
+                try await site.run(site.withShortTimeouts("drain worker-1"), exits: 4)
                     .says("drained, but ", "2 of 3 pods healthy")
                 await site.holdStarts(false)
                 try await site.run("drain worker-1")
@@ -112,7 +112,7 @@ extension EndToEndTests {
         @Test func `not Ready … after its service`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 var dead = ""
-                let halted = try await site.whileStepWaits(in: site.impatient(), exits: 4) { node in
+                let halted = try await site.whileStepWaits(in: site.withShortTimeouts(), exits: 4) { node in
                     dead = node
                     await site.setReady(node, false)
                 }
@@ -126,21 +126,23 @@ extension EndToEndTests {
         @Test func `still reports kubelet …`() async throws {
             try await SSHClusterFixture.with { site in
                 try await site.savePlan("upgrade --to 1.36.2 \(SSHClusterFixture.selection)")
-                try await site.run(site.impatient(), exits: 4).says("still reports kubelet v1.35.4, not v1.36.2")
+                try await site.run(site.withShortTimeouts(), exits: 4).says(
+                    "still reports kubelet v1.35.4, not v1.36.2"
+                )
                 await site.setKubelet("v1.36.2")
                 // The others are there already, so that nothing is left to do on them.
                 try await site.run("resume")
-                #expect(site.serviced.count == 1)
+                #expect(site.maintainedNodes.count == 1)
                 #expect(await site.cordoned().isEmpty)
             }
         }
 
         @Test func `wave N could not be proven safe in …`() async throws {
             try await SSHClusterFixture.planned { site in
-                for node in ["worker-4", SSHClusterFixture.bystander] { await site.lose(node) }
-                try await site.run(site.impatient(), exits: 4).says("wave 1 could not be proven safe in 3")
+                for node in ["worker-4", SSHClusterFixture.bystander] { await site.takeDown(node) }
+                try await site.run(site.withShortTimeouts(), exits: 4).says("wave 1 could not be proven safe in 3")
                 #expect(await site.cordoned().isEmpty)
-                for node in ["worker-4", SSHClusterFixture.bystander] { await site.regain(node) }
+                for node in ["worker-4", SSHClusterFixture.bystander] { await site.bringBack(node) }
                 try await site.finish()
             }
         }
@@ -148,14 +150,15 @@ extension EndToEndTests {
         @Test func `… the policy is to halt on drift`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 var gone = ""
-                let halted = try await site.whileStepWaits(in: site.impatient() + " --on-drift halt", exits: 4) {
+                let halted = try await site.whileStepWaits(in: site.withShortTimeouts() + " --on-drift halt", exits: 4)
+                {
                     node in
                     gone = node == "worker-4" ? "worker-3" : "worker-4"
                     await site.delete(gone)
                 }
                 halted.says("\(gone) is no longer in the cluster, and the policy is to halt on drift")
                 try await site.run("resume --on-drift replan")
-                await site.expectServiced(SSHClusterFixture.workers.filter { $0 != gone })
+                await site.expectMaintained(SSHClusterFixture.workers.filter { $0 != gone })
             }
         }
 
@@ -169,11 +172,11 @@ extension EndToEndTests {
 
         @Test func `after wave N … has only`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
-                try await site.whileStepWaits(in: site.impatient(), exits: 4) { _ in
-                    await site.lose(SSHClusterFixture.bystander)
+                try await site.whileStepWaits(in: site.withShortTimeouts(), exits: 4) { _ in
+                    await site.takeDown(SSHClusterFixture.bystander)
                 }
                 .says("after wave 1 ", " has only 2 of 3")
-                await site.regain(SSHClusterFixture.bystander)
+                await site.bringBack(SSHClusterFixture.bystander)
                 try await site.finish()
             }
         }
@@ -264,7 +267,7 @@ extension EndToEndTests {
                     await site.delete(node)
                 }
                 result.says("\(gone): skipped")
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -274,7 +277,7 @@ extension EndToEndTests {
                 try await site.run("run plan.json --require-all", exits: 6)
                     .prints("left out: worker-2 (was cordoned by somebody else")
                 #expect(await site.cordoned() == ["worker-2"], "it is left as it is")
-                #expect(site.serviced == ["worker-1", "worker-3", "worker-4"])
+                #expect(site.maintainedNodes == ["worker-1", "worker-3", "worker-4"])
             }
         }
 

@@ -40,7 +40,8 @@ extension EndToEndTests {
                 try await site.run("verify plan.json", exits: isOwn ? 0 : 1)
                 try await site.run("run plan.json", exits: nil)
                 #expect(
-                    site.serviced == (isOwn ? SSHClusterFixture.workers : Array(SSHClusterFixture.workers.dropFirst()))
+                    site.maintainedNodes
+                        == (isOwn ? SSHClusterFixture.workers : Array(SSHClusterFixture.workers.dropFirst()))
                 )
                 #expect(await site.cordoned() == ["worker-1"])
             }
@@ -54,8 +55,9 @@ extension EndToEndTests {
                 try site.configure("maintenance: [{name: patch, playbook: count.yaml, paused: \(isPaused)}]")
                 try await site.run("run plan.json", exits: 4)
                 let result = try await site.run("abort", exits: nil).says("is aborted")
-                let isTold = result.errors.contains("will try patch again") && result.errors.contains("`paused: true`")
-                #expect(isTold != isPaused)
+                let isMentioned =
+                    result.errors.contains("will try patch again") && result.errors.contains("`paused: true`")
+                #expect(isMentioned != isPaused)
             }
         }
     }

@@ -26,7 +26,7 @@ struct PlaybookInputSourceTests {
         var plan = HopPlanner(
             cluster: .init(nodes: []),
             policy: MaintenancePolicy(),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             playbook: AttachedPlaybook(file: "patch.yaml", text: playbook, inputs: ["MIRROR": "http://own"]),
             createdAt: .init(milliseconds: 0)
         ).plan()
@@ -35,14 +35,14 @@ struct PlaybookInputSourceTests {
     }
 
     private func options(_ arguments: String...) throws -> PlaybookInputOptions {
-        try RunInputOptions.parse(arguments).given(at: .default)
+        try RunInputOptions.parse(arguments).providedInputs(at: .default)
     }
 
     /// What the playbook gets from a file with this text.
     private func work(file text: String, mode: Int = 0o600, _ more: String = "") async throws -> PlaybookWithInputs {
         try await ScratchFolder.with { scratch in
-            let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".words
-            return try PlaybookWithInputs(plan(), RunInputOptions.parse(words).given(at: .default), ask: nil)
+            let words = "--input-file \(try scratch.write(text, to: "secrets", mode: mode)) \(more)".unwrapped
+            return try PlaybookWithInputs(plan(), RunInputOptions.parse(words).providedInputs(at: .default), ask: nil)
         }
     }
 
@@ -62,10 +62,10 @@ struct PlaybookInputSourceTests {
         try await ScratchFolder.with { scratch in
             let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
             let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
-            let work = try PlaybookWithInputs(plan(), RunInputOptions.parse([]).given(at: site), ask: nil)
+            let work = try PlaybookWithInputs(plan(), RunInputOptions.parse([]).providedInputs(at: site), ask: nil)
             #expect(work.inputs == ["TOKEN": "kept", "MIRROR": "http://own"])
             let own = try scratch.write("TOKEN=given\n", to: "given", mode: 0o600)
-            let given = try RunInputOptions.parse(["--input-file", own]).given(at: site)
+            let given = try RunInputOptions.parse(["--input-file", own]).providedInputs(at: site)
             #expect(try PlaybookWithInputs(plan(), given, ask: nil).inputs["TOKEN"] == "given")
         }
     }
@@ -118,20 +118,20 @@ struct PlaybookInputSourceTests {
         try await ScratchFolder.with { scratch in
             try scratch.write(Self.text, to: "patch.yaml")
             let attached = AttachedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
-            #expect(attached.changeNote(wayOut: "evenkeel abort") == nil)
+            #expect(attached.changeWarning(abortCommand: "evenkeel abort") == nil)
             try scratch.write(Self.text + "# corrected\n", to: "patch.yaml")
-            let note = try #require(attached.changeNote(wayOut: "evenkeel abort"))
+            let note = try #require(attached.changeWarning(abortCommand: "evenkeel abort"))
             #expect(note.hasPrefix("patch.yaml has changed since the plan was made"))
             #expect(note.contains("`evenkeel abort`, then plan again"))
-            #expect(attached.changeNote(wayOut: nil)?.contains("abort") == false)
+            #expect(attached.changeWarning(abortCommand: nil)?.contains("abort") == false)
             try scratch.remove("patch.yaml")
-            #expect(attached.changeNote(wayOut: nil) == nil)
+            #expect(attached.changeWarning(abortCommand: nil) == nil)
         }
     }
 
     @Test func `a file that changes between two nodes is told of once`() {
         func hand(_ files: [String: String]?) -> RunEvent {
-            .takenUp(by: RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
+            .takenUp(by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
         }
         let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
@@ -146,7 +146,7 @@ struct PlaybookInputSourceTests {
     }
 
     @Test func `nodes that are out and have got the old file are named, with the way out`() throws {
-        let hand = RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
+        let hand = RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
         let report = StepReport(name: "bring", outcome: .done)
         let events: [RunEvent] = [
             .takenUp(by: hand), .stepFinished(node: "w-1", step: 0, report: report), .uncordoned(node: "w-1"),

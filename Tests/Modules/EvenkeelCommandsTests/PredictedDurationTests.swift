@@ -36,11 +36,16 @@ struct PredictedDurationTests {
             for _ in 1...first { _ = try await length(on: site) }
             let faults =
                 "slow-node slow-pod failing-step lost-node killed-run bad-update deleted-node silent-server dead-node"
-            let none = faults.words.map { "--fault \($0)=0%" }.joined(separator: " ")
+            let none = faults.unwrapped.map { "--fault \($0)=0%" }.joined(separator: " ")
             let options = "--quick --runs 200 --output json --state-dir state \(none)"
-            let foretold = try await site.run("rehearse plan.json \(options)").json
+            let predicted = try await site.run("rehearse plan.json \(options)").json
             for _ in 1...Self.runs {
-                runs.append((try await length(on: site), foretold.at("median").figure, foretold.at("ninetieth").figure))
+                runs.append(
+                    (
+                        try await length(on: site), predicted.at("median").doubleOrNaN,
+                        predicted.at("ninetieth").doubleOrNaN
+                    )
+                )
             }
         }
         return runs
@@ -50,6 +55,6 @@ struct PredictedDurationTests {
     private static func length(on site: SSHClusterFixture) async throws -> Double {
         try await site.plan()
         return try await site.run("run plan.json --quiet --output json --state-dir state").json.at("totals.duration")
-            .figure
+            .doubleOrNaN
     }
 }

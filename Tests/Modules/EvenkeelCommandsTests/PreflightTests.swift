@@ -62,7 +62,7 @@ extension EndToEndTests {
                 let beforeCordon = run.errorLines.prefix { !$0.contains("wave 1") }
                 #expect(beforeCordon.contains { $0.hasPrefix("PROBLEM: /boot is full") }, run.transcript)
                 #expect(!run.errors.contains(/worker-[12]: (cordoned|drained)/), run.transcript)
-                await site.expectServiced(["worker-3", "worker-4"])
+                await site.expectMaintained(["worker-3", "worker-4"])
             }
         }
 

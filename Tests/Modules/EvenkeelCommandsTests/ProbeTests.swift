@@ -36,39 +36,39 @@ extension EndToEndTests {
                 within timeout: Duration = .seconds(20)
             ) async throws -> ProbeVerdict {
                 let probe = ProbeSettings(workload: "shop/web", name: "up", target: target, timeout: timeout, via: via)
-                let found = try await prober.look(probe)
+                let found = try await prober.runProbe(probe)
                 return if case .good = found { .good } else if found == .failed { .failed } else { .missed }
             }
         }
 
         @Test func `a web server is judged by its status and its body, and a redirect is not followed`() async throws {
-            let look = SingleProbeCheck()
+            let check = SingleProbeCheck()
             let (page, port) = try await TestWebServer.serve { web async throws -> (Target, Target) in
-                #expect(try await look(Self.port(web.port)) == .good)
-                #expect(try await look(Self.page(web)) == .good)
-                #expect(try await look(Self.page(web, body: "well")) == .good)
-                #expect(try await look(Self.page(web, body: "ill")) == .failed)
+                #expect(try await check(Self.port(web.port)) == .good)
+                #expect(try await check(Self.page(web)) == .good)
+                #expect(try await check(Self.page(web, body: "well")) == .good)
+                #expect(try await check(Self.page(web, body: "ill")) == .failed)
                 web.answer(status: 302, ["Location": "/other"])
-                #expect(try await look(Self.page(web)) == .good)
+                #expect(try await check(Self.page(web)) == .good)
                 web.answer(status: 503)
-                #expect(try await look(Self.page(web)) == .failed)
-                web.fallSilent()
-                #expect(try await look(Self.page(web), within: .milliseconds(100)) == .failed)
+                #expect(try await check(Self.page(web)) == .failed)
+                web.stopResponding()
+                #expect(try await check(Self.page(web), within: .milliseconds(100)) == .failed)
                 return (Self.page(web), Self.port(web.port))
             }
             // One that refuses the connection is down at once, however much time it has.
-            #expect(try await look(page, within: .seconds(3600)) == .failed)
-            #expect(try await look(port) == .failed)
-            try await look.prober.shutdown()
+            #expect(try await check(page, within: .seconds(3600)) == .failed)
+            #expect(try await check(port) == .failed)
+            try await check.prober.shutdown()
         }
 
         @Test func `a command is good or failed, and what cannot be run is missed`() async throws {
-            let look = SingleProbeCheck()
-            #expect(try await look(.command("exit 0")) == .good)
-            #expect(try await look(.command("exit 3")) == .failed)
-            #expect(try await look(.command("exec sleep 600"), within: .milliseconds(100)) == .failed)
-            #expect(try await look(.command("exit 0"), via: "nobody") == .missed)
-            try await look.prober.shutdown()
+            let check = SingleProbeCheck()
+            #expect(try await check(.command("exit 0")) == .good)
+            #expect(try await check(.command("exit 3")) == .failed)
+            #expect(try await check(.command("exec sleep 600"), within: .milliseconds(100)) == .failed)
+            #expect(try await check(.command("exit 0"), via: "nobody") == .missed)
+            try await check.prober.shutdown()
         }
 
         /// Runs `body` with a way to the nodes n-1 and n-2, and the port of the first. Nobody listens where n-2 should be.
@@ -78,7 +78,7 @@ extension EndToEndTests {
                     let options = SSHNodeShell.Options(
                         credentials: [.privateKeyFile(path: scratch.path("client_key"), passphrase: nil)],
                         hostKeys: .strict(KnownHosts(text: try scratch.text("known_hosts"), source: "known_hosts")),
-                        retry: SSHRetryPolicy(attempts: 1)
+                        retry: SSHRetryPolicy(maxAttempts: 1)
                     )
                     let shell = SSHNodeShell(
                         options,
@@ -100,28 +100,28 @@ extension EndToEndTests {
 
         @Test func `through a node the same is seen, and a node that is away is missed, not down`() async throws {
             try await withNodes { shell, nodes, _ in
-                let look = SingleProbeCheck(prober: LiveWorkloadProber(passage: ProbeTunnels(shell, nodes: nodes)))
+                let check = SingleProbeCheck(prober: LiveWorkloadProber(tunnels: ProbeTunnels(shell, nodes: nodes)))
                 try await TestWebServer.serve { web async throws in
                     for target in [Self.page(web, body: "well"), Self.port(web.port), .command("exit 0")] {
-                        #expect(try await look(target, via: "n-1") == .good, "\(target)")
+                        #expect(try await check(target, via: "n-1") == .good, "\(target)")
                     }
-                    let host = web.asked.last?.headers["host"]
+                    let host = web.requests.last?.headers["host"]
                     #expect(host == ["127.0.0.1:\(web.port)"], "the server is called by its own name")
                     web.answer(status: 500)
                     for target in [Self.page(web), Self.port(1), .command("exit 4")] {
-                        #expect(try await look(target, via: "n-1") == .failed, "\(target)")
-                        #expect(try await look(target, via: "n-2") == .missed, "\(target)")
+                        #expect(try await check(target, via: "n-1") == .failed, "\(target)")
+                        #expect(try await check(target, via: "n-2") == .missed, "\(target)")
                     }
                 }
-                try await look.prober.shutdown()
+                try await check.prober.shutdown()
             }
         }
 
         @Test func `a gate looks from a node, and the command sees which one comes back`() async throws {
             try await withNodes { shell, nodes, port in
                 let gates = LiveGateChecker(nodes: OnNodeGateChecker(shell, nodes: nodes))
-                let (host, own) = ("127.0.78.1", GateSettings.ownNode)
-                let looks: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
+                let (host, own) = ("127.0.78.1", GateSettings.currentNodePlaceholder)
+                let cases: [(kind: GateSettings.Kind, via: String, obstacle: String?)] = [
                     (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
                     (
                         .command("echo no driver; exit 3"), "n-1",
@@ -131,8 +131,8 @@ extension EndToEndTests {
                     (.tcp(host: host, port: 1), "n-1", "127.0.78.1:1 accepts no connection from n-1"),
                     (.command("true"), "n-9", "the cluster has no node n-9 to look from"),
                 ]
-                for (kind, via, obstacle) in looks {
-                    let gate = GateSettings(name: "driver", places: [.nodes], kind: kind, via: via)
+                for (kind, via, obstacle) in cases {
+                    let gate = GateSettings(name: "driver", phases: [.nodes], kind: kind, via: via)
                     let found = try await gates.obstacle(at: gate, variables: ["NODE": "n-1"], in: nil)
                     #expect(found == obstacle, "\(kind)")
                 }
@@ -149,7 +149,7 @@ extension EndToEndTests {
                           - {workload: shop/cart, name: closed, command: "echo look >> looks; false", every: 250ms, timeout: 20s}
                         """
                     try site.configure(probes)
-                    let watch = "watch --config evenkeel.yaml --state-dir state".words
+                    let watch = "watch --config evenkeel.yaml --state-dir state".unwrapped
                     let result = try await site.tool.run(watch, with: .terminate) { line in
                         guard line.contains("watching") else { return false }
                         while site.scratch.lines("looks").count < 8 { try await Task.sleep(for: .milliseconds(20)) }
@@ -160,10 +160,12 @@ extension EndToEndTests {
                 let probes = try await site.run("report --state-dir state --last 1h --output json").json.at("probes")
                 try #require(probes.at("name").strings == ["closed", "page"])
                 let (closed, page) = (probes.items[0], probes.items[1])
-                #expect(closed.at("looks.good").figure == 0 && closed.at("looks.failed").figure > 0)
-                #expect(closed.at("figures.secondsDown").figure == closed.at("figures.secondsObserved").figure)
-                #expect(page.at("looks.good").figure > 0 && page.at("figures.secondsDown").figure == 0)
-                #expect(page.at("looks.latency.secondsP99").figure > 0)
+                #expect(closed.at("looks.good").doubleOrNaN == 0 && closed.at("looks.failed").doubleOrNaN > 0)
+                #expect(
+                    closed.at("figures.secondsDown").doubleOrNaN == closed.at("figures.secondsObserved").doubleOrNaN
+                )
+                #expect(page.at("looks.good").doubleOrNaN > 0 && page.at("figures.secondsDown").doubleOrNaN == 0)
+                #expect(page.at("looks.latency.secondsP99").doubleOrNaN > 0)
                 try await site.run("report --state-dir state --last 1h").prints("BY READY PODS")
             }
         }

@@ -28,7 +28,7 @@ extension EndToEndTests {
                 var lived = Duration.zero
                 for _ in 0..<2 {
                     let watch = "watch --config evenkeel.yaml --state-dir state --metrics-listen \(metrics)"
-                    let result = try await site.tool.run(watch.words) { line in
+                    let result = try await site.tool.run(watch.unwrapped) { line in
                         guard line.contains("watching") else { return false }
                         let begin = ContinuousClock.now
                         try await wait(for: "up", toBe: 1)
@@ -49,12 +49,12 @@ extension EndToEndTests {
                 let facts = try await site.run("\(report) json").json
                 // Before and after the watchers nobody looked, and no second of theirs counts twice.
                 #expect(facts.at("observation.gaps").items.count >= 2)
-                let observed = facts.at("observation.secondsObserved").figure
+                let observed = facts.at("observation.secondsObserved").doubleOrNaN
                 #expect(0 < observed && observed <= lived / .seconds(1) + 1)
                 let probe = try #require(facts.at("probes").items.first)
-                #expect(probe.at("source") == "prometheus" && probe.at("figures.outages").figure > 0)
-                let down = probe.at("figures.secondsDown").figure
-                #expect(0 < down && down < probe.at("figures.secondsObserved").figure)
+                #expect(probe.at("source") == "prometheus" && probe.at("figures.outages").doubleOrNaN > 0)
+                let down = probe.at("figures.secondsDown").doubleOrNaN
+                #expect(0 < down && down < probe.at("figures.secondsObserved").doubleOrNaN)
                 // Asked every 15 s, which is longer than all of this takes: so for something that always has a value.
                 try await site.run("\(report) text --prometheus http://\(own) --query shop/cart=vector(0)")
                     .prints("shop/cart")

@@ -41,9 +41,10 @@ extension EndToEndTests {
                 let second: [(Int64, String)] = [(60, "NaN"), (75, "1"), (90, "1")]
                 web.answer(Self.matrix([first, second]))
                 let record = try #require(
-                    try await PrometheusHistoryReader(asked: [Self.probe(web.url)]).records(in: Self.window).first
+                    try await PrometheusHistoryReader(commandLineProbes: [Self.probe(web.url)]).records(in: Self.window)
+                        .first
                 )
-                #expect(record.id.source == "prometheus" && record.looks == nil)
+                #expect(record.id.source == "prometheus" && record.counts == nil)
                 #expect(record.timeline.observed(in: Self.window).duration == .seconds(90 + 15))
                 #expect(record.timeline.down(in: Self.window).duration == .seconds(30))
             }
@@ -56,15 +57,15 @@ extension EndToEndTests {
                 web.answer("<html>")
                 await Self.expect("no JSON of a Prometheus", asking: Self.probe(web.url))
             }
-            let nobody = Self.probe("http://127.0.0.1:1")
-            await Self.expect("refuses the connection", asking: nobody)
+            let unreachable = Self.probe("http://127.0.0.1:1")
+            await Self.expect("refuses the connection", asking: unreachable)
             // One that the settings name is said, and the report is drawn up without it.
-            #expect(try await PrometheusHistoryReader(named: [nobody]).records(in: Self.window).isEmpty)
+            #expect(try await PrometheusHistoryReader(configuredProbes: [unreachable]).records(in: Self.window).isEmpty)
         }
 
         private static func expect(_ text: String, asking probe: ProbeSettings) async {
             await #expect {
-                _ = try await PrometheusHistoryReader(asked: [probe]).records(in: window)
+                _ = try await PrometheusHistoryReader(commandLineProbes: [probe]).records(in: window)
             } throws: { ($0 as? UserError).map { "\($0)".contains(text) } ?? false }
         }
     }

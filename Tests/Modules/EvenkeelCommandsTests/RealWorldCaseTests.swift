@@ -41,9 +41,9 @@ struct RealWorldCaseTests {
             #expect(!plan.findings.contains { $0.isMeant(by: words) }, "\(words)")
         }
         guard let warnings = expected.warnings else { return }
-        let told = plan.findings.filter { $0.severity == .warning }
-        for words in warnings { #expect(told.contains { $0.isMeant(by: words) }, "\(words)") }
-        for finding in told { #expect(warnings.contains { finding.isMeant(by: $0) }, "\(finding.message)") }
+        let found = plan.findings.filter { $0.severity == .warning }
+        for words in warnings { #expect(found.contains { $0.isMeant(by: words) }, "\(words)") }
+        for finding in found { #expect(warnings.contains { finding.isMeant(by: $0) }, "\(finding.message)") }
     }
 
     private func check(_ plan: Plan, _ expected: RealWorldScenario.ExpectedCommandResult) {
@@ -52,9 +52,9 @@ struct RealWorldCaseTests {
         for wave in plan.waves { #expect(wave.nodes.count { expected.apart?.contains($0) == true } < 2) }
         if let last = expected.last { #expect(plan.waves.last?.nodes == [last]) }
         for move in expected.moves ?? [] {
-            let words = move.words
-            let ways = plan.waves.flatMap(\.moves).filter { "\($0.pod)".hasPrefix(words[0]) }
-            #expect(ways.contains { [$0.from, $0.to] == Array(words.dropFirst()) }, "\(move)")
+            let words = move.unwrapped
+            let moves = plan.waves.flatMap(\.moves).filter { "\($0.pod)".hasPrefix(words[0]) }
+            #expect(moves.contains { [$0.from, $0.to] == Array(words.dropFirst()) }, "\(move)")
         }
     }
 }

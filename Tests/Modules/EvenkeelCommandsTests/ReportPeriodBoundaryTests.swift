@@ -56,7 +56,7 @@ struct ReportPeriodBoundaryTests {
     private static func report(from start: Int, to end: Int, _ scratch: ScratchFolder) async throws -> PeriodReport {
         let period = ReportPeriod(Interval(from: at(start), to: at(end)), name: "x", zone: .gmt)
         let source = AvailabilityHistoryLoader(JournalLocation(state: scratch.folder), now: at(length))
-        let (ledger, _) = try await source.ledger(run: nil, in: period, zone: .gmt, lookingBack: nil)
+        let (ledger, _) = try await source.loadHistory(run: nil, in: period, zone: .gmt, lookingBack: nil)
         return ledger.report(on: period)
     }
 

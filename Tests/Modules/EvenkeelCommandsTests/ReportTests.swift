@@ -14,7 +14,9 @@ extension EndToEndTests {
                 let period = try await site.run("report --state-dir state --last 1h --output json").json
                 // Each wrote down its first look and nothing after it.
                 #expect(period.at("observation.secondsUnobserved") == 3600)
-                #expect(period.at("nodes").array?.isEmpty == true && period.at("totals.secondsObserved").figure == 0)
+                #expect(
+                    period.at("nodes").array?.isEmpty == true && period.at("totals.secondsObserved").doubleOrNaN == 0
+                )
                 try await site.run("report --state-dir state", exits: 1).says("--last 30d")
             }
         }

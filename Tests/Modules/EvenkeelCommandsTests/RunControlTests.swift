@@ -37,7 +37,7 @@ extension EndToEndTests {
                     kill(pid_t(try #require(try await site.status().at("process").integer)), SIGINT)
                 }
                 first.says("interrupted again: each node stops")
-                #expect(cues.isEmpty && site.serviced.count == 1)
+                #expect(cues.isEmpty && site.maintainedNodes.count == 1)
                 try await site.finish()
             }
         }
@@ -50,9 +50,9 @@ extension EndToEndTests {
                 try await site.run("run plan.json --quiet --config prod.yaml", exits: 4)
                 try await site.plan("--max-out 2")
                 // The refused run does not change how the last one goes on.
-                let wayOn = "evenkeel resume --config prod.yaml"
-                try await site.run("run plan.json --pace wave", exits: 1).says("`\(wayOn)`")
-                #expect(try await site.status().at("next").string == wayOn)
+                let resumeCommand = "evenkeel resume --config prod.yaml"
+                try await site.run("run plan.json --pace wave", exits: 1).says("`\(resumeCommand)`")
+                #expect(try await site.status().at("next").string == resumeCommand)
 
                 let aborted = try await site.run("abort", exits: 4)
                 let node = try #require(await site.cordoned().first)
@@ -85,7 +85,7 @@ extension EndToEndTests {
                 #expect(try await site.status().at("state") == "brokenOff")
                 try await site.run("abort --output json")
                 #expect(await site.cordoned() == [SSHClusterFixture.bystander])
-                #expect(site.serviced.isEmpty)
+                #expect(site.maintainedNodes.isEmpty)
                 #expect(try await site.status().at("state") == "aborted")
             }
         }
@@ -113,15 +113,15 @@ extension EndToEndTests {
 
         @Test func `of twelve nodes one hangs: one command ends its step, and the others are done`() async throws {
             try await withHangingNode { site in
-                try await site.meddle(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 4) { line in
+                try await site.intervene(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 4) { line in
                     #expect(line.contains("worker-3: ") && line.contains("still waiting"), "\(line)")
                     try await site.run("skip worker-3")
                 }
-                #expect(site.serviced.count == 11)
+                #expect(site.maintainedNodes.count == 11)
                 #expect(await site.cordoned() == ["worker-3"])
                 try site.scratch.write("", to: "repaired")
                 try await site.run("resume")
-                await site.expectServiced(((5...12).map { "extra-\($0)" } + SSHClusterFixture.workers).sorted())
+                await site.expectMaintained(((5...12).map { "extra-\($0)" } + SSHClusterFixture.workers).sorted())
             }
         }
 

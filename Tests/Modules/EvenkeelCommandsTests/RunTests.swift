@@ -40,7 +40,7 @@ extension EndToEndTests {
             try site.configure("objectives: [{workload: shop/*, availability: 99.9%}]")
             let report = "report --state-dir \(SSHClusterFixture.record) --output"
             let period = try await site.run("\(report) json --last 1h").json
-            #expect(period.at("changes.services") == 4 && period.at("totals.secondsObserved").figure > 0)
+            #expect(period.at("changes.services") == 4 && period.at("totals.secondsObserved").doubleOrNaN > 0)
             #expect(period.at("nodes.node").strings == SSHClusterFixture.workers)
             #expect(period.at("objectives.workload").strings == ["shop/*"])
             #expect(try await site.run("\(report) csv --last 1h").output.hasPrefix("cluster,from,to,scope,"))
@@ -119,7 +119,7 @@ extension EndToEndTests {
                 for command in ["run", "rehearse --quick --runs 1"] {
                     try await site.run("\(command) plan.json", exits: 1).says("made for another cluster")
                 }
-                await site.expectServiced([])
+                await site.expectMaintained([])
             }
         }
 
@@ -128,17 +128,17 @@ extension EndToEndTests {
             let result = try await site.run("run plan.json --quiet", exits: 4)
             result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")
             let cordoned = await site.cordoned()
-            #expect(!cordoned.isEmpty && site.serviced.isEmpty)
+            #expect(!cordoned.isEmpty && site.maintainedNodes.isEmpty)
             for node in cordoned { result.says(node) }
         }
 
         @Test func `a failed step is one clear line, and the same plan tries it again`() async throws {
             let script = #"test -e "$(dirname "$SERVICED")/repaired" || { echo the disk is full >&2; exit 3; }"#
-            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.counting)") { site in
+            try await SSHClusterFixture.planned(script: "\(script)\n\(SSHClusterFixture.countingScript)") { site in
                 try await expectHalt(site, because: "exit status 3")
                 try site.scratch.write("", to: "repaired")
                 try await site.run("run plan.json")
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -167,7 +167,7 @@ extension EndToEndTests {
                 try await site.run("maintain --once", exits: 64).says("name a window")
                 try site.scratch.replace("[]", with: #"["daily 00:00-24:00"], paused: true"#, in: "evenkeel.yaml")
                 try await site.run("maintain --once")
-                #expect(site.serviced.isEmpty)
+                #expect(site.maintainedNodes.isEmpty)
                 try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
                 for _ in 1...2 { try await site.finish("maintain --once") }
             }

@@ -23,7 +23,7 @@ struct SSHAccessResolverTests {
         try scratch.write(Self.config, to: "ssh_config")
         var settings = try Settings.load(file: "e", text: settings)
         settings.ssh.config = scratch.path("ssh_config")
-        settings.ssh.written.insert("config")
+        settings.ssh.explicitKeys.insert("config")
         return try SSHAccessResolver(settings, try ClusterOptions.parse(flags))
     }
 
@@ -108,8 +108,8 @@ struct SSHAccessResolverTests {
     @Test func `without any key the login is not tried, machine by machine`() async throws {
         try await ScratchFolder.with { scratch in
             let host = try host("", home: scratch.folder)
-            var ring = SSHCredentialLoader(SSHSettings(), agentSocket: nil, ask: nil)
-            let error = await #expect(throws: UserError.self) { try await ring.credentials(host, identity: nil) }
+            var loader = SSHCredentialLoader(SSHSettings(), agentSocket: nil, ask: nil)
+            let error = await #expect(throws: UserError.self) { try await loader.credentials(host, identity: nil) }
             #expect(error?.description.contains("there is no key to log in with") == true)
             #expect(error?.description.contains("--identity") == true)
         }
@@ -120,9 +120,9 @@ struct SSHAccessResolverTests {
             try await scratch.shell("ssh-keygen -q -t ed25519 -N '' -f second && cp second.pub second-cert.pub")
             let folder = scratch.folder
             let host = try host("IdentityFile \(folder)/first\nIdentityFile \(folder)/second", home: folder)
-            var ring = SSHCredentialLoader(SSHSettings(), agentSocket: nil, ask: nil)
+            var loader = SSHCredentialLoader(SSHSettings(), agentSocket: nil, ask: nil)
             #expect(
-                try await ring.credentials(host, identity: nil) == [
+                try await loader.credentials(host, identity: nil) == [
                     .certificateFile(path: "\(folder)/second-cert.pub"),
                     .privateKeyFile(path: "\(folder)/second", passphrase: nil),
                 ]
@@ -134,12 +134,12 @@ struct SSHAccessResolverTests {
         try await ScratchFolder.with { scratch in
             try await scratch.shell("ssh-keygen -q -t ed25519 -N 'open sesame' -f key")
             var asked: [String] = []
-            var ring = SSHCredentialLoader(SSHSettings(), agentSocket: nil) { what in
+            var loader = SSHCredentialLoader(SSHSettings(), agentSocket: nil) { what in
                 asked.append(what)
                 return "open sesame"
             }
             let host = try host("", home: scratch.folder)
-            for _ in 0..<3 { #expect(try await ring.credentials(host, identity: scratch.path("key")).count == 1) }
+            for _ in 0..<3 { #expect(try await loader.credentials(host, identity: scratch.path("key")).count == 1) }
             #expect(asked == ["passphrase of \(scratch.path("key"))"])
         }
     }

@@ -5,10 +5,10 @@ import Subprocess
 import Testing
 
 extension SSHClusterFixture {
-    fileprivate static let always = #"windows: ["daily 00:00-24:00"]"#
+    fileprivate static let alwaysOpenWindow = #"windows: ["daily 00:00-24:00"]"#
     /// A step that ends only when the file `go-NODE` or `go` is there.
-    fileprivate static let gated =
-        #"\#(counting); until test -e "${SERVICED%/*}/go" -o -e "${SERVICED%/*}/go-$NODE"; do sleep 0.05; done"#
+    fileprivate static let gatedScript =
+        #"\#(countingScript); until test -e "${SERVICED%/*}/go" -o -e "${SERVICED%/*}/go-$NODE"; do sleep 0.05; done"#
 
     fileprivate func writeEntry(_ keys: String = "selector: role!=bystander") throws {
         try scratch.write("maintenance: [{playbook: count.yaml, \(keys)}]\n", to: "patches.yaml")
@@ -17,7 +17,7 @@ extension SSHClusterFixture {
     /// Sends the standing order 1, for a window that is always open.
     fileprivate func orderMaintenance(_ keys: String = "selector: role!=bystander", _ options: String = "") async throws
     {
-        try configure(Self.always)
+        try configure(Self.alwaysOpenWindow)
         try writeEntry(keys)
         try await order("orders/1.order", "patches.yaml --action maintain \(options)")
     }
@@ -25,14 +25,14 @@ extension SSHClusterFixture {
     /// Lets the agent work until one more node is in its step, sends a signed order, and lets that step end once the run
     /// has been asked to stop.
     fileprivate func stopAtNextNode(by file: String) async throws -> EvenkeelProcess.CommandOutput {
-        let before = serviced
-        async let work = look()
-        while serviced == before { try await Task.sleep(for: .milliseconds(20)) }
+        let before = maintainedNodes
+        async let work = pollOnce()
+        while maintainedNodes == before { try await Task.sleep(for: .milliseconds(20)) }
         try scratch.move(file, to: "orders/\(file)")
         while try await !run("history export --state-dir state").output.components(separatedBy: "takenUp")
             .suffix(1).joined().contains("stopRequested")
         {}
-        for node in serviced { try scratch.write("", to: "go-\(node)") }
+        for node in maintainedNodes { try scratch.write("", to: "go-\(node)") }
         return try await work
     }
 
@@ -45,20 +45,20 @@ extension EndToEndTests {
         @Test func `each signed pause holds, and a late revocation with a used number stops a resumed run`()
             async throws
         {
-            try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gated) { site in
+            try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gatedScript) { site in
                 try await site.orderMaintenance()
                 for (count, serial) in [(1, 2), (2, 4)] {
                     try await site.order("\(serial).order", "--action pause --serial \(serial)")
                     try await site.stopAtNextNode(by: "\(serial).order").says("order \(serial) stops the run")
-                    for _ in 1...2 { try await site.look() }
-                    #expect(site.serviced.count == count)
+                    for _ in 1...2 { try await site.pollOnce() }
+                    #expect(site.maintainedNodes.count == count)
                     try await site.overview().prints("needs you", "waits for a person")
                     try await site.order("orders/\(serial + 1).order", "--action resume")
                 }
                 try await site.order("revoke.order", "--action revoke --serial 3 --valid-for 1s")
                 _ = try await site.stopAtNextNode(by: "revoke.order")
-                try await site.look()
-                #expect(site.serviced.count == 3)
+                try await site.pollOnce()
+                #expect(site.maintainedNodes.count == 3)
                 try await site.overview().prints("its standing order 1 was revoked by order 3").omits("maintains")
             }
         }
@@ -66,20 +66,20 @@ extension EndToEndTests {
         @Test func `a revocation stops the run at work, and counts for nothing against a newer standing order`()
             async throws
         {
-            try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gated) { site in
+            try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gatedScript) { site in
                 try await site.orderMaintenance()
                 try await site.order("2.order", "--action revoke --serial 2")
                 try await site.order("old.order", "--action revoke --serial 2 --note another")
                 _ = try await site.stopAtNextNode(by: "2.order")
-                try await site.look()
-                #expect(site.serviced.count == 1)
+                try await site.pollOnce()
+                #expect(site.maintainedNodes.count == 1)
                 try await site.overview().prints("was revoked by order 2", "good")
 
                 try await site.order("orders/3.order", "patches.yaml --action maintain")
                 try site.scratch.write("", to: "go")
-                try await site.look()
+                try await site.pollOnce()
                 try site.scratch.move("old.order", to: "orders/old.order")
-                try await site.look()
+                try await site.pollOnce()
                 try await site.overview().prints("it maintains itself by order 3").omits("revoked by")
             }
         }
@@ -89,8 +89,8 @@ extension EndToEndTests {
                 try await site.plan()
                 try await site.order("orders/1.order")
                 try await site.order("orders/2.order", "--action abort")
-                try await site.look().says("order 1 has stopped it before it began")
-                #expect(site.serviced.isEmpty)
+                try await site.pollOnce().says("order 1 has stopped it before it began")
+                #expect(site.maintainedNodes.isEmpty)
             }
         }
 
@@ -103,7 +103,7 @@ extension EndToEndTests {
                 try await site.run("\(make) --until 2001-01-01", exits: 64).says("name a later date")
                 try await site.orderMaintenance("selector: role!=bystander", "--until 2099-01-01")
                 try await site.run("order show orders/1.order").prints("valid until 2099-01-02T00:00:00")
-                try await site.finish(SSHClusterFixture.look)
+                try await site.finish(SSHClusterFixture.pollOnce)
                 try await site.overview().prints("by order 1 until 2099-01-02", "count: last window: done", "good")
 
                 // The same order in a later window, after its end.
@@ -111,8 +111,8 @@ extension EndToEndTests {
                 try site.scratch.replace(/"until" : [0-9]+/, with: #""until" : 1000"#, in: "state/agent/standing.order")
                 for name in ["kim", "lee"] { try await site.run("order sign state/agent/standing.order --key \(name)") }
                 try site.scratch.remove("serviced", "state/maintenance/record.json")
-                try await site.look()
-                #expect(site.serviced.isEmpty)
+                try await site.pollOnce()
+                #expect(site.maintainedNodes.isEmpty)
                 try await site.overview().prints("its standing order 1 has ended at 1970")
             }
         }
@@ -123,13 +123,13 @@ extension EndToEndTests {
             try await SSHClusterFixture.takingOrders { site in
                 try site.configure("hooks: [{on: [heartbeat], command: 'cat >>beats'}]")
                 try await site.orderMaintenance("selector: pool=none")
-                try await site.look()
+                try await site.pollOnce()
                 try await site.overview().prints("needs you: count: last window: failed", "no node is chosen")
                 #expect(try site.scratch.text("beats").contains("evenkeel agent is running"))
 
                 try site.scratch.remove("kubeconfig")
                 try await site.order("orders/2.order", "--action revoke")
-                try await site.look(exits: 1)
+                try await site.pollOnce(exits: 1)
                 try await site.overview().prints("it cannot reach its cluster", "was revoked by order 2")
             }
         }
@@ -139,7 +139,7 @@ extension EndToEndTests {
                 let make =
                     "order make patches.yaml --action maintain --reports \(SSHClusterFixture.reports) --file x.order"
                 try await site.order("orders/1.order", "--action check")
-                try await site.look()
+                try await site.pollOnce()
                 let names = try AnonymizedNameMap(text: site.scratch.text("state/agent/names-2.tsv"))
                 let alias = try #require(names?.alias(of: "bystander"))
                 try site.writeEntry("selector: role!=\(alias)")
@@ -149,9 +149,9 @@ extension EndToEndTests {
                 // A desk without the snapshot cannot know, so the site refuses it.
                 try site.scratch.remove("\(SSHClusterFixture.reports)/00000002-snapshot.json.gz")
                 try await site.order("orders/2.order", "patches.yaml --action maintain")
-                try site.configure(SSHClusterFixture.always)
-                try await site.look().says("refused", "\(alias), a name from an anonymous snapshot")
-                #expect(site.serviced.isEmpty)
+                try site.configure(SSHClusterFixture.alwaysOpenWindow)
+                try await site.pollOnce().says("refused", "\(alias), a name from an anonymous snapshot")
+                #expect(site.maintainedNodes.isEmpty)
 
                 try site.writeEntry("inputs: {SERVICE: x}")
                 try await site.run(make, exits: 1).says("SERVICE")
@@ -169,11 +169,11 @@ extension EndToEndTests {
         @Test func `a report replaces the one before, unless that has something to tell`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 let first = try site.scratch.text("\(SSHClusterFixture.reports)/00000001.json")
-                for _ in 1...2 { try await site.look() }
+                for _ in 1...2 { try await site.pollOnce() }
                 #expect(try site.reportFiles == ["00000001.json"])
                 #expect(try site.scratch.text("\(SSHClusterFixture.reports)/00000001.json") != first)
                 try await site.order("orders/1.order", "--action check", signers: ["mallory"])
-                for _ in 1...3 { try await site.look() }
+                for _ in 1...3 { try await site.pollOnce() }
                 #expect(try site.reportFiles == ["00000001.json", "00000002.json", "00000003.json"])
                 try await site.overview().prints("1.order: 0 of 2 people")
             }
@@ -181,7 +181,7 @@ extension EndToEndTests {
 
         @Test func `a look without news makes no commit`() async throws {
             try await SSHClusterFixture.takingOrders(from: "box.git") { site in
-                for _ in 1...2 { try await site.look() }
+                for _ in 1...2 { try await site.pollOnce() }
                 try await site.shell(#"test "$(git -C box.git rev-list --count reports)" = 1"#)
             }
         }

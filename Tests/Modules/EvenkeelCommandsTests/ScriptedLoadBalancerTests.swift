@@ -8,7 +8,12 @@ struct ScriptedLoadBalancerTests {
     /// A file named after the host stands for a user who is served there.
     private func settings(in scratch: ScratchFolder, shut: String?) -> LoadBalancerSettings {
         let idle = "test ! -e '\(scratch.path("served"))-'\"$HOST\""
-        return LoadBalancerSettings(out: "true", idle: idle, shut: shut, back: "true")
+        return LoadBalancerSettings(
+            drainScript: "true",
+            idleCheckScript: idle,
+            disableScript: shut,
+            enableScript: "true"
+        )
     }
 
     @Test func `a host is shut only once it serves nobody`() async throws {
@@ -16,9 +21,9 @@ struct ScriptedLoadBalancerTests {
             let shut = "touch '\(scratch.path("shut"))'"
             let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
             try scratch.write("", to: "served-web-1")
-            #expect(try await !balancer.letGo(of: "web-1"))
+            #expect(try await !balancer.finishDraining("web-1"))
             #expect(try scratch.contents()["shut"] == nil)
-            #expect(try await balancer.letGo(of: "web-2"))
+            #expect(try await balancer.finishDraining("web-2"))
             #expect(try scratch.contents()["shut"] != nil)
         }
     }
@@ -27,7 +32,7 @@ struct ScriptedLoadBalancerTests {
         try await ScratchFolder.with { scratch async throws in
             let shut = "touch '\(scratch.path("served"))-'\"$HOST\""
             let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
-            #expect(try await !balancer.letGo(of: "web-1"))
+            #expect(try await !balancer.finishDraining("web-1"))
         }
     }
 }

@@ -17,7 +17,7 @@ extension EndToEndTests {
     /// Where a secret could show: everything that a run writes, and the arguments of every process meanwhile.
     struct SecretTests {
         private static let ends: [(String, Int32)] = [
-            (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (SSHClusterFixture.counting, 0),
+            (#"echo "the server refused $TOKEN" >&2; exit 1"#, 4), ("exit 3", 4), (SSHClusterFixture.countingScript, 0),
         ]
 
         @Test(arguments: TestThoroughness.cases(1, among: ends))
@@ -90,7 +90,7 @@ extension EndToEndTests {
         }
 
         @Test func `a wrong password stops the run early, and no password or passphrase ever shows`() async throws {
-            let script = "echo \"step as $(id -un)\"\n\(listing)\n\(SSHClusterFixture.counting)"
+            let script = "echo \"step as $(id -un)\"\n\(listing)\n\(SSHClusterFixture.countingScript)"
             try await SSHClusterFixture.with(script: script, machine: Self.accounts) { site in
                 // Whoever types must not have it in his arguments either.
                 try site.scratch.write("correct horse battery\n", to: "phrase")
@@ -103,13 +103,13 @@ extension EndToEndTests {
 
                 let refused = try await screen(password: "hunter2 of sheep", options: "", exits: 1, site)
                 #expect(refused.contains("cannot become root"), "\(refused)")
-                await site.expectServiced([])
+                await site.expectMaintained([])
                 try site.scratch.remove("screen")
 
                 let done = try await screen(password: Self.password, options: "--output json", exits: 0, site)
                 #expect(done.contains("step as root"), "\(done)")
                 site.scratch.expectLogEntry("ssh command", "step count", "exit=0")
-                await site.expectServiced()
+                await site.expectMaintained()
                 #expect(site.scratch.lines("serviced.ps").contains { $0.contains("sudo") })
                 try await site.run("report --output json").omits("hunter2", "correct horse")
             }

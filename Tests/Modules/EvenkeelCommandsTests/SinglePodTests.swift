@@ -24,7 +24,8 @@ extension EndToEndTests {
         func `only a single pod's image is pulled ahead, unless the policy says no`(pulls: Bool) async throws {
             // The step takes long enough for a pull beside it.
             let (script, cluster) = (
-                "sleep 1; \(SSHClusterFixture.counting)", SSHClusterFixture.cluster().adding([SSHClusterFixture.solo])
+                "sleep 1; \(SSHClusterFixture.countingScript)",
+                SSHClusterFixture.cluster().adding([SSHClusterFixture.singlePodDeployment])
             )
             try await SSHClusterFixture.with(script: script, cluster: cluster, machine: Self.machine) { site in
                 try await site.plan()
@@ -37,7 +38,7 @@ extension EndToEndTests {
 
         @Test(arguments: [true, false])
         func `the new pod is ready before the old one stops, by annotation or policy`(asks: Bool) async throws {
-            var solo = SSHClusterFixture.solo
+            var solo = SSHClusterFixture.singlePodDeployment
             if asks { solo.value["metadata", "annotations"] = ["evenkeel.io/move": "start-first"] }
             // No eviction would ever be allowed.
             let cluster = SSHClusterFixture.cluster().adding([solo, .budget("shop", "solo", maxUnavailable: 0)])
@@ -46,7 +47,7 @@ extension EndToEndTests {
                 try await site.plan()
                 try await site.finish("run plan.json --state-dir state")
                 let workloads = try await site.run("report --state-dir state --output json").json.at("workloads").items
-                #expect(workloads.first { $0.at("workload") == "shop/solo" }?.at("secondsDown").figure == 0)
+                #expect(workloads.first { $0.at("workload") == "shop/solo" }?.at("secondsDown").doubleOrNaN == 0)
                 let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
                 #expect(!asked.contains { $0.contains("solo") && $0.contains("eviction") })
                 let deployment = await site.send("GET", "/apis/apps/v1/namespaces/shop/deployments/solo")

@@ -55,7 +55,7 @@ extension EndToEndTests {
                 try await site.run("stage carried.json --quiet")
 
                 try await elsewhere.run("run \(options) --quiet")
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -65,14 +65,14 @@ extension EndToEndTests {
                 for command in ["run", "stage"] {
                     try await site.run("\(command) plan.json --quiet", exits: 1).says("bundle/worker-3")
                 }
-                await site.expectServiced([])
+                await site.expectMaintained([])
                 try site.scratch.move("aside", to: "bundle/worker-3")
                 try site.scratch.remove("login/.evenkeel")
-                try await site.meddle(with: "run plan.json", at: "worker-2: worker-2: 500.0 kB") { _ in
+                try await site.intervene(with: "run plan.json", at: "worker-2: worker-2: 500.0 kB") { _ in
                     let cordoned = await site.cordoned()
                     #expect(cordoned.isEmpty)
                 }
-                await site.expectServiced()
+                await site.expectMaintained()
             }
         }
 
@@ -87,16 +87,16 @@ extension EndToEndTests {
 
         @Test(arguments: TestThoroughness.cases(1, among: ResumeLocation.allCases))
         func `a broken run is taken up in another folder, and its files are found`(
-            by successor: ResumeLocation
+            by location: ResumeLocation
         ) async throws {
             try await withFiles { site in
                 try await site.kill("run plan.json --verbose --state-dir a", at: "drained")
                 let elsewhere = try site.scratch.makeFolder("elsewhere")
-                if successor == .colleague { try await site.shell("mv count.yaml bundle elsewhere") }
-                if successor != .sameMachine { await site.releaseLease() }
-                let way = successor == .sameMachine ? "--state-dir ../a" : "--from-cluster --state-dir b"
-                try await elsewhere.run("resume --config ../evenkeel.yaml \(way)")
-                await site.expectServiced()
+                if location == .colleague { try await site.shell("mv count.yaml bundle elsewhere") }
+                if location != .sameMachine { await site.releaseLease() }
+                let stateOptions = location == .sameMachine ? "--state-dir ../a" : "--from-cluster --state-dir b"
+                try await elsewhere.run("resume --config ../evenkeel.yaml \(stateOptions)")
+                await site.expectMaintained()
             }
         }
     }

@@ -46,9 +46,9 @@ extension EndToEndTests {
                 #expect(await site.cordoned().isEmpty)
                 try site.scratch.write("", to: "yes-please")
                 try await site.finish().says("a hook could not be notified of finished")
-                let told = try site.scratch.text("told")
+                let hookOutput = try site.scratch.text("told")
                 for event in ["started", "halted", "waveStarted", "nodeFinished", "finished"] {
-                    #expect(told.contains("\"event\" : \"\(event)\""), "\(event): \(told)")
+                    #expect(hookOutput.contains("\"event\" : \"\(event)\""), "\(event): \(hookOutput)")
                 }
             }
         }

@@ -14,7 +14,8 @@ extension EndToEndTests {
         /// Three of the four nodes serve the API, and a trial is planned.
         private func withTrial(before: String = "", _ body: (SSHClusterFixture) async throws -> Void) async throws {
             let noting = #"echo "$UPGRADE_STEP $TARGET_VERSION" >>"$(dirname "$SERVICED")/steps""#
-            try await SSHClusterFixture.with(script: "\(before)\n\(noting)\n\(SSHClusterFixture.counting)") { site in
+            try await SSHClusterFixture.with(script: "\(before)\n\(noting)\n\(SSHClusterFixture.countingScript)") {
+                site in
                 for node in Self.servers {
                     await site.patch(node, ["metadata": ["labels": ["node-role.kubernetes.io/control-plane": ""]]])
                 }
@@ -27,7 +28,7 @@ extension EndToEndTests {
 
         /// Each server, and no other node, has taken this step once since the last call.
         private func expectStep(_ step: String, _ site: SSHClusterFixture) throws {
-            #expect(site.serviced == Self.servers, "\(step)")
+            #expect(site.maintainedNodes == Self.servers, "\(step)")
             #expect(site.scratch.lines("steps") == [step, step, step])
             try site.scratch.remove("serviced", "steps")
         }
@@ -60,8 +61,8 @@ extension EndToEndTests {
                 ("1.36.2 --selector a=b", "remove --selector"),
             ]
             try await withTrial { site in
-                for (words, reason) in refusals {
-                    let result = try await site.run("plan upgrade --way-back --to \(words)", exits: nil)
+                for (arguments, reason) in refusals {
+                    let result = try await site.run("plan upgrade --way-back --to \(arguments)", exits: nil)
                     #expect(result.says(reason).status != .exited(0))
                 }
                 try await site.run("run plan.json")
@@ -86,9 +87,9 @@ extension EndToEndTests {
         ) async throws -> EvenkeelProcess.CommandOutput {
             var (next, kills) = (line, 0)
             for moment in [": cordoned", ": drained", ": verified", ": uncordoned"] {
-                let life = try await site.tool.run("\(next) --verbose".words) { $0.contains(moment) }
+                let attempt = try await site.tool.run("\(next) --verbose".unwrapped) { $0.contains(moment) }
                 next = "resume"
-                guard life.status == .signaled(9) else { continue }
+                guard attempt.status == .signaled(9) else { continue }
                 kills += 1
                 #expect(try await site.run("status", exits: nil).omits("run --rollback").output.hasPrefix("CRASHED"))
             }

@@ -30,8 +30,8 @@ extension RunSpec {
 }
 
 extension RunStateMachine {
-    init(_ outline: RunSpec, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
-        self.init(outline)
+    init(_ spec: RunSpec, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
+        self.init(spec)
         for event in events { apply(event, at: instant) }
     }
 }

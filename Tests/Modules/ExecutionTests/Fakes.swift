@@ -28,14 +28,14 @@ struct RunExecutorFixture {
         outline = RunSpec(nodes.map { [$0] })
     }
 
-    func process(report: @escaping @Sendable (RunUpdate) -> Void = { _ in }) -> RunExecutor {
+    func makeExecutor(report: @escaping @Sendable (RunUpdate) -> Void = { _ in }) -> RunExecutor {
         RunExecutor(
-            RunSetup(run: .first, outline: outline, jobs: outline.nodeJobs(steps, after: preparations)),
+            RunSetup(run: .first, spec: outline, jobs: outline.nodeJobs(steps, after: preparations)),
             control: control,
             shell: shell,
             journal: journal,
             time: time,
-            judge: judge,
+            validator: judge,
             switchOver: switchOver,
             report: report
         )
@@ -94,24 +94,24 @@ actor FakeControl: ClusterMaintenanceAPI {
         return .uncordoned
     }
 
-    func vacate(node: String, owner: String) { vacated.append(node) }
+    func closeForMaintenance(node: String, owner: String) { vacated.append(node) }
 
-    func settle() async throws {
+    func waitForReturningNodes() async throws {
         guard let waits else { return }
         waits.yield()
         try await ManualClock().sleep(until: Instant(milliseconds: 0))
     }
 
-    func returning() -> [String] { waits == nil ? [] : ["a"] }
+    func returningNodes() -> [String] { waits == nil ? [] : ["a"] }
 
-    func recall(node: String) { writes.append("recall \(node)") }
+    func revertDrain(node: String) { writes.append("recall \(node)") }
 
-    func mark(node: String, owner: String) throws {
+    func addSteeringTaint(node: String, owner: String) throws {
         writes.append("mark \(node) for \(owner)")
         if unmarkable.contains(node) { throw ClusterAPIError.refused("patch nodes is forbidden") }
     }
 
-    func unmark(node: String) { writes.append("unmark \(node)") }
+    func removeSteeringTaint(node: String) { writes.append("unmark \(node)") }
 
     func evict(pod: PodID, uid: String) -> EvictionOutcome {
         // As the API server: a request for a pod that has gone meanwhile does nothing to the next one of its name.
@@ -119,7 +119,7 @@ actor FakeControl: ClusterMaintenanceAPI {
         if let refusal { return refusal }
         writes.append("evict \(pod)")
         successor.uid += "+"
-        successor.leads = false
+        successor.isPrimary = false
         successor.node = cluster.nodes.first { !$0.unschedulable }?.name
         show([.podGone(pod, uid: uid), .pod(successor)])
         return .gone
@@ -160,7 +160,7 @@ actor FakeShell: NodeShell {
     private let stuck: String?
     private let endsWhenTold: Bool
     private let hanging = AsyncStream.makeStream(of: Void.self)
-    private let told = AsyncStream.makeStream(of: StepReport.Outcome.self)
+    private let outcomes = AsyncStream.makeStream(of: StepReport.Outcome.self)
     private let beforeScript: @Sendable (StepGuard) async throws -> Void
 
     init(
@@ -173,13 +173,13 @@ actor FakeShell: NodeShell {
     }
 
     /// Returns once the step hangs.
-    func hangs() async { for await _ in hanging.stream { return } }
+    func waitUntilHanging() async { for await _ in hanging.stream { return } }
 
-    func release() { told.continuation.yield(.done) }
+    func release() { outcomes.continuation.yield(.done) }
 
-    func reach(_ node: NodeSSHTarget) {}
+    func checkConnection(_ node: NodeSSHTarget) {}
 
-    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) -> StepReport {
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) -> StepReport {
         StepReport(name: "needed", outcome: outcome)
     }
 
@@ -198,13 +198,13 @@ actor FakeShell: NodeShell {
         }
         guard node.node == stuck else { return report(outcome) }
         hanging.continuation.yield()
-        for await outcome in told.stream { return report(outcome) }
+        for await outcome in outcomes.stream { return report(outcome) }
         throw CancellationError()
     }
 
-    func scriptAtWork(like step: PlaybookStep, on target: NodeSSHTarget, isToEnd: Bool) -> RunningScript? {
+    func runningScript(like step: PlaybookStep, on target: NodeSSHTarget, terminate: Bool) -> RunningScript? {
         guard target.node == stuck, endsWhenTold else { return nil }
-        if isToEnd { told.continuation.yield(.failed) }
+        if terminate { outcomes.continuation.yield(.failed) }
         return RunningScript(process: 7)
     }
 }
@@ -219,36 +219,36 @@ actor FakeJournal: RunJournal {
     }
 
     func begin(_ run: RunRecord) {}
-    func intend(_ effect: RunEffect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
+    func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) { lines.append("intent \(effect)") }
     func record(_ event: RunEvent, run: String, at instant: Instant) {
         recorded.append(RecordedEvent(at: instant, event: event))
         lines.append("event \(event)")
     }
-    func observe(_ samples: [RunHealthSample], run: String) {}
+    func recordSamples(_ samples: [RunHealthSample], run: String) {}
     func runs() -> [RunRecord] { [] }
     func events(of run: String) -> [RecordedEvent] { recorded }
     func samples(of run: String) -> [RunHealthSample] { [] }
     var events: [RunEvent] { recorded.map(\.event) }
 
     /// Whether there is a line for each of these beginnings, and their first ones come in this order.
-    func hasInOrder(_ beginnings: String...) -> Bool {
-        let places = beginnings.compactMap { beginning in lines.firstIndex { $0.hasPrefix(beginning) } }
-        return places.count == beginnings.count && places == places.sorted()
+    func hasInOrder(_ prefixes: String...) -> Bool {
+        let indices = prefixes.compactMap { prefix in lines.firstIndex { $0.hasPrefix(prefix) } }
+        return indices.count == prefixes.count && indices == indices.sorted()
     }
 }
 
 struct AlwaysAcceptValidator: WaveValidator {
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {
-        .holds()
+        .safe()
     }
 }
 
 struct AlwaysRejectValidator: WaveValidator {
     var reason: String
 
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {
-        .refuted(reason: reason)
+        .blocked(reason: reason)
     }
 }

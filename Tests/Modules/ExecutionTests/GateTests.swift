@@ -10,47 +10,49 @@ import Testing
 struct GateTests {
     /// Gates whose state the test sets, by the number of the look.
     private final class ScriptedGates: GateChecker {
-        let looks = Mutex(0)
+        let checkCount = Mutex(0)
         let isOpen: @Sendable (Int) -> Bool
 
         init(_ isOpen: @escaping @Sendable (Int) -> Bool) { self.isOpen = isOpen }
 
         func obstacle(at gate: GateSettings, variables: [String: String], in cluster: Cluster?) -> String? {
-            looks.withLock { looks in
+            checkCount.withLock { looks in
                 looks += 1
                 return isOpen(looks) ? nil : "too many errors"
             }
         }
     }
 
-    private func voyage(_ names: GateNames, _ gates: ScriptedGates, stable: Duration = .zero) -> RunSimulation {
+    private func makeSimulation(_ names: GateNames, _ gates: ScriptedGates, stable: Duration = .zero) -> RunSimulation {
         var voyage = RunSimulation(seed: 2, workers: 2, apps: 2)
         (voyage.outline.gates, voyage.gates) = (names, gates)
-        voyage.gateSettings = [GateSettings(name: "errors", kind: .controlPlane, timeout: .seconds(60), stable: stable)]
+        voyage.gateSettings = [
+            GateSettings(name: "errors", kind: .controlPlane, timeout: .seconds(60), stableFor: stable)
+        ]
         return voyage
     }
 
     @Test func `a gate that opens in time only holds the run up`() throws {
         let gates = ScriptedGates { $0 % 3 == 0 }
-        let names = GateNames(campaign: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
-        let events = try voyage(names, gates).finish().events
-        let opened = events.compactMap { if case .gateOpened(_, let place) = $0 { place } else { nil } }
+        let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
+        let events = try makeSimulation(names, gates).finish().events
+        let opened = events.compactMap { if case .gateOpened(_, let position) = $0 { position } else { nil } }
         #expect(Set(opened) == [.campaign, .wave(1), .node("n001"), .wave(2), .node("n002"), .end])
         #expect(opened.filter { if case .wave = $0 { true } else { false } } == [.wave(1), .wave(2)])
-        #expect(gates.looks.withLock { $0 } >= 15)
+        #expect(gates.checkCount.withLock { $0 } >= 15)
     }
 
     @Test func `a gate that stays closed halts the run before anything is cordoned, and resume looks again`() throws {
-        var voyage = voyage(GateNames(waves: ["errors"]), ScriptedGates { _ in false })
-        #expect(try voyage.live()?.whyHalted?.contains("too many errors") == true)
+        var voyage = makeSimulation(GateNames(waves: ["errors"]), ScriptedGates { _ in false })
+        #expect(try voyage.runProcess()?.whyHalted?.contains("too many errors") == true)
         #expect(voyage.events.allSatisfy { !$0.isCordon })
         voyage.gates = ScriptedGates { _ in true }
         try voyage.finish()
     }
 
     @Test func `a node whose gate stays closed is not given back, and is once it opens`() throws {
-        var voyage = voyage(GateNames(nodes: ["errors"]), ScriptedGates { _ in false })
-        #expect(try voyage.live()?.whyHalted != nil)
+        var voyage = makeSimulation(GateNames(nodes: ["errors"]), ScriptedGates { _ in false })
+        #expect(try voyage.runProcess()?.whyHalted != nil)
         #expect(voyage.cordoned.contains("n001"))
         voyage.gates = ScriptedGates { _ in true }
         try voyage.finish()
@@ -58,15 +60,15 @@ struct GateTests {
 
     @Test func `a gate must be open on end for as long as it says`() throws {
         let gates = ScriptedGates { $0 != 3 }
-        try voyage(GateNames(campaign: ["errors"]), gates, stable: .seconds(20)).finish()
+        try makeSimulation(GateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
         // Two looks, the closed one, and then every five seconds for twenty.
-        #expect(gates.looks.withLock { $0 } == 8)
+        #expect(gates.checkCount.withLock { $0 } == 8)
     }
 
     @Test func `a death while a gate is looked at costs nothing`() throws {
-        let names = GateNames(campaign: ["errors"], waves: ["errors"], nodes: ["errors"])
+        let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"])
         for death in stride(from: 1, through: 120, by: 9) {
-            try voyage(names, ScriptedGates { $0 % 2 == 0 }).die(at: death).finish("death at \(death)")
+            try makeSimulation(names, ScriptedGates { $0 % 2 == 0 }).crash(at: death).finish("death at \(death)")
         }
     }
 

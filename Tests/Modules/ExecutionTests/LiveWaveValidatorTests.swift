@@ -19,24 +19,24 @@ struct LiveWaveValidatorTests {
 
     /// Of nodes with these loads, where three may be out.
     private func guests(_ next: [String], beside out: [String] = [], ahead: Int? = nil, loads: [Int64]) -> [String] {
-        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(3)), PlanRequest(purpose: .service))
+        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(3)), PlanRequest(purpose: .maintenance))
         let extra = ahead.map(CountOrPercent.count)
         let proof = LiveWaveValidator(
             policy: policy,
-            campaign: campaign,
+            planRequest: campaign,
             run: "r",
             time: ManualClock(),
             drainAhead: extra
         )
         let request = EarlyNodeStartValidationInput(
             candidates: next,
-            out: out,
+            cordoned: out,
             draining: out,
             version: nil,
             remaining: next,
             settled: []
         )
-        return proof.guests(of: request, in: cluster(loads)).map(\.node)
+        return proof.earlyStarts(for: request, in: cluster(loads)).map(\.node)
     }
 
     @Test func `all whose pods have a place start together, and fewer where the room is enough for some only`() {
@@ -67,17 +67,17 @@ struct LiveWaveValidatorTests {
             return pod
         }
         let workloads = pods.prefix(1).compactMap(\.workload).map { Workload(id: $0, replicas: 2) }
-        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(2)), PlanRequest(purpose: .service))
+        let (policy, campaign) = (MaintenancePolicy(maxOut: .count(2)), PlanRequest(purpose: .maintenance))
         let request = EarlyNodeStartValidationInput(
             candidates: ["n-2"],
-            out: ["n-1"],
+            cordoned: ["n-1"],
             draining: [],
             version: nil,
             remaining: ["n-2"],
             settled: []
         )
-        let guests = LiveWaveValidator(policy: policy, campaign: campaign, run: "r", time: ManualClock())
-            .guests(of: request, in: Cluster(nodes: nodes, pods: pods, workloads: workloads))
+        let guests = LiveWaveValidator(policy: policy, planRequest: campaign, run: "r", time: ManualClock())
+            .earlyStarts(for: request, in: Cluster(nodes: nodes, pods: pods, workloads: workloads))
         #expect(guests.map(\.node) == (isPinned ? ["n-2"] : []))
     }
 
@@ -93,21 +93,21 @@ struct LiveWaveValidatorTests {
     /// The plan has judged it together with the steps for the nodes, which deal with it.
     @Test func `a proof does not ask again what the new version does not take`() {
         var cluster = Cluster(nodes: [node("cp", at: "1.36.3"), node("w-1", at: "1.34.2")])
-        cluster.evidence.isOfKubeadm = true
+        cluster.upgradeCheckData.isKubeadm = true
         let target = Version(major: 1, minor: 36, patch: 3)
         let campaign = PlanRequest(purpose: .upgrade(to: target), nodeNames: ["w-1"])
         let plan = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(),
-            campaign: campaign,
+            request: campaign,
             createdAt: ManualClock().now
         )
         .plan()
         #expect(plan.obstacles.map(\.rule) == [.versionNote])
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [], version: target)
-        let proof = LiveWaveValidator(policy: MaintenancePolicy(), campaign: campaign, run: "r", time: ManualClock())
-        let verdict = proof.verdict(on: wave, remaining: ["w-1"], settled: [], in: cluster)
-        #expect(verdict == .holds())
+        let proof = LiveWaveValidator(policy: MaintenancePolicy(), planRequest: campaign, run: "r", time: ManualClock())
+        let verdict = proof.validate(wave, remaining: ["w-1"], settled: [], in: cluster)
+        #expect(verdict == .safe())
     }
 
     /// What becomes of the wave of `n-2`, the second of three workers, which a colleague has cordoned or which is down.
@@ -124,13 +124,13 @@ struct LiveWaveValidatorTests {
         let campaign = PlanRequest(purpose: .upgrade(to: Self.target))
         let proof = LiveWaveValidator(
             policy: MaintenancePolicy(maxOut: .count(2)),
-            campaign: campaign,
+            planRequest: campaign,
             run: "r",
             time: ManualClock()
         )
         let wave = Wave(number: 4, rounds: 1, nodes: ["n-2"], moves: [], version: next)
         let pods = cluster([100, 100, 100]).pods
-        return proof.verdict(on: wave, remaining: rest, settled: [], in: Cluster(nodes, singles: pods))
+        return proof.validate(wave, remaining: rest, settled: [], in: Cluster(nodes, singles: pods))
     }
 
     @Test(arguments: [false, true])
@@ -145,7 +145,7 @@ struct LiveWaveValidatorTests {
         // A kubelet at 1.32 may serve under an API server at 1.35, and not at 1.36.
         let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
         let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)
-        let reason = if case .refuted(let reason, _) = verdict { reason } else { "\(verdict)" }
+        let reason = if case .blocked(let reason, _) = verdict { reason } else { "\(verdict)" }
         #expect(reason == "n-2 has been cordoned by somebody else")
     }
 }

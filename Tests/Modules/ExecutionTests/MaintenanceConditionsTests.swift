@@ -16,10 +16,10 @@ struct MaintenanceConditionsTests {
         init(past: [RunEvent] = [], leftovers: [String] = [], returns: Bool = true) {
             var outline = RunSpec([["a"], ["b"]])
             outline.returnsNodes = returns
-            outline.expected = ExpectedDurations(service: .seconds(3540), round: .seconds(60))
+            outline.expected = ExpectedDurations(maintenance: .seconds(3540), round: .seconds(60))
             rollout = RunStateMachine(outline, after: past, at: now)
             var nodes = leftovers.map(Node.small)
-            for index in nodes.indices { nodes[index].showsMaintenance = true }
+            for index in nodes.indices { nodes[index].hasMaintenanceConditions = true }
             signs.begin(with: Cluster(nodes: nodes))
         }
 
@@ -28,7 +28,7 @@ struct MaintenanceConditionsTests {
             var shown: [String: [String]] = [:]
             for event in events {
                 rollout.apply(event, at: now)
-                for (node, all) in signs.take(event, at: now, in: rollout) {
+                for (node, all) in signs.apply(event, at: now, in: rollout) {
                     shown[node] = all.map { "\($0.kind): \($0.text)" }
                 }
             }
@@ -37,7 +37,7 @@ struct MaintenanceConditionsTests {
     }
 
     private static let start = RunEvent.takenUp(
-        by: RunSession(who: "ops@a", process: 1, release: "1", plan: "", steps: [])
+        by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [])
     )
     private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]
     private let drained = "drained: all pods that can move have left (run-1)"
@@ -72,7 +72,9 @@ struct MaintenanceConditionsTests {
     @Test func `a run that stops takes back what it planned, and says why a node stays cordoned`() {
         var run = RunWithConditions()
         _ = run.show(draining + [.drained(node: "a")])
-        let end = run.show([.nodeFailed(node: "a", phase: .servicing, reason: "exit status 3"), .halted(reason: "a")])
+        let end = run.show([
+            .nodeFailed(node: "a", phase: .inMaintenance, reason: "exit status 3"), .halted(reason: "a"),
+        ])
         #expect(end["b"] == [])
         #expect(end["a"]?.first == "inMaintenance: the node stays cordoned: exit status 3 (run-1)")
     }

@@ -80,7 +80,7 @@ struct MaintenanceWindowTests {
         #expect(openings.map(\.waves) == [[1, 2, 3], [4, 5]])
         #expect(openings.map { schedule.text($0.start) } == ["Sat 2026-12-19 01:00 UTC", "Sat 2026-12-26 01:00 UTC"])
         let long = waves + [(number: 6, time: hour * 5, soak: .zero)]
-        #expect(WindowCalendar(schedule, waves: long, from: now).tooLong == 6)
+        #expect(WindowCalendar(schedule, waves: long, from: now).firstOversizedWave == 6)
     }
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC
@@ -89,8 +89,8 @@ struct MaintenanceWindowTests {
         var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
         let seoul = try #require(TimeZoneTable(systemZone: "Asia/Seoul", from: RunSimulation.start))
         // Two waves fit into an opening of 90 minutes: after the second, less than 80 are left.
-        voyage.open(daily: 60..<150, in: seoul, forServicesOf: 5100)
-        voyage.serviceTime = .seconds(150)
+        voyage.setWindows(daily: 60..<150, in: seoul, maintenanceSeconds: 5100)
+        voyage.stepDuration = .seconds(150)
         let begun = try voyage.finish().moments(of: \.isAdmission)
         #expect(begun.count == 6)
         for instant in begun { #expect(voyage.outline.windows.start(for: .seconds(5160), from: instant) == instant) }
@@ -100,11 +100,11 @@ struct MaintenanceWindowTests {
 
     @Test func `between its windows a run keeps nobody from the cluster, and waits for whoever is there`() throws {
         var voyage = RunSimulation(seed: 5, workers: 4, apps: 3)
-        voyage.open(daily: 60..<150, forServicesOf: 5100)
+        voyage.setWindows(daily: 60..<150, maintenanceSeconds: 5100)
         // A colleague comes ten minutes before the first window, which opens at 01:00, and stays for half an hour.
         let opens = try instant("2027-01-16T01:00")
         voyage.change {
-            $0.plan(.colleagueAtWork(.seconds(1800)), after: opens.since(RunSimulation.start) - .seconds(600))
+            $0.schedule(.colleagueAtWork(.seconds(1800)), after: opens.since(RunSimulation.start) - .seconds(600))
         }
         let first = try #require(try voyage.finish().moments(of: \.isAdmission).first)
         #expect(first >= opens + .seconds(86_400), "what is left of the window then is too short for a wave")
@@ -114,9 +114,9 @@ struct MaintenanceWindowTests {
 
     @Test func `a run that is resumed after its clock was set back follows the windows by the new clock`() throws {
         var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
-        voyage.open(daily: 450..<720, forServicesOf: 300)
+        voyage.setWindows(daily: 450..<720, maintenanceSeconds: 300)
         // The run begins at 08:00 by a clock that is three hours ahead.
-        let known = try voyage.die(at: 60).state.journal.count
+        let known = try voyage.crash(at: 60).state.journal.count
         voyage.setClock(by: .seconds(-3 * 3600))
         let later = try voyage.finish().state.journal.dropFirst(known)
         let begun = later.filter { $0.event?.isAdmission == true }.map(\.at)
@@ -127,9 +127,9 @@ struct MaintenanceWindowTests {
 
     @Test func `a wave that is longer than every window halts the run and says so`() throws {
         var voyage = RunSimulation(seed: 5, workers: 2, apps: 1)
-        voyage.open(daily: 60..<120, forServicesOf: 7200)
-        #expect(try voyage.live()?.whyHalted?.contains("longer than every maintenance window") == true)
-        #expect(voyage.cordoned == voyage.foreign)
+        voyage.setWindows(daily: 60..<120, maintenanceSeconds: 7200)
+        #expect(try voyage.runProcess()?.whyHalted?.contains("longer than every maintenance window") == true)
+        #expect(voyage.cordoned == voyage.externallyCordoned)
     }
 
     // MARK: Nodes that are out when a window closes
@@ -137,7 +137,7 @@ struct MaintenanceWindowTests {
     /// An opening of an hour from 08:00 on, and one from 10:00 on; the first step takes 90 minutes on the first node.
     private func overrunning(_ policy: WindowClosePolicy) -> RunSimulation {
         var voyage = RunSimulation(seed: 6, workers: 4, apps: 3, waveSize: 2)
-        voyage.open(daily: 480..<540, 600..<660, forServicesOf: 1200)
+        voyage.setWindows(daily: 480..<540, 600..<660, maintenanceSeconds: 1200)
         voyage.outline.onWindowClose = policy
         voyage.change { $0.faults.slow = ["n001": .seconds(5400)] }
         return voyage
@@ -163,13 +163,13 @@ struct MaintenanceWindowTests {
     @Test func `nodes that only drain when the window closes go back to service until the next one`() throws {
         var voyage = overrunning(.pause)
         voyage.outline.waves.removeLast()
-        voyage.outline.deadlines.drain = .seconds(86_400)
+        voyage.outline.timeouts.drain = .seconds(86_400)
         // A budget that lets nobody go holds the drain up until long after the closing.
         for app in voyage.state.apps {
-            voyage.change { $0.plan(.tightened(app: app)) }
-            voyage.change { $0.plan(.loosened(app: app), after: .seconds(7200)) }
+            voyage.change { $0.schedule(.tightened(app: app)) }
+            voyage.change { $0.schedule(.loosened(app: app), after: .seconds(7200)) }
         }
-        #expect(try voyage.live() == .finished)
+        #expect(try voyage.runProcess() == .finished)
         let returns = voyage.events.count { if case .uncordoned = $0 { true } else { false } }
         #expect(returns > 2, "some went back without service")
         for name in voyage.waves[0] { #expect(voyage.state.hosts[name]?.done["patch"] == 1) }

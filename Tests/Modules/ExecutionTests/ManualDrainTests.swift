@@ -19,7 +19,7 @@ struct ManualDrainTests {
     private var plan: Plan {
         let campaign = PlanRequest(purpose: .replace(node: "a", with: nil), awaitsUncordon: true)
         let policy = MaintenancePolicy(defaultBudget: nil)
-        return Planner(cluster: cluster(), policy: policy, campaign: campaign, createdAt: start).plan()
+        return Planner(cluster: cluster(), policy: policy, request: campaign, createdAt: start).plan()
     }
 
     private func record(_ plan: Plan) throws -> RunRecord {
@@ -27,7 +27,7 @@ struct ManualDrainTests {
     }
 
     private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunConclusion {
-        let drain = NodeDrain("a", plan, as: try record(plan), limit: .seconds(600), podLimit: nil)
+        let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podLimit: nil)
         let run = drain.run(on: control, journal: FakeJournal(), time: ManualClock(), wasCordoned: wasCordoned) { _ in }
         return try await run.run()
     }

@@ -15,25 +15,25 @@ struct MessageOutboxTests {
         let time = ManualClock()
         let box = MessageOutbox<Int>(time: time) { message in
             guard message == 2 else { return }
-            await time.pass(.seconds(15), whileWaiting: 1)
+            await time.advance(.seconds(15), whileWaiting: 1)
             await Self.hang()
         }
         try await box.during { for message in 1...3 { box.put(message) } }
-        #expect(box.left == [2, 3])
+        #expect(box.undelivered == [2, 3])
     }
 
     @Test func `a receiver that hangs does not hold up another one`() async throws {
         let time = ManualClock()
         let hung = MessageOutbox<Int>(time: time) { _ in await Self.hang() }
         let well = MessageOutbox<Int>(time: time) { message in
-            if message == 3 { await time.pass(.seconds(60), whileWaiting: 1) }
+            if message == 3 { await time.advance(.seconds(60), whileWaiting: 1) }
         }
-        try await MessageOutbox.during([hung, well], time: time, limit: .seconds(60), patience: nil) {
+        try await MessageOutbox.during([hung, well], time: time, limit: .seconds(60), waitForStop: nil) {
             for message in 1...3 {
                 hung.put(message)
                 well.put(message)
             }
         }
-        #expect(hung.left == [1, 2, 3])
+        #expect(hung.undelivered == [1, 2, 3])
     }
 }

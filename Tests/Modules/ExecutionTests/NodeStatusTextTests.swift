@@ -4,17 +4,17 @@ import Testing
 
 /// What `status` and the board say of a node.
 struct NodeStatusTextTests {
-    private func words(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
+    private func statusText(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
         let rollout = RunStateMachine(RunSpec(waves, steps: ["patch", "restart"]), after: events)
-        return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isAtWork: false).text(of: node)
+        return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isRunning: false).text(of: node)
     }
 
     @Test func `the next step may have begun only if the process died`() {
         let service: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a"), .patched]
         let next = "cordoned and drained; step 2 of 2, \u{201C}restart\u{201D} is next"
-        #expect(words("a", [["a"]], service) == "\(next), and may have begun")
+        #expect(statusText("a", [["a"]], service) == "\(next), and may have begun")
         let stop: [RunEvent] = [.interrupted, .hurried, .halted(reason: "interrupted")]
-        #expect(words("a", [["a"]], service + stop) == next)
+        #expect(statusText("a", [["a"]], service + stop) == next)
     }
 
     @Test func `a wave keeps its number when the nodes of an earlier one have started before their turn`() {
@@ -27,7 +27,7 @@ struct NodeStatusTextTests {
         let reason = "wave 2 is done, and the run was to end there"
         let events = early + served + [.waveFinished(wave: 1), .halted(reason: reason)]
         let waves = [["a"], ["b"], ["c"], ["d"]]
-        #expect(words("c", waves, events) == reason)
-        #expect(words("d", waves, events) == "waits for wave 4")
+        #expect(statusText("c", waves, events) == reason)
+        #expect(statusText("d", waves, events) == "waits for wave 4")
     }
 }

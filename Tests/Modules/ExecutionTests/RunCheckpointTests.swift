@@ -14,9 +14,9 @@ struct RunCheckpointTests {
             digest.add(entry, in: rollout.wave)
             rollout.apply(entry.event, at: entry.at)
         }
-        let state = SharedRunState(run: .first, holder: "a", who: "ops@a", savedAt: RunSimulation.start)
-            .standing(as: rollout, planned: outline.waves)
-        return try SharedRunState(text: try state.holding(digest).text())
+        let state = SharedRunState(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
+            .withWaves(of: rollout, planned: outline.waves)
+        return try SharedRunState(text: try state.withCheckpoint(digest).text())
     }
 
     private static func fold(_ events: [RecordedEvent], _ outline: RunSpec) -> RunStateMachine {
@@ -33,7 +33,7 @@ struct RunCheckpointTests {
         ("root@other d5f5b074", "root@vm d5f5b074", false),
     ])
     func `a machine knows its own copy, also in its earliest spelling`(written: String, holder: String, isOwn: Bool) {
-        let state = SharedRunState(run: .first, holder: written, who: "ops@a", savedAt: RunSimulation.start)
+        let state = SharedRunState(run: .first, holder: written, user: "ops@a", savedAt: RunSimulation.start)
         #expect(state.isWritten(by: holder) == isOwn)
     }
 
@@ -46,34 +46,34 @@ struct RunCheckpointTests {
         voyage.allowUndo()
         (voyage.outline.waves[0].isCanary, voyage.outline.soak) = (true, .seconds(60))
         voyage.change { $0.faults = SimulatedWorld.FaultSettings(stepFails: 10, neverReady: 5) }
-        var looks = 0
+        var attempts = 0
         for attempt in 1... {
-            let conclusion = try voyage.live(dyingAt: voyage.instants + 1 + random.below(60))
+            let conclusion = try voyage.runProcess(dyingAt: voyage.crashPoints + 1 + random.below(60))
             let events = voyage.state.journal.compactMap { line in
                 line.event.map { RecordedEvent(at: line.at, event: $0) }
             }
             let kept = try Self.kept(events, of: voyage.outline)
             let whole = Self.fold(events, voyage.outline)
-            let taken = Self.fold(kept.story, voyage.outline)
+            let taken = Self.fold(kept.replayEvents, voyage.outline)
             Self.expect(taken, toBeAs: whole, "seed \(seed), attempt \(attempt)")
             // And once more, as the machine that took over keeps it in its turn.
-            let again = try Self.kept(kept.story, of: voyage.outline)
-            Self.expect(Self.fold(again.story, voyage.outline), toBeAs: whole, "again, seed \(seed), \(attempt)")
-            looks += 1
+            let again = try Self.kept(kept.replayEvents, of: voyage.outline)
+            Self.expect(Self.fold(again.replayEvents, voyage.outline), toBeAs: whole, "again, seed \(seed), \(attempt)")
+            attempts += 1
             if conclusion == .finished { break }
             voyage.change { $0.switchOn() }
             try #require(attempt < 300)
         }
-        #expect(looks > 3)
+        #expect(attempts > 3)
     }
 
     private static func expect(_ taken: RunStateMachine, toBeAs whole: RunStateMachine, _ comment: Comment) {
         #expect(taken.waveIndex == whole.waveIndex, comment)
-        #expect(taken.outline.waves.map(\.nodes) == whole.outline.waves.map(\.nodes), comment)
+        #expect(taken.spec.waves.map(\.nodes) == whole.spec.waves.map(\.nodes), comment)
         #expect(taken.isAdmitted == whole.isAdmitted, comment)
         #expect(taken.baseline == whole.baseline || !whole.isAdmitted && whole.soakEnd == nil, comment)
         #expect(taken.soakEnd == whole.soakEnd, comment)
-        #expect(taken.marks == whole.marks && taken.stopping == whole.stopping, comment)
+        #expect(taken.taintedNodes == whole.taintedNodes && taken.stopReason == whole.stopReason, comment)
         #expect(taken.conclusion == whole.conclusion && taken.isAborting == whole.isAborting, comment)
         for (name, progress) in whole.nodes {
             let other = taken.nodes[name]
@@ -81,7 +81,7 @@ struct RunCheckpointTests {
             #expect(other?.isCordoned == progress.isCordoned, "\(comment): \(name)")
             #expect(other?.stepsDone == progress.stepsDone && other?.failure == progress.failure, comment)
             #expect(other?.rebootedFrom == progress.rebootedFrom && other?.remark == progress.remark, comment)
-            if progress.phase != .recovered { #expect(other?.changed == progress.changed, comment) }
+            if progress.phase != .recovered { #expect(other?.changedSteps == progress.changedSteps, comment) }
         }
     }
 
@@ -94,7 +94,7 @@ struct RunCheckpointTests {
             .drained(node: "a"), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1),
         ]
         let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
-        let taken = Self.fold(kept.story, outline)
+        let taken = Self.fold(kept.replayEvents, outline)
         #expect(taken.soakEnd == RunSimulation.start + .seconds(60))
         #expect(taken.baseline == [web: 3])
     }
@@ -109,7 +109,7 @@ struct RunCheckpointTests {
         ]
         if hasStarted { events.append(.podStarted(node: "a", pod: PodID(namespace: "shop", name: "web-1"))) }
         let kept = try Self.kept(events.map { RecordedEvent(at: RunSimulation.start, event: $0) }, of: outline)
-        #expect((Self.fold(kept.story, outline).nodes["a"]?.podProof == .awaitsFirstPod) == !hasStarted)
+        #expect((Self.fold(kept.replayEvents, outline).nodes["a"]?.podStartCheck == .awaitsFirstPod) == !hasStarted)
     }
 
     @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap all the way`() throws {
@@ -128,7 +128,7 @@ struct RunCheckpointTests {
             rollout.apply(event, at: now)
         }
         let lists = PlaybookStepNamesForNodes.lists(of: outline.steps)
-        add(.takenUp(by: RunSession(who: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
+        add(.takenUp(by: RunSession(user: "ops@laptop", process: 1, release: "1", plan: "abc", steps: lists)))
         var largest = 0
         for (index, nodes) in waves.enumerated() {
             let coming = waves[(index + 1)...].flatMap { $0 }
@@ -148,8 +148,8 @@ struct RunCheckpointTests {
             }
             // The first, the last, and some between.
             if index % 6 == 0 {
-                let state = SharedRunState(run: .first, holder: "a", who: "ops@laptop", savedAt: now)
-                let text = try state.standing(as: rollout, planned: outline.waves).holding(digest).text()
+                let state = SharedRunState(run: .first, holder: "a", user: "ops@laptop", savedAt: now)
+                let text = try state.withWaves(of: rollout, planned: outline.waves).withCheckpoint(digest).text()
                 largest = max(largest, text.utf8.count)
             }
             add(.waveFinished(wave: index + 1))

@@ -15,36 +15,36 @@ struct RunExecutorTests {
     @Test func `a node is cordoned, served and given back with the lease, and whoever watches sees it`() async throws {
         let rig = RunExecutorFixture()
         let seen = Mutex<[RunStatus]>([])
-        let run = rig.process { if case .standing(let standing) = $0 { seen.withLock { $0.append(standing) } } }
+        let run = rig.makeExecutor { if case .status(let standing) = $0 { seen.withLock { $0.append(standing) } } }
         #expect(try await run.run() == .finished)
         #expect(await rig.control.writes == ["cordon a", "uncordon a", "release"])
         #expect(await rig.shell.performed == ["a patch"])
         #expect(await rig.journal.events.last == .finished)
         #expect(await rig.journal.hasInOrder("intent cordon", "event cordoned"))
-        let standings = seen.withLock { $0 }
-        #expect(standings.contains { $0.nodes.first?.phase == .servicing })
-        #expect(standings.contains { $0.nodes.first?.step == "patch" })
-        #expect(standings.last?.done == 1)
-        #expect(standings.allSatisfy { $0.wave == 1 && $0.waves == 1 && $0.total == 1 })
+        let statuses = seen.withLock { $0 }
+        #expect(statuses.contains { $0.nodes.first?.phase == .inMaintenance })
+        #expect(statuses.contains { $0.nodes.first?.step == "patch" })
+        #expect(statuses.last?.done == 1)
+        #expect(statuses.allSatisfy { $0.wave == 1 && $0.waves == 1 && $0.total == 1 })
     }
 
     @Test func `notices and retries of a preparation that fails are in the journal`() async throws {
         let shell = FakeShell(.failed) { pass in
-            pass.tell(.notice(step: "pull", text: "slow mirror"))
-            pass.tell(.retry(step: "pull", failedAttempt: 1, of: 2, reason: "exit status 3"))
+            pass.onActivity(.notice(step: "pull", text: "slow mirror"))
+            pass.onActivity(.retry(step: "pull", failedAttempt: 1, of: 2, reason: "exit status 3"))
         }
         var rig = RunExecutorFixture(shell: shell)
         (rig.preparations, rig.steps) = ([PlaybookStep(name: "pull", run: "true")], [])
         rig.outline = RunSpec([["a"]], steps: [])
-        rig.outline.prepares = ["a"]
-        #expect(try await rig.process().run().whyHalted != nil)
+        rig.outline.nodesToPrepare = ["a"]
+        #expect(try await rig.makeExecutor().run().whyHalted != nil)
         #expect(await rig.journal.hasInOrder("event stepNotice", "event stepRetried", "event nodeFailed"))
         #expect(await rig.journal.events.contains(.stepNotice(node: "a", step: "pull", text: "slow mirror")))
     }
 
     @Test func `a failed step is not done again, and its node stays cordoned`() async throws {
         let rig = RunExecutorFixture(shell: FakeShell(.failed))
-        let run = rig.process()
+        let run = rig.makeExecutor()
         #expect(try await run.run().whyHalted != nil)
         #expect(await rig.shell.performed == ["a patch"])
         #expect(await rig.control.writes == ["cordon a", "release"])
@@ -53,14 +53,14 @@ struct RunExecutorTests {
 
     @Test func `a run that died after its step goes on behind it`() async throws {
         let rig = RunExecutorFixture(past: emptied + [.patched])
-        #expect(try await rig.process().run() == .finished)
+        #expect(try await rig.makeExecutor().run() == .finished)
         #expect(await rig.shell.performed.isEmpty)
         #expect(await rig.control.writes == ["uncordon a", "release"])
     }
 
     @Test func `a node that somebody has given back while no process was at work is his`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(withPod), past: emptied)
-        #expect(try await rig.process().run() == .finished)
+        #expect(try await rig.makeExecutor().run() == .finished)
         #expect(await rig.control.writes == ["release"])
         #expect(await rig.shell.performed.isEmpty)
         let reasons = await rig.journal.events.compactMap {
@@ -71,7 +71,7 @@ struct RunExecutorTests {
 
     @Test func `no pod leaves a node that a dead process had uncordoned, until that is closed again`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(withPod), past: [.firstWave, .cordoned(node: "a")])
-        #expect(try await rig.process().run() == .finished)
+        #expect(try await rig.makeExecutor().run() == .finished)
         let writes = await rig.control.writes
         #expect(writes.first == "cordon a" && writes.contains { $0.hasPrefix("evict") }, "\(writes)")
     }
@@ -79,12 +79,12 @@ struct RunExecutorTests {
     @Test func `on its way through two versions a node is prepared for each`() async throws {
         var rig = RunExecutorFixture(["a", "a"])
         (rig.preparations, rig.steps) = ([PlaybookStep(name: "fetch images", run: "true")], [])
-        (rig.outline.steps, rig.outline.prepares, rig.judge) = (
+        (rig.outline.steps, rig.outline.nodesToPrepare, rig.judge) = (
             ["a": []], ["a"], AlwaysRejectValidator(reason: "not now")
         )
         for index in 0..<2 { rig.outline.waves[index].version = Version(major: 1, minor: 35 + index) }
-        let (prepared, tell) = AsyncStream<Void>.makeStream()
-        let run = rig.process { if case .event(.prepared, _) = $0 { tell.yield() } }
+        let (prepared, continuation) = AsyncStream<Void>.makeStream()
+        let run = rig.makeExecutor { if case .event(.prepared, _) = $0 { continuation.yield() } }
         async let conclusion = run.run()
         for await _ in prepared { break }
         run.interrupt()
@@ -94,7 +94,9 @@ struct RunExecutorTests {
 
     @Test func `a cluster that another run holds is left alone`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(leaseHolder: "run-0"))
-        await #expect(throws: ExecutionError.leaseHeld(by: "run-0", renewed: nil)) { try await rig.process().run() }
+        await #expect(throws: ExecutionError.leaseHeld(by: "run-0", renewed: nil)) {
+            try await rig.makeExecutor().run()
+        }
         #expect(await rig.control.writes.isEmpty)
         #expect(await rig.journal.events.isEmpty)
     }
@@ -102,36 +104,36 @@ struct RunExecutorTests {
     @Test func `no script begins if the lease was lost while its machine was reached`() async throws {
         let (control, time) = (FakeControl(), ManualClock(at: RunSimulation.start))
         let shell = FakeShell { pass in
-            time.leap(.seconds(6))
+            time.advanceWithoutWaking(.seconds(6))
             await control.loseLease(to: "run-2")
             try await pass.admit()
         }
         var rig = RunExecutorFixture(on: control, shell: shell)
         rig.time = time
-        await #expect(throws: ExecutionError.leaseLost(to: "run-2")) { try await rig.process().run() }
+        await #expect(throws: ExecutionError.leaseLost(to: "run-2")) { try await rig.makeExecutor().run() }
         #expect(await shell.performed.isEmpty)
     }
 
     @Test func `a wave that cannot be proven says why and until when, once`() async throws {
         var rig = RunExecutorFixture()
         rig.judge = AlwaysRejectValidator(reason: "budget web is spent")
-        let (waits, tell) = AsyncStream<RunWaitReason>.makeStream()
-        let run = rig.process { if case .waiting(let wait, _) = $0 { tell.yield(wait) } }
+        let (waits, continuation) = AsyncStream<RunWaitReason>.makeStream()
+        let run = rig.makeExecutor { if case .waiting(let wait, _) = $0 { continuation.yield(wait) } }
         async let conclusion = run.run()
-        var told = waits.makeAsyncIterator()
+        var iterator = waits.makeAsyncIterator()
         let limit = RunSimulation.start + RunTimeouts().recover
-        #expect(await told.next() == .unproven(wave: 1, reason: "budget web is spent", until: limit))
+        #expect(await iterator.next() == .unproven(wave: 1, reason: "budget web is spent", until: limit))
         run.interrupt()
         _ = try await conclusion
-        tell.finish()
-        #expect(await told.next() == nil)
+        continuation.finish()
+        #expect(await iterator.next() == nil)
         #expect(await rig.control.writes == ["release"])
     }
 
     @Test func `Ctrl-C ends the wait for nodes that do not come back, and the run names them`() async throws {
-        let (waits, tell) = AsyncStream<Void>.makeStream()
-        let rig = RunExecutorFixture(on: FakeControl(waits: tell))
-        let run = rig.process()
+        let (waits, continuation) = AsyncStream<Void>.makeStream()
+        let rig = RunExecutorFixture(on: FakeControl(waits: continuation))
+        let run = rig.makeExecutor()
         async let conclusion = run.run()
         for await _ in waits { break }
         run.interrupt()
@@ -149,7 +151,7 @@ struct RunExecutorTests {
         var pods = [("pg-0", "a"), ("pg-1", "a"), ("pg-2", "b")].map { name, node in
             Pod(id: PodID(namespace: "data", name: name), uid: name, node: node, owner: owner, workload: workload)
         }
-        pods[0].leads = true
+        pods[0].isPrimary = true
         let cluster = Cluster(nodes: withPod.nodes, pods: pods, workloads: [Workload(id: workload, replicas: 3)])
         let control = FakeControl(cluster)
         let switched = Mutex<[String]>([])
@@ -159,7 +161,7 @@ struct RunExecutorTests {
             switched.withLock { $0.append("\(leader.id) to \(successor?.node ?? "none") after \(evicted) evictions") }
             return nil
         }
-        #expect(try await rig.process().run() == .finished)
+        #expect(try await rig.makeExecutor().run() == .finished)
         #expect(switched.withLock { $0 } == ["data/pg-0 to b after 0 evictions"])
         let evictions = await control.writes.filter { $0.hasPrefix("evict") }.sorted()
         #expect(evictions == ["evict data/pg-0", "evict data/pg-1"])
@@ -171,9 +173,9 @@ struct RunExecutorTests {
     func `a step that hangs is ended, and the others go on`(endsWhenTold: Bool) async throws {
         var rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: endsWhenTold))
         rig.steps[0].retries = 3
-        let run = rig.process()
+        let run = rig.makeExecutor()
         async let conclusion = run.run()
-        await rig.shell.hangs()
+        await rig.shell.waitUntilHanging()
         run.skip("a", by: "ops@desk")
         let reason = try await conclusion.whyHalted
         #expect(reason?.hasPrefix("all other nodes are done, but a: was left out by ops@desk") == true)
@@ -183,9 +185,9 @@ struct RunExecutorTests {
 
     @Test func `a node whose turn is still to come stays in service`() async throws {
         let rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: true))
-        let run = rig.process()
+        let run = rig.makeExecutor()
         async let conclusion = run.run()
-        await rig.shell.hangs()
+        await rig.shell.waitUntilHanging()
         run.skip("b", by: "ops@desk")
         await rig.shell.release()
         #expect(try await conclusion == .finished)
@@ -210,7 +212,7 @@ struct RunExecutorTests {
     @Test(arguments: [[], [RunEvent.steering(nodes: ["b", "c"])]])
     func `marks are set before the first cordon, and each is gone before its node's`(past: [RunEvent]) async throws {
         let rig = steering(past: past)
-        #expect(try await rig.process().run() == .finished)
+        #expect(try await rig.makeExecutor().run() == .finished)
         let writes = await rig.control.writes
         #expect(Set(writes.prefix(2)) == ["mark b for run-1", "mark c for run-1"])
         let rest = "cordon a, uncordon a, unmark b, cordon b, uncordon b, unmark c, cordon c, uncordon c, release"
@@ -220,14 +222,14 @@ struct RunExecutorTests {
 
     @Test func `a halt takes all marks away`() async throws {
         let rig = steering(shell: FakeShell(.failed))
-        #expect(try await rig.process().run().whyHalted != nil)
+        #expect(try await rig.makeExecutor().run().whyHalted != nil)
         #expect(await Set(rig.control.writes.suffix(3).dropLast()) == ["unmark b", "unmark c"])
     }
 
     @Test func `a node that cannot be marked is told, and the run goes on`() async throws {
         let rig = steering(unmarkable: ["b"])
-        #expect(try await rig.process().run() == .finished)
-        let trouble = "b could not be marked: patch nodes is forbidden"
-        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], trouble: trouble)))
+        #expect(try await rig.makeExecutor().run() == .finished)
+        let failure = "b could not be marked: patch nodes is forbidden"
+        #expect(await rig.journal.events.contains(.steered(nodes: ["b", "c"], trouble: failure)))
     }
 }

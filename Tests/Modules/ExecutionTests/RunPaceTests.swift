@@ -11,32 +11,34 @@ struct RunPaceTests {
     private struct MaxOutValidator: WaveValidator {
         var maxOut: Int
 
-        func verdict(
-            on wave: Wave,
+        func validate(
+            _ wave: Wave,
             remaining: [String],
             settled: Set<String>,
             in cluster: Cluster
         ) -> WaveValidationResult {
-            .holds()
+            .safe()
         }
 
-        func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
-            request.candidates.prefix(max(0, maxOut - request.out.count)).map { EarlyStart(node: $0) }
+        func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+            request.candidates.prefix(max(0, maxOut - request.cordoned.count)).map { EarlyStart(node: $0) }
         }
     }
 
     /// Twelve nodes, two at a time, the first of which takes two hours and the others a minute and a half.
-    private func campaign(_ change: (inout RunSimulation) -> Void = { _ in }) -> RunSimulation {
-        var voyage = RunSimulation(seed: 4, workers: 12, apps: 4, waveSize: 2)
-        (voyage.outline.pace, voyage.judge) = (.eager, MaxOutValidator(maxOut: 2))
-        voyage.change { $0.faults.slow = ["n001": .seconds(7200)] }
-        change(&voyage)
-        return voyage
+    private func makeSimulation(_ change: (inout RunSimulation) -> Void = { _ in }) -> RunSimulation {
+        var simulation = RunSimulation(seed: 4, workers: 12, apps: 4, waveSize: 2)
+        (simulation.outline.pace, simulation.validator) = (.eager, MaxOutValidator(maxOut: 2))
+        simulation.change { $0.faults.slow = ["n001": .seconds(7200)] }
+        change(&simulation)
+        return simulation
     }
 
     @Test func `beside a straggler the others go on, where a wave would wait`() throws {
-        let (waves, eager) = (try campaign { $0.outline.pace = .wave }.finish("waves"), try campaign().finish("eager"))
-        #expect(waves.state.mostOut == 2 && eager.state.mostOut == 2)
+        let (waves, eager) = (
+            try makeSimulation { $0.outline.pace = .wave }.finish("waves"), try makeSimulation().finish("eager")
+        )
+        #expect(waves.state.maxOut == 2 && eager.state.maxOut == 2)
         let back = try #require(eager.events.lastIndex(of: .uncordoned(node: "n001")))
         #expect(eager.events[back...].allSatisfy { !$0.isCordon }, "they waited for the straggler")
         // The straggler alone decides how long it takes; with waves, five of them come on top.
@@ -46,50 +48,53 @@ struct RunPaceTests {
 
     @Test(arguments: [nil, 1])
     func `a node that is drained ahead waits until fewer nodes are being serviced`(ahead: Int?) throws {
-        var voyage = campaign { $0.judge = MaxOutValidator(maxOut: 2 + (ahead ?? 0)) }
-        (voyage.outline.maxOut, voyage.outline.drainAhead) = (.count(2), ahead.map { .count($0) })
-        let state = try voyage.finish().state
-        #expect(state.mostServiced == 2 && state.mostOut == 2 + (ahead ?? 0))
+        var simulation = makeSimulation { $0.validator = MaxOutValidator(maxOut: 2 + (ahead ?? 0)) }
+        (simulation.outline.maxOut, simulation.outline.drainAhead) = (.count(2), ahead.map { .count($0) })
+        let state = try simulation.finish().state
+        #expect(state.maxInMaintenance == 2 && state.maxOut == 2 + (ahead ?? 0))
     }
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(4, of: 12)))
     func `an eager campaign breaks no budget and no limit, whenever its processes die`(seed: UInt64) throws {
         var random = SplitMix(seed: seed)
         let limit = 1 + random.below(3)
-        var voyage = RunSimulation(seed: seed, workers: 9, apps: 4, waveSize: 1 + random.below(limit))
-        (voyage.outline.pace, voyage.judge, voyage.isKept) = (.eager, MaxOutValidator(maxOut: limit), seed % 2 == 0)
-        for node in voyage.waves.joined() where random.chance(20) {
-            voyage.change { $0.faults.slow[node] = .seconds(100) }
+        var simulation = RunSimulation(seed: seed, workers: 9, apps: 4, waveSize: 1 + random.below(limit))
+        (simulation.outline.pace, simulation.validator, simulation.storesStateInCluster) = (
+            .eager, MaxOutValidator(maxOut: limit), seed % 2 == 0
+        )
+        for node in simulation.waves.joined() where random.chance(20) {
+            simulation.change { $0.faults.slow[node] = .seconds(100) }
         }
         var deaths = 0
-        while try voyage.live(dyingAt: voyage.instants + 1 + random.below(120)) == nil {
+        while try simulation.runProcess(dyingAt: simulation.crashPoints + 1 + random.below(120)) == nil {
             deaths += 1
             try #require(deaths < 1000)
         }
-        voyage.expectDoneOnce("seed \(seed)")
-        #expect(voyage.state.mostOut <= limit)
+        simulation.expectDoneOnce("seed \(seed)")
+        #expect(simulation.state.maxOut <= limit)
     }
 
     @Test func `nodes that fail beside a straggler stop an eager campaign as any other`() throws {
-        let voyage = campaign { $0.outline.deadlines.nodeReady = .seconds(300) }
-        voyage.change { $0.faults.neverReady = 100 }
-        #expect(try voyage.live()?.whyHalted?.contains("not Ready") == true)
+        let simulation = makeSimulation { $0.outline.timeouts.nodeReady = .seconds(300) }
+        simulation.change { $0.faults.neverReady = 100 }
+        #expect(try simulation.runProcess()?.whyHalted?.contains("not Ready") == true)
         // What was being serviced ended, nothing new began.
-        #expect(voyage.state.mostOut == 2)
+        #expect(simulation.state.maxOut == 2)
     }
 
     @Test func `a canary is not overtaken, and is watched before anybody joins`() throws {
-        let voyage = try campaign { ($0.outline.waves[0].isCanary, $0.outline.soak) = (true, .seconds(600)) }.finish()
-        let end = try #require(voyage.moments { $0 == .waveFinished(wave: 1) }.first)
-        let next = try #require(voyage.moments { $0 == .cordoned(node: voyage.waves[1][0]) }.first)
+        let simulation = try makeSimulation { ($0.outline.waves[0].isCanary, $0.outline.soak) = (true, .seconds(600)) }
+            .finish()
+        let end = try #require(simulation.moments { $0 == .waveFinished(wave: 1) }.first)
+        let next = try #require(simulation.moments { $0 == .cordoned(node: simulation.waves[1][0]) }.first)
         #expect(next.since(end) >= .seconds(600))
     }
 
     @Test func `nobody joins outside of the maintenance windows`() throws {
         // Voyages begin at 08:00 UTC.
-        let voyage = try campaign { $0.open(daily: 480..<490, forServicesOf: 240) }.finish()
-        for moment in voyage.moments(of: { if case .joined = $0 { true } else { $0.isAdmission } }) {
-            #expect(voyage.outline.windows.start(for: .seconds(300), from: moment) == moment)
+        let simulation = try makeSimulation { $0.setWindows(daily: 480..<490, maintenanceSeconds: 240) }.finish()
+        for moment in simulation.moments(of: { if case .joined = $0 { true } else { $0.isAdmission } }) {
+            #expect(simulation.outline.windows.start(for: .seconds(300), from: moment) == moment)
         }
     }
 }

@@ -9,9 +9,9 @@ import Testing
 /// Machine A dies and its disk is lost; B goes on from what lies in the cluster; A comes back.
 struct RunTakeoverTests {
     /// - Parameter copyFails: the seconds in which the run's copy cannot be written.
-    private func voyage(copyFails: ClosedRange<Int>? = nil) -> RunSimulation {
+    private func makeSimulation(copyFails: ClosedRange<Int>? = nil) -> RunSimulation {
         var voyage = RunSimulation(seed: 3, workers: 3, apps: 3, waveSize: 2)
-        voyage.isKept = true
+        voyage.storesStateInCluster = true
         voyage.change { $0.faults.copyFails = copyFails.map(RunSimulation.seconds) }
         return voyage
     }
@@ -21,7 +21,7 @@ struct RunTakeoverTests {
         of voyage: RunSimulation,
         meddling: @escaping (inout SimulatedWorld, Instant) -> Void = { _, _ in }
     ) -> String? {
-        let error = #expect(throws: ExecutionError.self) { try voyage.live(meddling: meddling) }
+        let error = #expect(throws: ExecutionError.self) { try voyage.runProcess(meddling: meddling) }
         return error.flatMap { Mirror(reflecting: $0).children.first?.label }
     }
 
@@ -42,53 +42,55 @@ struct RunTakeoverTests {
 
     @Test func `whenever A dies, B ends the campaign, or A itself whatever its clock says by then`() throws {
         var taken = 0
-        for death in TestThoroughness.instants(to: try voyage().finish("no death").instants, by: 9) {
-            let (own, lost) = (try voyage().die(at: death), try voyage().die(at: death))
-            if death % 2 == 0 { own.setClock(by: .seconds(-3600)) }
-            try own.finish("A after a death at \(death)")
+        for crashPoint in TestThoroughness.instants(to: try makeSimulation().finish("no death").crashPoints, by: 9) {
+            let (own, lost) = (try makeSimulation().crash(at: crashPoint), try makeSimulation().crash(at: crashPoint))
+            if crashPoint % 2 == 0 { own.setClock(by: .seconds(-3600)) }
+            try own.finish("A after a death at \(crashPoint)")
             guard try lost.fetchJournal() else { continue }
-            try lost.finish("B after a death at \(death)", holder: "b", takesOver: true)
+            try lost.finish("B after a death at \(crashPoint)", holder: "b", takesOver: true)
             taken += 1
         }
         #expect(taken > TestThoroughness.cases(20, of: 200))
     }
 
     @Test(arguments: [60, 90, 120, 150])
-    func `A comes back and stops before any write, while B is at work and afterwards`(death: Int) throws {
-        let voyage = try voyage().die(at: death)
+    func `A comes back and stops before any write, while B is at work and afterwards`(crashPoint: Int) throws {
+        let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
         #expect(try voyage.fetchJournal())
         // B takes over, and is killed amid its work.
-        #expect(try voyage.live(dyingAt: voyage.instants + 60, holder: "b", takesOver: true) == nil)
+        #expect(try voyage.runProcess(dyingAt: voyage.crashPoints + 60, holder: "b", takesOver: true) == nil)
         let diskOfB = voyage.state.journal
         expectStop(of: voyage, with: disk, by: ["leaseHeld", "takenOver"], "while B is at work")
         voyage.change { $0.journal = diskOfB }
-        #expect(try voyage.live(holder: "b") == .finished)
+        #expect(try voyage.runProcess(holder: "b") == .finished)
         expectStop(of: voyage, with: disk, by: ["leaseHeld", "takenOver"], "after B's end")
         voyage.expectDoneOnce("after B's end")
     }
 
     @Test(arguments: [60, 90, 120])
-    func `a folder that was moved goes on at its new place, and a copy at the old one does not`(death: Int) throws {
-        let voyage = voyage()
+    func `a folder that was moved goes on at its new place, and a copy at the old one does not`(crashPoint: Int) throws
+    {
+        let voyage = makeSimulation()
         voyage.change { $0.term = "record/1" }
         /// The disk of a process that died, once its lease has run out.
-        func disk(of holder: String, dyingAt death: Int) throws -> [JournalLine] {
-            #expect(try voyage.live(dyingAt: death, holder: holder) == nil)
+        func disk(of holder: String, dyingAt crashPoint: Int) throws -> [JournalLine] {
+            #expect(try voyage.runProcess(dyingAt: crashPoint, holder: holder) == nil)
             voyage.setClock(by: .seconds(60))
             voyage.change { $0.lease = nil }
             return voyage.state.journal
         }
-        let old = try disk(of: "a", dyingAt: death)
-        let moved = try disk(of: "moved", dyingAt: voyage.instants + 60)
+        let old = try disk(of: "a", dyingAt: crashPoint)
+        let moved = try disk(of: "moved", dyingAt: voyage.crashPoints + 60)
         expectStop(of: voyage, with: old, by: ["journalCutOff"], "at the old place")
         voyage.change { $0.journal = moved }
         try voyage.finish(holder: "moved")
     }
 
     @Test(arguments: [90, 105, 120, 150])
-    func `a journal that lost its last entries changes nothing, and the cluster's copy goes on`(death: Int) throws {
-        let voyage = try voyage().die(at: death)
+    func `a journal that lost its last entries changes nothing, and the cluster's copy goes on`(crashPoint: Int) throws
+    {
+        let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
         expectStop(of: voyage, with: Array(disk.dropLast(disk.count / 2)), by: ["journalCutOff"], "after a cut")
         #expect(try voyage.fetchJournal())
@@ -98,7 +100,7 @@ struct RunTakeoverTests {
     /// A cloned machine has the same name.
     @Test(arguments: ["b", "a"])
     func `a machine that slept through a take-over stops at its next write of the state`(other: String) throws {
-        let reason = end(of: try voyage().die(at: 100)) { state, now in
+        let reason = end(of: try makeSimulation().crash(at: 100)) { state, now in
             if now > RunSimulation.start + .seconds(20) {
                 state.overwriteCopy { ($0.holder, $0.savedAt) = (other, now) }
             }
@@ -107,23 +109,23 @@ struct RunTakeoverTests {
     }
 
     @Test func `a take-over is noticed also while the copy cannot be written`() {
-        let reason = end(of: voyage(copyFails: 5...86_400)) { state, _ in
+        let reason = end(of: makeSimulation(copyFails: 5...86_400)) { state, _ in
             if !state.failedCopies.isEmpty { state.overwriteCopy { $0.holder = "b" } }
         }
         #expect(reason == "takenOver")
     }
 
     @Test func `a write of its own that the server carries out late is no take-over, and the run goes on`() throws {
-        let voyage = voyage()
+        let voyage = makeSimulation()
         voyage.change { $0.unansweredWrite = 5 }
-        let last = try voyage.finish().kept
+        let last = try voyage.finish().sharedRunState
         #expect(last?.holder == "a" && last?.isOver == true, "the copy holds the run to its end")
     }
 
     @Test func `a copy that somebody deletes from the cluster is written again, and the run goes on`() throws {
-        let voyage = voyage()
+        let voyage = makeSimulation()
         var isDeleted = false
-        let end = try voyage.live(meddling: { state, now in
+        let end = try voyage.runProcess(meddling: { state, now in
             if now > RunSimulation.start + .seconds(20), !isDeleted, state.stored != nil {
                 (state.stored, isDeleted) = (nil, true)
             }
@@ -133,9 +135,9 @@ struct RunTakeoverTests {
     }
 
     @Test func `a copy that cannot be written is tried once a minute and at the end, and that is said once`() throws {
-        let voyage = voyage(copyFails: 5...86_400)
+        let voyage = makeSimulation(copyFails: 5...86_400)
         let notices = Mutex<[String]>([])
-        let end = try voyage.live { if case .notice(let text) = $0 { notices.withLock { $0.append(text) } } }
+        let end = try voyage.runProcess { if case .notice(let text) = $0 { notices.withLock { $0.append(text) } } }
         #expect(end == .finished)
         voyage.expectDoneOnce("its copy could not be written")
         let tries = voyage.state.failedCopies
@@ -145,18 +147,18 @@ struct RunTakeoverTests {
     }
 
     @Test func `a copy that can be written again holds the run to its end`() throws {
-        let voyage = try voyage(copyFails: 5...40).finish()
-        #expect(try !voyage.state.failedCopies.isEmpty && voyage.kept?.isOver == true)
+        let voyage = try makeSimulation(copyFails: 5...40).finish()
+        #expect(try !voyage.state.failedCopies.isEmpty && voyage.sharedRunState?.isOver == true)
     }
 
     @Test func `a machine that lost its run knows who has gone on with it`() throws {
         func successor(lockedBy user: String?, keptBy keeper: String?) throws -> String? {
             let lock = user.map { ClusterLock(holder: $0, acquired: nil, renewed: nil, expires: nil, isExpired: false) }
             let copy = keeper.map {
-                SharedRunState(run: .first, holder: $0, who: "kim@b", savedAt: RunSimulation.start)
+                SharedRunState(run: .first, holder: $0, user: "kim@b", savedAt: RunSimulation.start)
             }
             let stored = try copy.map { StoredRunState(text: try $0.text(), version: "7") }
-            return RunTakeover.successor(in: "run-1", after: "run-1 ops@a 0a", lock: lock, stored: stored)
+            return RunTakeover.newHolder(in: "run-1", after: "run-1 ops@a 0a", lock: lock, stored: stored)
         }
         #expect(try successor(lockedBy: "run-1 kim@b 0b", keptBy: "run-1 ops@a 0a") == "kim@b")
         #expect(try successor(lockedBy: nil, keptBy: "run-1 kim@b 0b") == "kim@b", "it has come to its halt there")

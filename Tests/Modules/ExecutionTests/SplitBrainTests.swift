@@ -9,16 +9,16 @@ import Testing
 /// `EVENKEEL_SEED` plays one night alone.
 struct SplitBrainTests {
     private static let seeds: ClosedRange<UInt64> = {
-        let asked = ProcessInfo.processInfo.environment["EVENKEEL_SEED"].flatMap { UInt64($0) }
-        return asked.map { $0...$0 } ?? 1...UInt64(TestThoroughness.cases(60, of: 1000))
+        let requested = ProcessInfo.processInfo.environment["EVENKEEL_SEED"].flatMap { UInt64($0) }
+        return requested.map { $0...$0 } ?? 1...UInt64(TestThoroughness.cases(60, of: 1000))
     }()
 
     @Test func `no script begins on a machine that is not the run's, not empty, or needed`() {
         for seed in Self.seeds {
             let rivalry = SplitBrainSimulation(seed: seed)
             let end = rivalry.play()
-            let state = rivalry.voyage.state
-            #expect(state.breaches.isEmpty, "seed \(seed): \(state.breaches)")
+            let state = rivalry.simulation.state
+            #expect(state.safetyViolations.isEmpty, "seed \(seed): \(state.safetyViolations)")
             #expect(end == .finished, "seed \(seed): \(rivalry.errors.withLock(\.self).suffix(3))")
         }
     }

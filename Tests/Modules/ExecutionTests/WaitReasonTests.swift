@@ -11,61 +11,67 @@ struct WaitReasonTests {
     private struct WaitObserver {
         var last = RunSimulation.start
         /// Since when nothing has happened: what the log has said meanwhile, and what stands in the status.
-        var told: Set<String> = []
+        var logged: Set<String> = []
         var standing: RunStatus?
-        var silences: [String] = []
+        var unexplainedWaits: [String] = []
         var waits = 0
 
         /// Nothing was to be seen for longer than this without a reason.
-        static let patience: Duration = .seconds(10)
+        static let maxUnexplainedPause: Duration = .seconds(10)
 
         mutating func take(_ news: RunUpdate) {
             switch news {
             case .event(let event, let instant):
                 if case .held = event { return }
-                look(at: instant, before: event)
+                checkPause(at: instant, before: event)
                 last = instant
                 // A pod more or less that has left does not end its node's wait.
-                if event.isAboutPod { return }
-                if let node = event.node { told.remove("node \(node)") } else { told = [] }
+                if event.isEvictionEvent { return }
+                if let node = event.node { logged.remove("node \(node)") } else { logged = [] }
             case .waiting(let wait, _):
-                told.insert(wait.object)
-                if wait.words.isEmpty { silences.append("a wait without a word") }
-            case .standing(let standing): self.standing = standing
-            case .leaving, .notice, .signs: break
+                logged.insert(wait.key)
+                if wait.text.isEmpty { unexplainedWaits.append("a wait without a word") }
+            case .status(let standing): self.standing = standing
+            case .leaving, .notice, .conditions: break
             }
         }
 
-        private mutating func look(at instant: Instant, before event: RunEvent) {
+        private mutating func checkPause(at instant: Instant, before event: RunEvent) {
             let pause = instant.since(last)
-            guard pause > Self.patience else { return }
+            guard pause > Self.maxUnexplainedPause else { return }
             waits += 1
             let waiting = standing?.nodes.compactMap { $0.wait == nil ? nil : $0.node } ?? []
             let isInStatus = !waiting.isEmpty || standing?.wait != nil
-            let isInLog = !told.isEmpty
+            let isInLog = !logged.isEmpty
             if isInStatus, isInLog { return }
-            silences.append("\(DurationFormatter.text(pause)) before \(event): log \(told), status \(waiting)")
+            unexplainedWaits.append(
+                "\(DurationFormatter.text(pause)) before \(event): log \(logged), status \(waiting)"
+            )
         }
     }
 
     @Test(arguments: UInt64(1)...UInt64(TestThoroughness.cases(6, of: 60)))
     func `every wait of more than ten seconds has its reason in the log and in the status`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xD0E)
-        var voyage = RunSimulation(seed: seed, workers: 24, apps: 5, waveSize: 1 + random.below(4))
-        voyage.judge = AllNodesReadyValidator()
-        voyage.outline.pace = random.chance(50) ? .eager : .wave
-        voyage.outline.maxFailures = 24
-        voyage.outline.deadlines = RunTimeouts(drain: .seconds(1800), nodeReady: .seconds(300), recover: .seconds(1800))
-        voyage.serviceTime = .seconds(40)
-        voyage.change { state in
+        var simulation = RunSimulation(seed: seed, workers: 24, apps: 5, waveSize: 1 + random.below(4))
+        simulation.validator = AllNodesReadyValidator()
+        simulation.outline.pace = random.chance(50) ? .eager : .wave
+        simulation.outline.maxFailures = 24
+        simulation.outline.timeouts = RunTimeouts(
+            drain: .seconds(1800),
+            nodeReady: .seconds(300),
+            recover: .seconds(1800)
+        )
+        simulation.stepDuration = .seconds(40)
+        simulation.change { state in
             state.faults.neverReady = 2
-            state.plant(troubles: 8, within: 2400)
-            state.plant(colleagues: 4, within: 2400)
+            state.scheduleRandom(troubles: 8, within: 2400)
+            state.scheduleRandom(colleagues: 4, within: 2400)
         }
-        let sight = Mutex(WaitObserver())
-        _ = try voyage.live { news in sight.withLock { $0.take(news) } }
-        let seen = sight.withLock { $0 }
+        let observer = Mutex(WaitObserver())
+        _ = try simulation.runProcess { news in observer.withLock { $0.take(news) } }
+        let seen = observer.withLock { $0 }
         #expect(seen.waits > 0, "seed \(seed): nothing was waited for")
-        #expect(seen.silences.isEmpty, "seed \(seed): \(seen.silences.prefix(5))")
+        #expect(seen.unexplainedWaits.isEmpty, "seed \(seed): \(seen.unexplainedWaits.prefix(5))")
     }
 }

@@ -12,31 +12,31 @@ struct WaitReportThrottleTests {
 
     @Test func `the same wait is told at once and then every minute`() {
         var notice = WaitReportThrottle()
-        let told = (0...70).filter { notice.isDue(spent, at: start + .seconds($0 * 2)) }
-        #expect(told == [0, 30, 60])
+        let reported = (0...70).filter { notice.isDue(spent, at: start + .seconds($0 * 2)) }
+        #expect(reported == [0, 30, 60])
     }
 
     @Test func `another reason is told sooner, but not with every look`() {
         var notice = WaitReportThrottle()
         let reasons = [spent, fewer]
-        let told = (0...14).filter { notice.isDue(reasons[$0 % 2], at: start + .seconds($0 * 2)) }
-        #expect(told == [0, 5, 10])
+        let reported = (0...14).filter { notice.isDue(reasons[$0 % 2], at: start + .seconds($0 * 2)) }
+        #expect(reported == [0, 5, 10])
     }
 
     @Test func `another wave, or another kind of wait, is told at once`() {
         var notice = WaitReportThrottle()
         let waits = [spent, blind, .unproven(wave: 2, reason: "web is spent", until: nil)]
-        let told = waits.filter { notice.isDue($0, at: start) }
-        #expect(told == waits)
+        let reported = waits.filter { notice.isDue($0, at: start) }
+        #expect(reported == waits)
     }
 
     @Test func `what one node waits for is told once, and again after minutes`() {
         var notice = WaitReportThrottle()
         let leaving = RunWaitReason.node("n-1", reason: "shop/web-1 is ending", until: nil)
-        let told = (0...300).filter { notice.isDue(leaving, at: start + .seconds($0 * 2)) }
-        #expect(told == [0, 150, 300])
+        let reported = (0...300).filter { notice.isDue(leaving, at: start + .seconds($0 * 2)) }
+        #expect(reported == [0, 150, 300])
         #expect(notice.current.isEmpty)
-        notice.advanced("n-1")
+        notice.nodeAdvanced("n-1")
         let isDue = notice.isDue(leaving, at: start + .seconds(601))
         #expect(isDue)
     }
@@ -44,10 +44,10 @@ struct WaitReportThrottleTests {
     @Test func `what is over is not repeated`() {
         var notice = WaitReportThrottle()
         _ = notice.isDue(blind, at: start)
-        notice.sighted()
+        notice.watchRestored()
         #expect(notice.current.isEmpty)
         _ = notice.isDue(spent, at: start)
-        notice.sighted()
+        notice.watchRestored()
         #expect(Array(notice.current.values) == [spent])
         notice.waveBegan()
         #expect(notice.current.isEmpty)

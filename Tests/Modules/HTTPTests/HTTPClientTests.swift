@@ -10,7 +10,7 @@ struct HTTPClientTests {
     private static let limit: Duration = .seconds(30)
 
     private static func get(_ url: String, limit: Duration = limit) -> HTTPRequest {
-        HTTPRequest(.GET, url, limit: limit)
+        HTTPRequest(.GET, url, timeout: limit)
     }
 
     /// Serves one answer to every request.
@@ -19,22 +19,22 @@ struct HTTPClientTests {
         try await TestWebServer.serve({ _ in steps }, body)
     }
 
-    private func trouble(
+    private func expectError(
         _ request: HTTPRequest,
-        _ way: HTTPOptions = HTTPOptions(),
+        _ options: HTTPOptions = HTTPOptions(),
         upTo: Int = 100
     ) async -> HTTPError? {
-        await #expect(throws: HTTPError.self) { try await HTTPClient(way).exchange(request, upTo: upTo) }
+        await #expect(throws: HTTPError.self) { try await HTTPClient(options).exchange(request, upTo: upTo) }
     }
 
     @Test func `an answer comes whole, a refusal too, with its headers in lower case`() async throws {
         try await serve(.text("gone", status: 410, ["Retry-After": "7"])) { (web) async throws in
-            var request = HTTPRequest(.PATCH, web.url + "/a?b=c", body: Array("{}".utf8), limit: Self.limit)
+            var request = HTTPRequest(.PATCH, web.url + "/a?b=c", body: Array("{}".utf8), timeout: Self.limit)
             request.headers = [("Authorization", "Bearer x")]
             let answer = try await HTTPClient().exchange(request)
             #expect(answer.status == 410 && answer.head.headers["retry-after"] == "7")
             #expect(answer.bytes == Array("gone".utf8))
-            let asked = try #require(web.asked.first)
+            let asked = try #require(web.requests.first)
             #expect(asked.method == "PATCH" && asked.path == "/a?b=c" && asked.body == "{}")
             #expect(asked.headers["authorization"] == ["Bearer x"])
         }
@@ -43,10 +43,10 @@ struct HTTPClientTests {
     @Test(arguments: [HTTPRequest.Method.GET, .POST, .PUT, .PATCH, .DELETE], [nil, "", "text"])
     func `each method travels with and without a body`(method: HTTPRequest.Method, body: String?) async throws {
         try await serve(.text("ok")) { (web) async throws in
-            let request = HTTPRequest(method, web.url, body: body.map { Array($0.utf8) }, limit: Self.limit)
+            let request = HTTPRequest(method, web.url, body: body.map { Array($0.utf8) }, timeout: Self.limit)
             #expect(try await HTTPClient().exchange(request).status == 200)
-            #expect(web.asked.map(\.method) == [method.rawValue])
-            #expect(web.asked.map(\.body) == [body ?? ""])
+            #expect(web.requests.map(\.method) == [method.rawValue])
+            #expect(web.requests.map(\.body) == [body ?? ""])
         }
     }
 
@@ -89,12 +89,14 @@ struct HTTPClientTests {
 
     @Test func `a connection serves the next request too, unless each is to have its own`() async throws {
         try await serve(.text("ok")) { (web) async throws in
-            for _ in 0..<3 { _ = try await HTTPClient(HTTPOptions(isAlwaysNew: true)).exchange(Self.get(web.url)) }
-            #expect(Set(web.asked.map(\.connection)).count == 3)
+            for _ in 0..<3 {
+                _ = try await HTTPClient(HTTPOptions(usesFreshConnections: true)).exchange(Self.get(web.url))
+            }
+            #expect(Set(web.requests.map(\.connection)).count == 3)
             // Other tests may crowd a kept connection out, but not each time.
             for _ in 0..<50 {
                 for _ in 0..<2 { _ = try await HTTPClient().exchange(Self.get(web.url)) }
-                if Set(web.asked.suffix(2).map(\.connection)).count == 1 { return }
+                if Set(web.requests.suffix(2).map(\.connection)).count == 1 { return }
             }
             Issue.record("no connection served twice")
         }
@@ -103,40 +105,42 @@ struct HTTPClientTests {
     @Test func `what changes something is sent once, even where the connection breaks before an answer`() async throws {
         try await TestWebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
             _ = try await HTTPClient().exchange(Self.get(web.url))
-            let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), limit: Self.limit)
-            if case .lost = await trouble(eviction) {} else { Issue.record("no loss") }
-            #expect(web.asked.filter { $0.method == "POST" }.count == 1)
+            let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), timeout: Self.limit)
+            if case .connectionLost = await expectError(eviction) {} else { Issue.record("no loss") }
+            #expect(web.requests.filter { $0.method == "POST" }.count == 1)
         }
     }
 
     @Test func `an answer that breaks off is no answer`() async throws {
         try await serve([.head(200, ["Content-Length": "10"]), .bytes([1, 2]), .hangUp]) { (web) async throws in
-            if case .lost = await trouble(Self.get(web.url)) {} else { Issue.record("no loss") }
+            if case .connectionLost = await expectError(Self.get(web.url)) {} else { Issue.record("no loss") }
         }
     }
 
     @Test func `whoever waits in vain is told so, for an answer as for its next byte`() async throws {
         try await serve([]) { (web) async throws in
             let brief = Self.get(web.url, limit: .milliseconds(50))
-            if case .silence = await trouble(brief) {} else { Issue.record("no silence") }
-            #expect(await trouble(Self.get(web.url), HTTPOptions(silence: .seconds(1))) == .silence(isSent: true))
+            if case .timeout = await expectError(brief) {} else { Issue.record("no silence") }
+            #expect(
+                await expectError(Self.get(web.url), HTTPOptions(idleTimeout: .seconds(1))) == .timeout(isSent: true)
+            )
         }
     }
 
     @Test func `a closed port, an unknown name and what is no URL are told apart`() async throws {
         let closed = try await TestWebServer.serve { $0.url }
-        #expect(await trouble(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
+        #expect(await expectError(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
         // A label of 64 letters fits into no question, so that no name server is asked.
-        #expect(await trouble(Self.get("http://\(String(repeating: "a", count: 64)).invalid/")) == .unknownHost)
+        #expect(await expectError(Self.get("http://\(String(repeating: "a", count: 64)).invalid/")) == .unknownHost)
         for text in ["", "host:80", "ftp://host/", "http://"] {
-            #expect(await trouble(Self.get(text)) == .badURL(text))
+            #expect(await expectError(Self.get(text)) == .badURL(text))
         }
     }
 
     @Test func `too long an answer is refused`() async throws {
         try await serve(.text("0123456789")) { (web) async throws in
             #expect(try await HTTPClient().exchange(Self.get(web.url), upTo: 10).bytes.count == 10)
-            #expect(await trouble(Self.get(web.url), upTo: 9) == .tooLong)
+            #expect(await expectError(Self.get(web.url), upTo: 9) == .responseTooLarge)
         }
     }
 
@@ -151,26 +155,26 @@ struct HTTPClientTests {
 
     @Test func `a server is dialled elsewhere under its own name`() async throws {
         try await serve(.text("ok")) { (web) async throws in
-            var way = HTTPOptions()
-            way.dialled = ("127.0.0.1", web.port)
-            #expect(try await HTTPClient(way).exchange(Self.get("http://api.invalid:6443/x")).status == 200)
-            #expect(web.asked.first?.headers["host"] == ["api.invalid:6443"])
+            var options = HTTPOptions()
+            options.connectTo = ("127.0.0.1", web.port)
+            #expect(try await HTTPClient(options).exchange(Self.get("http://api.invalid:6443/x")).status == 200)
+            #expect(web.requests.first?.headers["host"] == ["api.invalid:6443"])
         }
     }
 
     @Test func `a Unix socket takes only so many requests at once`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
         try await TestWebServer.serve(on: path, { _ in [] }) { (web) async throws in
-            let client = HTTPClient(HTTPOptions(socket: path, width: 2))
+            let client = HTTPClient(HTTPOptions(socket: path, maxConcurrentRequests: 2))
             let paths = (1...5).map { "/\($0)" }
             let tasks = paths.map { path in Task { try await client.exchange(Self.get("http://docker\(path)")) } }
             for turn in 1...5 {
-                while web.asked.count < min(turn + 1, 5) { await Task.yield() }
+                while web.requests.count < min(turn + 1, 5) { await Task.yield() }
                 // By the end of another exchange, the thread has looked at all of them.
-                _ = await trouble(Self.get("http://docker/"), HTTPOptions(socket: path + "-none"))
-                #expect(web.asked.count == min(turn + 1, 5))
+                _ = await expectError(Self.get("http://docker/"), HTTPOptions(socket: path + "-none"))
+                #expect(web.requests.count == min(turn + 1, 5))
                 // Tasks start in any order: one that is still waiting would make room for nobody.
-                let served = web.asked[turn - 1].path
+                let served = web.requests[turn - 1].path
                 tasks[try #require(paths.firstIndex(of: served))].cancel()
             }
         }
@@ -182,10 +186,10 @@ struct HTTPClientTests {
             $0.path == "/slow" ? [] : .text("ok")
         }
         try await TestWebServer.serve(on: path, script) { (web) async throws in
-            let client = HTTPClient(HTTPOptions(socket: path, width: 1))
+            let client = HTTPClient(HTTPOptions(socket: path, maxConcurrentRequests: 1))
             let slow = Task { try await client.exchange(Self.get("http://docker/slow")) }
             let next = Task { try await client.exchange(Self.get("http://docker/next")).status }
-            while web.asked.isEmpty { await Task.yield() }
+            while web.requests.isEmpty { await Task.yield() }
             slow.cancel()
             await #expect(throws: CancellationError.self) { try await slow.value }
             #expect(try await next.value == 200)

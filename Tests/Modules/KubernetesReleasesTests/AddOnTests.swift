@@ -6,7 +6,7 @@ import Testing
 struct AddOnTests {
     private func check(_ images: String..., on kubelet: String = "1.34.3") -> AddOnCheck {
         var cluster = Cluster(nodes: [Node(name: "n1", allocatable: .zero, kubeletVersion: Version(kubelet))])
-        cluster.evidence.addOns = images.compactMap { AddOnTable.standard.addOn(ofImage: $0) }
+        cluster.upgradeCheckData.addOns = images.compactMap { AddOnTable.standard.addOn(ofImage: $0) }
         return AddOnCheck(cluster, isManaged: false)
     }
 

@@ -63,8 +63,8 @@ struct ReleasePageTests {
         ]
         lines += arguments.sorted { $0.key < $1.key }.map { ("Arguments of \($0.key)", code($0.value)) }
         lines += [("APIs", code(apis)), ("Volume types", code(volumes))]
-        let told = Set(gates + arguments.values.joined() + apis + volumes)
-        let rest = facts.filter { !told.contains($0) }.map { fact in
+        let listed = Set(gates + arguments.values.joined() + apis + volumes)
+        let rest = facts.filter { !listed.contains($0) }.map { fact in
             "- \(fact.name): \(fact.effect ?? "the program refuses it")."
         }
         let lists = lines.filter { !$0.1.isEmpty }.map { "- \($0.0): \($0.1)." }

@@ -52,18 +52,18 @@ struct APIFailoverTests {
     }
 
     private func connect(
-        _ ways: [any APIRoute],
+        _ routes: [any APIRoute],
         note: @escaping @Sendable (String) -> Void
     ) async throws -> KubernetesClient {
-        try await .connect(by: ways, userAgent: "test", time: AutoAdvancingClock(), jitter: { 1 }, passedOver: note)
+        try await .connect(by: routes, userAgent: "test", time: AutoAdvancingClock(), jitter: { 1 }, onFailover: note)
     }
 
-    private func deserted() throws -> Kubeconfig {
-        Kubeconfig(context: "c", server: "http://\(try desertedAddress())", skipsVerification: false)
+    private func unreachableConfig() throws -> Kubeconfig {
+        Kubeconfig(context: "c", server: "http://\(try closedPortAddress())", skipsVerification: false)
     }
 
     @Test func `where the first endpoint is down the second is asked, and that is told once`() async throws {
-        let absent = try deserted().server
+        let absent = try unreachableConfig().server
         try await StubAPIServer.serve { api in
             let notes = try await use(api.kubeconfig.routes(to: [absent, api.kubeconfig.server]))
             #expect(notes.map { $0.hasPrefix("\(absent): connection refused") } == [true])
@@ -72,7 +72,7 @@ struct APIFailoverTests {
     }
 
     @Test func `where no endpoint answers, one line tells of each, and nobody waits`() async throws {
-        let (one, two) = (try deserted(), try deserted())
+        let (one, two) = (try unreachableConfig(), try unreachableConfig())
         let error = try await #require(throws: ClusterAPIError.self) {
             try await use(one.routes(to: [one.server, two.server]))
         }
@@ -82,7 +82,7 @@ struct APIFailoverTests {
 
     @Test func `a server that goes away is left for another one, and what was asked is asked there`() async throws {
         // No connection outlives its answer, so that the server is gone once it does not listen any more.
-        let brief = try StubAPIServer.greeting().mapValues { answers in
+        let brief = try StubAPIServer.defaultResponses().mapValues { answers in
             answers.map { StubResponse(headers: $0.headers + [("Connection", "close")], body: $0.body) }
         }
         try await StubAPIServer.serve { staying in
@@ -112,7 +112,7 @@ struct APIFailoverTests {
             try await use([gate]) { client in
                 gate.state.withLock { $0.isBroken = true }
                 // The connection that stood is lost with the way.
-                await client.transport.doubt(try await client.transport.link())
+                await client.transport.markFailed(try await client.transport.currentClient())
                 _ = try await client.lock()
             }
             let end = gate.state.withLock { $0 }
@@ -121,7 +121,7 @@ struct APIFailoverTests {
     }
 
     @Test func `what the way knows of a failure is what is told`() async throws {
-        let gate = FakeTunnelRoute(try deserted(), failure: "the node makes no connection")
+        let gate = FakeTunnelRoute(try unreachableConfig(), failure: "the node makes no connection")
         await #expect(throws: ClusterAPIError.unreachable("gate: the node makes no connection")) {
             try await use([gate])
         }
@@ -154,7 +154,7 @@ struct APIFailoverTests {
         try await StubAPIServer.serve(through: isNamed ? .named : .good, on: "127.0.0.2") { api, port in
             var config = api.kubeconfig
             config.server = host.map { "https://\($0):6443" } ?? "https://127.0.0.2:\(port)"
-            (config.serverName, config.authority) = (
+            (config.serverName, config.certificateAuthority) = (
                 serverName, .init(pem: TestCertificates.authority, source: "ca.crt")
             )
             do {

@@ -43,21 +43,21 @@ final class APIServerWaitTests: Sendable {
     /// The address of a server that has stopped.
     private func closed() async throws -> Kubeconfig { try await StubAPIServer.serve { $0.kubeconfig } }
 
-    @Test(arguments: [StubResponse.away, .timeout, .forbidden, .badToken])
+    @Test(arguments: [StubResponse.unavailable, .timeout, .forbidden, .badToken])
     func `the first request waits for a server that starts, and names the step`(answer: StubResponse) async throws {
         let script: StubResponses = [
             "GET /version": Array(repeating: answer, count: 20) + [.version("v1.34.3")], "GET /readyz": [answer],
         ]
         try await StubAPIServer.serve(script) { api in try await connect(api.kubeconfig) { _ in } }
-        let told = notes.withLock { $0 }
-        #expect(waited == 40 && told.count == 1)
-        #expect(told.allSatisfy { $0.contains("step \u{201C}upgrade\u{201D} on cp-1 may still be running") })
-        #expect(!told.contains { $0.contains("bind a role") })
+        let printed = notes.withLock { $0 }
+        #expect(waited == 40 && printed.count == 1)
+        #expect(printed.allSatisfy { $0.contains("step \u{201C}upgrade\u{201D} on cp-1 may still be running") })
+        #expect(!printed.contains { $0.contains("bind a role") })
     }
 
     @Test func `a later request waits longer than its own timeout`() async throws {
         let script: StubResponses = [
-            Self.get: Array(repeating: .away, count: 150) + [Self.node], "GET /readyz": [.away],
+            Self.get: Array(repeating: .unavailable, count: 150) + [Self.node], "GET /readyz": [.unavailable],
         ]
         let node = try await StubAPIServer.serve(script) { api in
             try await connect(api.kubeconfig) { try await $0.readNode("n1") }
@@ -66,7 +66,9 @@ final class APIServerWaitTests: Sendable {
     }
 
     @Test func `a right that a ready server refuses is told at once`() async throws {
-        let script: StubResponses = [Self.get: [.away, .forbidden], "GET /readyz": [.away, .json("ok")]]
+        let script: StubResponses = [
+            Self.get: [.unavailable, .forbidden], "GET /readyz": [.unavailable, .json("ok")],
+        ]
         let error = await #expect(throws: ClusterAPIError.self) {
             try await StubAPIServer.serve(script) { api in
                 try await connect(api.kubeconfig) { try await $0.readNode("n1") }

@@ -37,7 +37,7 @@ struct AuthorizationRetryTests {
     @Test func `what was never allowed is refused at once, unless the server has just been away`() async throws {
         let never = try await StubAPIServer.call([Self.get: [.forbidden, Self.node]]) { try await $0.readNode("n1") }
         #expect(never.failure.hasPrefix("refused") && never.waits.isEmpty)
-        let back = try await StubAPIServer.call([Self.get: [.away, .forbidden, Self.node]]) {
+        let back = try await StubAPIServer.call([Self.get: [.unavailable, .forbidden, Self.node]]) {
             try await $0.readNode("n1")
         }
         #expect(try back.value?.name == "n1")

@@ -10,17 +10,19 @@ struct BadSnapshotTests {
     private let folder = ScratchFolder()
 
     private static func pod(_ spec: String, _ name: String = "p") -> String { object(name, kind: "Pod", spec: spec) }
-    private static func asks(_ list: String) -> String { pod(#""containers":[{"resources":{"requests":{\#(list)}}}]"#) }
+    private static func podRequesting(_ list: String) -> String {
+        pod(#""containers":[{"resources":{"requests":{\#(list)}}}]"#)
+    }
     private static func budget(_ spec: String) -> String { object("b", kind: "PodDisruptionBudget", spec: spec) }
 
     /// A snapshot of a node and these objects.
     private func read(_ objects: String...) throws -> Cluster { try folder.snapshot(Self.node + objects.joined()) }
 
     private static let nonsense: [(String, String, String)] = [
-        (asks(#""cpu":"one""#), "Pod a/p: ", "cpu: “one” is no quantity"),
-        (asks(#""memory":"-1Gi""#), "Pod a/p: ", "memory: -1Gi is negative"),
-        (asks(#""nvidia.com/gpu":-1"#), "Pod a/p: ", "nvidia.com/gpu: -1 is negative"),
-        (asks(#""cpu":["1"]"#), "Pod a/p: ", "a simple value was expected"),
+        (podRequesting(#""cpu":"one""#), "Pod a/p: ", "cpu: “one” is no quantity"),
+        (podRequesting(#""memory":"-1Gi""#), "Pod a/p: ", "memory: -1Gi is negative"),
+        (podRequesting(#""nvidia.com/gpu":-1"#), "Pod a/p: ", "nvidia.com/gpu: -1 is negative"),
+        (podRequesting(#""cpu":["1"]"#), "Pod a/p: ", "a simple value was expected"),
         (pod(#""priority":99999999999"#), "Pod a/p: ", "is not between"),
         (pod(#""topologySpreadConstraints":[{"maxSkew":0}]"#), "Pod a/p: ", "is not between"),
         (pod(#""containers":[{"ports":[{"hostPort":70000}]}]"#), "Pod a/p: ", "is not between"),
@@ -39,11 +41,11 @@ struct BadSnapshotTests {
 
     @Test(arguments: nonsense)
     func `an object that makes no sense is refused by name and place`(json: String, name: String, why: String) throws {
-        let line = try folder.refusal(of: (Self.node + "\n" + json).utf8)
+        let line = try folder.errorMessage(of: (Self.node + "\n" + json).utf8)
         #expect(line.contains(name) && line.contains(why) && line.contains(" line 2 column "), "\(line)")
     }
 
-    private static let homes = ["a", "b"].map {
+    private static let systemNamespaces = ["a", "b"].map {
         #"{"kind":"Namespace","metadata":{"name":"kube-system","uid":"\#($0)"}}"#
     }
     private static let errors: [(String, SnapshotError)] = [
@@ -51,19 +53,19 @@ struct BadSnapshotTests {
         ("[1]", .notObjects(file: "FILE")), (#"{"a":1}"#, .notObjects(file: "FILE")),
         (
             "{\"kind\":\"NodeList\",\n\"items\":[{\"me",
-            .broken(file: "FILE", why: "a Node: truncated JSON at line 2 column 14")
+            .malformed(file: "FILE", why: "a Node: truncated JSON at line 2 column 14")
         ),
-        (noPods, .lacks(kind: "Node", file: "FILE")), (node, .lacks(kind: "Pod", file: "FILE")),
-        (#"{"kind":"NodeList","items":[]}"# + noPods, .lacks(kind: "Node", file: "FILE")),
-        (node + homes.joined() + noPods, .severalClusters(file: "FILE")),
-        ("NAME   STATUS", .format(.table, file: "FILE")), ("<html>", .format(.page, file: "FILE")),
+        (noPods, .missingKind(kind: "Node", file: "FILE")), (node, .missingKind(kind: "Pod", file: "FILE")),
+        (#"{"kind":"NodeList","items":[]}"# + noPods, .missingKind(kind: "Node", file: "FILE")),
+        (node + systemNamespaces.joined() + noPods, .severalClusters(file: "FILE")),
+        ("NAME   STATUS", .format(.table, file: "FILE")), ("<html>", .format(.webPage, file: "FILE")),
     ]
 
     @Test(arguments: errors) func `what is wrong with a file has its name`(text: String, error: SnapshotError) throws {
-        #expect(try folder.refusal(of: text.utf8) == error.description)
+        #expect(try folder.errorMessage(of: text.utf8) == error.description)
     }
 
-    private static let strangers: [(String, String)] = [
+    private static let otherFormats: [(String, String)] = [
         ("<html>Sign in</html>", "is a web page"), ("PK\u{3}\u{4}", "no sound zip archive"),
         ("NAME   STATUS\ncp-1   Ready", "is a table"), ("Name:       cp-1\nRoles:", "kubectl describe"),
         ("cp-1   Ready", "holds no Kubernetes objects"), (#"{"kind":"Table","rows":[]}"#, "is a table"),
@@ -73,15 +75,15 @@ struct BadSnapshotTests {
         (#"{"items":[{"a":1}]}"#, "holds no Kubernetes objects"),
     ]
 
-    @Test(arguments: strangers) func `what is no snapshot is told in plain words`(text: String, why: String) throws {
-        #expect(try folder.refusal(of: text.utf8).contains(why))
+    @Test(arguments: otherFormats) func `what is no snapshot is told in plain words`(text: String, why: String) throws {
+        #expect(try folder.errorMessage(of: text.utf8).contains(why))
     }
 
     @Test func `bytes that are no text are refused`() throws {
         let zstandard = SnapshotError.format(.zstandard, file: "FILE")
-        #expect(try folder.refusal(of: [0x28, 0xB5, 0x2F, 0xFD, 4]) == zstandard.description)
+        #expect(try folder.errorMessage(of: [0x28, 0xB5, 0x2F, 0xFD, 4]) == zstandard.description)
         let name = Array(#"{"kind":"Node","metadata":{"name":"n"#.utf8) + [0xC3, 0x28] + Array("\"}}".utf8)
-        #expect(try folder.refusal(of: name).contains("not UTF-8"))
+        #expect(try folder.errorMessage(of: name).contains("not UTF-8"))
     }
 
     @Test func `lists within lists and anchors of anchors end somewhere, other nesting does not matter`() throws {
@@ -89,9 +91,11 @@ struct BadSnapshotTests {
             String(repeating: opening, count: depth) + String(repeating: closing, count: depth)
         }
         let lists = nested(#"{"kind":"List","items":["#, "]}", 100_000)
-        #expect(try folder.refusal(of: lists.utf8).contains("lists within lists"))
+        #expect(try folder.errorMessage(of: lists.utf8).contains("lists within lists"))
         let anchors = (1...30).map { "\na\($0): &a\($0) [*a\($0 - 1), *a\($0 - 1)]" }.joined()
-        #expect(try folder.refusal(of: "kind: Node\na0: &a0 [x, x, x, x]\(anchors)".utf8).contains("grow too large"))
+        #expect(
+            try folder.errorMessage(of: "kind: Node\na0: &a0 [x, x, x, x]\(anchors)".utf8).contains("grow too large")
+        )
         let deep = #"{"kind":"Pod","metadata":{"name":"p"},"deep":\#(nested("[", "]", 200_000))}"#
         #expect(try read(deep).pods.count == 1)
     }
@@ -100,12 +104,12 @@ struct BadSnapshotTests {
         (#""cpu":"1500m","memory":"1.5Gi""#, Resources(cpu: 1500, memory: 3 << 29, pods: 1)),
         (#""cpu":"1e3","ephemeral-storage":"12e-3""#, Resources(cpu: 1_000_000, ephemeralStorage: 1, pods: 1)),
         (#""cpu":0.5,"memory":1e3"#, Resources(cpu: 500, memory: 1000, pods: 1)),
-        (#""memory":"100E""#, Resources(memory: Resources.ceiling, pods: 1)),
-        (#""x.y/z":"9223372036854775807""#, Resources(pods: 1, extended: ["x.y/z": Resources.ceiling])),
+        (#""memory":"100E""#, Resources(memory: Resources.maxAmount, pods: 1)),
+        (#""x.y/z":"9223372036854775807""#, Resources(pods: 1, extended: ["x.y/z": Resources.maxAmount])),
         (#""cpu":null"#, Resources(pods: 1)),
     ])
     func `legal quantities are read, absurd ones up to a ceiling`(list: String, expected: Resources) throws {
-        #expect(try read(Self.asks(list)).pods.map(\.requests) == [expected])
+        #expect(try read(Self.podRequesting(list)).pods.map(\.requests) == [expected])
     }
 
     @Test func `missing status and unknown fields are taken as they are`() throws {

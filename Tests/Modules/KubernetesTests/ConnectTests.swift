@@ -7,7 +7,7 @@ import Testing
 
 struct ConnectTests {
     @Test func `a refused connection is told at once, with host and port`() async throws {
-        let call = try await StubAPIServer.connect { $0.server = "http://\(try desertedAddress())" }
+        let call = try await StubAPIServer.connect { $0.server = "http://\(try closedPortAddress())" }
         let line = "connection refused: nothing listens there: is this the API server's address, and is it up?"
         #expect(call.failure == "unreachable: SERVER: \(line)")
     }
@@ -22,16 +22,16 @@ struct ConnectTests {
     }
 
     @Test func `material that is no PEM or has expired is named before anything is sent`() async throws {
-        var config = Kubeconfig(context: "c", server: "https://\(try desertedAddress())", skipsVerification: false)
+        var config = Kubeconfig(context: "c", server: "https://\(try closedPortAddress())", skipsVerification: false)
         func line(_ time: AutoAdvancingClock) async -> String {
             await #expect(throws: ClusterAPIError.self) { try await config.withClient(time: time) { _ in } }?
                 .description
                 ?? ""
         }
         let past = AutoAdvancingClock(at: Instant(milliseconds: 0))
-        config.authority = .init(pem: "nonsense", source: "/etc/ca.crt")
+        config.certificateAuthority = .init(pem: "nonsense", source: "/etc/ca.crt")
         #expect(await line(past).hasPrefix("/etc/ca.crt: holds no certificate in PEM"))
-        config.authority = nil
+        config.certificateAuthority = nil
         config.certificate = .init(pem: TestCertificates.expired, source: "/etc/me.crt")
         config.key = .init(pem: "nonsense", source: "/etc/me.key")
         #expect(await line(past).hasPrefix("/etc/me.key: holds no private key in PEM"))
@@ -46,7 +46,7 @@ struct ConnectTests {
 
     @Test(arguments: ["http", "socks5"])
     func `a proxy that is away is told from the server`(kind: String) async throws {
-        let proxy = "\(kind)://\(try desertedAddress())"
+        let proxy = "\(kind)://\(try closedPortAddress())"
         let call = try await StubAPIServer.connect { ($0.server, $0.proxy) = ("https://api.invalid:6443", proxy) }
         #expect(call.failure.contains("the proxy 127.0.0.1 cannot be reached"), "\(call.failure)")
     }

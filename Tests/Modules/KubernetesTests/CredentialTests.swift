@@ -60,7 +60,7 @@ struct CredentialTests {
     ])
     func `a plugin that gives no token is named with what it did`(script: String, clue: String) async throws {
         var plugin = CredentialPlugin.shell(script)
-        plugin.limit = .seconds(script == "sleep 60" ? 1 : 30)
+        plugin.timeout = .seconds(script == "sleep 60" ? 1 : 30)
         let line = try await StubAPIServer.connect { $0.plugin = plugin }.failure
         #expect(line.hasPrefix("refused") && line.contains("/bin/sh") && line.contains(clue) && !line.contains("\n"))
     }
@@ -71,7 +71,7 @@ struct CredentialTests {
     ])
     func `a plugin that is not there is named with the kubeconfig's advice`(hint: String?, fix: String) async throws {
         var plugin = CredentialPlugin.shell("")
-        (plugin.command, plugin.hint) = ("cloud-auth-plugin", hint)
+        (plugin.command, plugin.installHint) = ("cloud-auth-plugin", hint)
         let call = try await StubAPIServer.connect { $0.plugin = plugin }
         #expect(call.failure == "refused: config: cloud-auth-plugin is not installed: " + fix)
     }
@@ -90,7 +90,7 @@ struct CredentialTests {
         let (pod, place) = (["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "443"], folder.url.path)
         let config = try #require(try Kubeconfig.inCluster(environment: pod, folder: place))
         #expect(config.server == "https://[fd00::1]:443")
-        #expect(config.authority?.pem == "CA" && config.tokenFile == place + "/token")
+        #expect(config.certificateAuthority?.pem == "CA" && config.tokenFile == place + "/token")
         #expect(try Kubeconfig.inCluster(environment: [:], folder: place) == nil)
         #expect(throws: KubeconfigError.self) { try Kubeconfig.inCluster(environment: pod, folder: place + "/none") }
     }

@@ -75,9 +75,9 @@ struct DecodingTests {
              "status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}
             """
         var pod = try readPod(json)
-        #expect(pod.endsBy == Instant(text: "2026-11-23T07:26:33Z"))
-        #expect(pod.securityFault == .hostPath)
-        (pod.endsBy, pod.securityFault) = (nil, nil)
+        #expect(pod.deletionDeadline == Instant(text: "2026-11-23T07:26:33Z"))
+        #expect(pod.securityViolation == .hostPath)
+        (pod.deletionDeadline, pod.securityViolation) = (nil, nil)
         let expected = Pod(
             id: PodID(namespace: "shop", name: "web-1"),
             uid: "p1",
@@ -95,7 +95,7 @@ struct DecodingTests {
             ],
             tolerations: [
                 Toleration(key: nil, exists: true),
-                Toleration(key: "k", exists: false, value: "v", effect: .noExecute, lasts: false),
+                Toleration(key: "k", exists: false, value: "v", effect: .noExecute, isPermanent: false),
                 Toleration(key: "d", exists: false, value: "e"),
             ],
             priority: 1000,
@@ -112,8 +112,8 @@ struct DecodingTests {
     ])
     func `a pod leads if its operator says so, and not if it says the opposite`(label: String, word: String) throws {
         func pod(_ word: String) throws -> Pod { try readPod(object("p", #""labels":{"\#(label)":"\#(word)"}"#)) }
-        #expect(try pod(word).leads)
-        #expect(try !pod(word == "true" ? "false" : "replica").leads)
+        #expect(try pod(word).isPrimary)
+        #expect(try !pod(word == "true" ? "false" : "replica").isPrimary)
     }
 
     @Test func `a mirror pod and a bare pod are told apart`() throws {

@@ -16,7 +16,7 @@ struct DeviceReadingTests {
         {"metadata":{"name":"s"},"spec":{"driver":"d","nodeName":"n1","pool":{"name":"n1"},"devices":[\
         {"name":"a","basic":{}},{"name":"b","basic":{}}]}}
         """
-    private var all: DeviceInventory { DeviceInventory(offers: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
+    private var all: DeviceInventory { DeviceInventory(capacity: ["n1": ["gpu": 2]], claims: [id: ["gpu": 1]]) }
 
     @Test func `devices are read in the newest version that the server has`() async throws {
         let path = "GET /apis/resource.k8s.io/v1beta1"
@@ -55,7 +55,7 @@ struct DeviceReadingTests {
     ])
     func `a rule takes the devices that it taints`(selector: String, effect: String, free: Int) async throws {
         let rule = object("repair", spec: #""deviceSelector":\#(selector),"taint":{"key":"k","effect":"\#(effect)"}"#)
-        let offers = try await read(rules: .list("DeviceTaintRule", [rule])).devices.offers
+        let offers = try await read(rules: .list("DeviceTaintRule", [rule])).devices.capacity
         #expect(offers["n1"]?["gpu"] ?? 0 == Int64(free))
     }
 
@@ -69,11 +69,11 @@ struct DeviceReadingTests {
     @Test func `what a pod claims is told once its claim is known`() throws {
         let tracer = WatchEventMapper(ObjectCollector())
         let unknown = DeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
-        #expect(try tracer.sees("Pod", pod).last == .devices(unknown))
-        try tracer.sees("DeviceClass", gpu)
+        #expect(try tracer.receive("Pod", pod).last == .devices(unknown))
+        try tracer.receive("DeviceClass", gpu)
         let claimed = DeviceInventory(claims: [id: ["gpu": 1]], areKnown: false)
-        #expect(try tracer.sees("ResourceClaim", claim) == [.devices(claimed)])
-        #expect(try tracer.sees("ResourceSlice", slice) == [.devices(all)])
-        #expect(try tracer.sees("Pod", pod, gone: true).last == .devices(DeviceInventory()))
+        #expect(try tracer.receive("ResourceClaim", claim) == [.devices(claimed)])
+        #expect(try tracer.receive("ResourceSlice", slice) == [.devices(all)])
+        #expect(try tracer.receive("Pod", pod, gone: true).last == .devices(DeviceInventory()))
     }
 }

@@ -54,14 +54,14 @@ struct FuzzTests {
     @Test(arguments: 11...18 as ClosedRange<UInt64>)
     func `the scanner passes over whatever is sound JSON`(seed: UInt64) throws {
         var generator = JSONFuzzer(seed: seed)
-        var sound = 0
+        var validCount = 0
         for bytes in try Self.seeds() {
             for _ in 0..<20 {
                 let damaged = generator.damaged(bytes)
                 guard (try? JSONSerialization.jsonObject(with: Data(damaged), options: .fragmentsAllowed)) != nil else {
                     continue
                 }
-                sound += 1
+                validCount += 1
                 try damaged.withUnsafeBufferPointer { bytes in
                     var cursor = JSONCursor(bytes)
                     try cursor.skip()
@@ -70,7 +70,7 @@ struct FuzzTests {
                 }
             }
         }
-        #expect(sound > 0)
+        #expect(validCount > 0)
     }
 
     @Test(arguments: 21...24 as ClosedRange<UInt64>)

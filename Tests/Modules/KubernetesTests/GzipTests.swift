@@ -8,26 +8,26 @@ struct GzipTests {
     @Test(arguments: [0, 1, 100, 70_000, 1_000_000]) func `what was packed is there again`(length: Int) throws {
         var random = SplitMix(seed: UInt64(length))
         let bytes = (0..<length).map { $0 % 7 == 0 ? UInt8(truncatingIfNeeded: random.next()) : UInt8($0 % 50) }
-        #expect(try Gzip.unpack(Gzip.pack(bytes)) == bytes)
+        #expect(try Gzip.decompress(Gzip.compress(bytes)) == bytes)
     }
 
     @Test func `what gunzip's own kind has packed can be read`() throws {
         // printf hello | gzip -n
         let hello = try #require(Data(base64Encoded: "H4sIAAAAAAAAA8tIzcnJBwCGphA2BQAAAA=="))
-        #expect(try Gzip.unpack(Array(hello)) == Array("hello".utf8))
+        #expect(try Gzip.decompress(Array(hello)) == Array("hello".utf8))
     }
 
     @Test func `what is cut short, changed or no gzip at all is refused`() throws {
-        let packed = try Gzip.pack(Array(repeating: 65, count: 5000))
-        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack(Array(packed.dropLast())) }
-        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack([]) }
-        #expect(throws: Gzip.ZlibError.self) { try Gzip.unpack(Array(repeating: 0, count: 40)) }
-        for place in packed.indices where place > 9 {
+        let packed = try Gzip.compress(Array(repeating: 65, count: 5000))
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.decompress(Array(packed.dropLast())) }
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.decompress([]) }
+        #expect(throws: Gzip.ZlibError.self) { try Gzip.decompress(Array(repeating: 0, count: 40)) }
+        for offset in packed.indices where offset > 9 {
             var changed = packed
-            changed[place] ^= 4
+            changed[offset] ^= 4
             // A bit that only pads changes nothing.
-            if let text = try? Gzip.unpack(changed) {
-                #expect(text == Array(repeating: 65, count: 5000), "byte \(place)")
+            if let text = try? Gzip.decompress(changed) {
+                #expect(text == Array(repeating: 65, count: 5000), "byte \(offset)")
             }
         }
     }

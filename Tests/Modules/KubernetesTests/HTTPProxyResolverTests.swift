@@ -23,7 +23,7 @@ import Testing
     ])
     func `a proxy is used as kubectl uses it`(list: String, url: String, isProxied: Bool) throws {
         let environment = ["HTTPS_PROXY": "http://proxy:3128", "http_proxy": "http://proxy:3128", "NO_PROXY": list]
-        let proxy = HTTPProxyResolver.named(for: try #require(URL(string: url)), in: environment)
+        let proxy = HTTPProxyResolver.proxyURL(for: try #require(URL(string: url)), in: environment)
         #expect((proxy != nil) == isProxied)
     }
 }

@@ -49,18 +49,18 @@ struct HealthTests {
         try #require(report.pods.map(\.pod.name) == ["lost", "crash", "image"])
         #expect(report.pods[0].kind == .pending && report.pods[1].kind == .crashLooping(container: "c", restarts: 7))
         #expect(report.pods[2].kind == .waiting(container: "c", reason: "ImagePullBackOff"))
-        #expect(report.unseen.isEmpty)
+        #expect(report.skippedChecks.isEmpty)
     }
 
     @Test(arguments: [403, 503])
     func `what cannot be read is named, and the rest is there`(status: Int) async throws {
         let report = try await report(metrics: .json("{}", status: status))
         #expect(report.deprecated.isEmpty && report.pods.count == 3)
-        #expect(report.unseen.map { $0.contains("/metrics") } == [true])
+        #expect(report.skippedChecks.map { $0.contains("/metrics") } == [true])
     }
 
     @Test func `a server without metrics has nothing that was not seen`() async throws {
-        #expect(try await report(metrics: Self.text("404 page not found", status: 404)).unseen.isEmpty)
+        #expect(try await report(metrics: Self.text("404 page not found", status: 404)).skippedChecks.isEmpty)
     }
 
     @Test(arguments: [403, 404, 503])
@@ -72,7 +72,7 @@ struct HealthTests {
         ]
         let evidence = try await StubAPIServer.call(script) { try await $0.configuration() }.value
         #expect(evidence.unreadParts[.configuration]?.contains(": \(status)") == (status == 404 ? nil : true))
-        #expect(evidence.isOfKubeadm)
+        #expect(evidence.isKubeadm)
     }
 
     @Test func `the configuration of a cluster of kubeadm tells what some release does not take`() async throws {
@@ -94,7 +94,7 @@ struct HealthTests {
             "kubelet --feature-gates=SidecarContainers=true in ConfigMap kube-system/kubelet-config",
         ]
         #expect(evidence.arguments.map { "\($0.component) \($0.name)=\($0.value) in \($0.source ?? "")" } == arguments)
-        #expect(evidence.isOfKubeadm)
+        #expect(evidence.isKubeadm)
     }
 
     private static let dates: [(String, String?)] = [

@@ -60,16 +60,16 @@ struct JSONCursorTests {
     ])
     func `truncated text says where it ends`(json: String, line: Int, column: Int) throws {
         let error = try #require(throws: JSONError.self) { try scan(json) { try $0.skip() } }
-        #expect(error.fault == .truncated)
+        #expect(error.kind == .truncated)
         #expect(error.description == "truncated JSON at line \(line) column \(column)")
         #expect(error.offset == json.utf8.count)
     }
 
     @Test func `objects and arrays that end early are truncated too`() {
-        #expect(throws: JSONError(fault: .truncated, offset: 6, line: 1, column: 7)) {
+        #expect(throws: JSONError(kind: .truncated, offset: 6, line: 1, column: 7)) {
             try scan("{\"a\":1") { try $0.map() }
         }
-        #expect(throws: JSONError(fault: .truncated, offset: 4, line: 1, column: 5)) {
+        #expect(throws: JSONError(kind: .truncated, offset: 4, line: 1, column: 5)) {
             try scan("[\"a\"") { try $0.strings() }
         }
     }
@@ -85,7 +85,7 @@ struct JSONCursorTests {
                 }
             }
         }
-        #expect(error.fault != .truncated)
+        #expect(error.kind != .truncated)
         #expect(error.line == 1)
     }
 

@@ -26,7 +26,7 @@ struct KubeconfigTests {
     private func load(_ text: String) throws -> Kubeconfig { try Kubeconfig.load(path: folder.write("config", text)) }
 
     /// Why it cannot be loaded, without the name of its file.
-    private func refusal(_ text: String, context: String? = nil) throws -> Substring {
+    private func loadError(_ text: String, context: String? = nil) throws -> Substring {
         let path = try folder.write("config", text)
         let error = try #require(throws: KubeconfigError.self) { try Kubeconfig.load(path: path, context: context) }
         #expect(error.description.hasPrefix(path + ": "))
@@ -36,7 +36,7 @@ struct KubeconfigTests {
     @Test func `the current context leads to a server and a token`() throws {
         let config = try load(Self.config())
         #expect(config.context == "c1" && config.server == "https://h:6443" && config.token == "t")
-        #expect(config.authority == nil && !config.skipsVerification)
+        #expect(config.certificateAuthority == nil && !config.skipsVerification)
     }
 
     @Test func `material stands in the file, or in files beside it`() throws {
@@ -46,7 +46,7 @@ struct KubeconfigTests {
         let user = "client-certificate: me.crt, client-key: me.key, tokenFile: token"
         for (name, text) in ["me.crt": "CERT", "me.key": "KEY", "token": "t2\n"] { try folder.write(name, text) }
         let config = try load(Self.config(user: user, cluster: cluster))
-        #expect([config.authority?.pem, config.certificate?.pem, config.key?.pem] == ["CA", "CERT", "KEY"])
+        #expect([config.certificateAuthority?.pem, config.certificate?.pem, config.key?.pem] == ["CA", "CERT", "KEY"])
         #expect(config.serverName == "api" && config.skipsVerification)
         #expect(config.token == nil && config.tokenFile?.hasSuffix("/token") == true)
     }
@@ -99,7 +99,7 @@ struct KubeconfigTests {
         (config(cluster: "server: 'ftp://kim:s3cr3t@h'"), "server “ftp://h” is no"),
     ])
     func `no error repeats what may be a secret`(text: String, start: String) throws {
-        let line = try refusal(text)
+        let line = try loadError(text)
         #expect(line.hasPrefix(start) && !line.contains("s3cr3t") && !line.contains("\n"), "\(line)")
     }
 
@@ -123,7 +123,7 @@ struct KubeconfigTests {
     private static let choose = "it has no current-context: choose one with --context"
     private static let compare = ": compare it with one that kubectl accepts"
     private static let unsupported = " is not supported: use a client certificate or a token"
-    private static let faults: [(String, String)] = [
+    private static let invalidConfigs: [(String, String)] = [
         (config().replacing("context: c1", with: "context: ''"), choose + " (there are: c1, c2, c3)"),
         ("kind: Config", choose + " (there are: none)"), ("just words", "it is no kubeconfig" + compare),
         (
@@ -149,14 +149,17 @@ struct KubeconfigTests {
         ),
     ]
 
-    @Test(arguments: faults) func `what is wrong with a kubeconfig is one line`(text: String, line: String) throws {
-        #expect(try refusal(text) == line)
+    @Test(arguments: invalidConfigs) func `what is wrong with a kubeconfig is one line`(
+        text: String,
+        line: String
+    ) throws {
+        #expect(try loadError(text) == line)
     }
 
     @Test func `a context that leads nowhere is told with the choices`() throws {
-        #expect(try refusal(Self.config(), context: "c9") == "it has no context “c9”: there are: c1, c2, c3")
-        #expect(try refusal(Self.config(), context: "c2") == "it has no cluster “nosuch”: there are: k1")
-        #expect(try refusal(Self.config(), context: "c3") == "it has no user “nosuch”: there are: u1")
+        #expect(try loadError(Self.config(), context: "c9") == "it has no context “c9”: there are: c1, c2, c3")
+        #expect(try loadError(Self.config(), context: "c2") == "it has no cluster “nosuch”: there are: k1")
+        #expect(try loadError(Self.config(), context: "c3") == "it has no user “nosuch”: there are: u1")
     }
 
     @Test(arguments: [
@@ -166,14 +169,14 @@ struct KubeconfigTests {
         (config(cluster: "server: https://h, proxy-url: http://p:1"), "a proxy"),
     ])
     func `of a kubeconfig on another machine only its own text counts`(text: String, what: String) {
-        let error = KubeconfigError.notWhole("admin.conf on cp-1", what: what)
+        let error = KubeconfigError.notSelfContained("admin.conf on cp-1", what: what)
         #expect(throws: error) { try Kubeconfig.read(text: text, from: "admin.conf on cp-1") }
     }
 
     @Test func `a whole kubeconfig on another machine is read as one here`() throws {
         let config = try Kubeconfig.read(text: Self.config(), from: "admin.conf on cp-1")
         #expect(config.token == "t" && config.address == APIAddress(host: "h", port: 6443))
-        let error = KubeconfigError.broken("x on cp-1", why: "it is no kubeconfig")
+        let error = KubeconfigError.invalid("x on cp-1", why: "it is no kubeconfig")
         #expect(throws: error) { try Kubeconfig.read(text: "[]", from: "x on cp-1") }
     }
 }

@@ -27,7 +27,7 @@ struct KubernetesEventTests {
         let post = "POST /api/v1/namespaces/\(namespace)/events"
         let web = StubResponse.list("Deployment", [object("web", #""uid":"u7""#)])
         return try await StubAPIServer.withClient([Self.list: [web], post: [.json("{}", status: 201)]]) { client, api in
-            for _ in 0..<2 { try await client.announce(notice) }
+            for _ in 0..<2 { try await client.recordEvent(notice) }
             let body = try #require(api.requests(post).last?.body)
             return (try JSONDecoder().decode(DecodedEvent.self, from: Data(body.utf8)), api)
         }

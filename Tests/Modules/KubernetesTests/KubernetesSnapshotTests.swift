@@ -15,7 +15,7 @@ struct KubernetesSnapshotTests {
     private let folder = ScratchFolder()
 
     private func text(_ snapshot: any PortableSnapshot) throws -> String {
-        String(decoding: try snapshot.file().withUnsafeBytes { try Gzip.unpackFile($0) }, as: UTF8.self)
+        String(decoding: try snapshot.file().withUnsafeBytes { try Gzip.decompressFile($0) }, as: UTF8.self)
     }
 
     @Test(arguments: TestThoroughness.cases(1, among: files))
@@ -34,9 +34,9 @@ struct KubernetesSnapshotTests {
     @Test(arguments: files)
     func `no name, address, image, UID or value of a label is in an anonymous snapshot`(file: String) throws {
         let taken = try SnapshotReader.take(from: [file])
-        let (anonymous, names) = try taken.anonymous()
+        let (anonymous, names) = try taken.anonymized()
         // Which add-ons a cluster has is no secret, and an upgrade asks for them by the names that everybody knows.
-        let addOns = taken.cluster.evidence.addOns.map(\.name)
+        let addOns = taken.cluster.upgradeCheckData.addOns.map(\.name)
         let text = try text(anonymous).replacing("{\"name\":\"kube-proxy\"", with: "{\"name\":\"\"")
         #expect(Set(addOns).isSubset(of: ["kube-proxy"]))
         var written = IdentifyingWordCollector()
@@ -80,7 +80,7 @@ struct KubernetesSnapshotTests {
         ]
         let original = try folder.write("0.json", #"{"kind":"List","items":[\#(items.joined(separator: ","))]}"#)
         let taken = try SnapshotReader.take(from: [original])
-        let anonymous = try text(taken.anonymous().snapshot)
+        let anonymous = try text(taken.anonymized().snapshot)
         #expect(!anonymous.contains("falcon"))
         for path in try [original, folder.write("1.json", text(taken)), folder.write("2.json", anonymous)] {
             let cluster = try SnapshotReader.read(paths: [path], startsFirst: true)
@@ -106,8 +106,8 @@ struct KubernetesSnapshotTests {
         #expect(!written.contains("hidden") && !written.contains("last-applied"), "\(written)")
         // That there is an unknown field matters, and that somebody uses an old API.
         let again = try folder.snapshot(written)
-        #expect(again.pods.first?.caveats == [.unknownField("novel")])
-        #expect(again.evidence.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
+        #expect(again.pods.first?.evictionRisks == [.unknownField("novel")])
+        #expect(again.upgradeCheckData.writtenAPIs[APIVersion("policy/v1beta1", "PodDisruptionBudget")] != nil)
     }
 
     @Test(arguments: [
@@ -119,7 +119,7 @@ struct KubernetesSnapshotTests {
     func `nothing that people say in an expression is in an anonymous snapshot`(text: String, kept: String) {
         let aliases = NameAnonymizer()
         _ = aliases.expression(text)
-        aliases.settle()
+        aliases.assignAliases()
         let alias = aliases.expression(text)
         #expect(!alias.contains("Falcon") && alias.contains(kept), "\(alias)")
     }
@@ -139,7 +139,7 @@ struct KubernetesSnapshotTests {
         try file.withUnsafeBytes { try SnapshotReader.read($0, "taken", into: &again) }
         #expect(again.notes == collector.notes)
         #expect(again.evidence == collector.evidence)
-        let anonymous = try text(taken.anonymous().snapshot)
+        let anonymous = try text(taken.anonymized().snapshot)
         #expect(anonymous.contains("\"unread\":{\"configuration\":") && !anonymous.contains("hidden"))
         #expect(again.kinds == collector.kinds)
         #expect(again.server?.release == Version(major: 1, minor: 31, patch: 2))
@@ -166,7 +166,7 @@ private struct IdentifyingWordCollector {
     }
 
     private mutating func add(_ text: String) {
-        if WellKnownNames.contain(text) { return }
+        if WellKnownNames.contains(text) { return }
         words.formUnion(text.split { !$0.isLetter && !$0.isNumber }.map(String.init))
     }
 }
@@ -184,7 +184,7 @@ extension Pod {
         var pod = self
         pod.uid = ""
         pod.owner?.uid = ""
-        if case .other(let next) = successor { pod.successor = .other(next.plain) }
+        if case .other(let next) = replacementSpec { pod.replacementSpec = .other(next.plain) }
         return pod
     }
 }
@@ -206,12 +206,12 @@ extension Cluster {
             serverVersion: serverVersion
         )
         cluster.storageKeys = storageKeys
-        cluster.storageRoom = storageRoom
+        cluster.storageCapacity = storageCapacity
         cluster.lastReport = lastReport
         cluster.apiHosts = apiHosts
         cluster.webhooks = webhooks
         cluster.quotas = quotas
-        cluster.partners = partners
+        cluster.serviceGroups = serviceGroups
         return cluster
     }
 }

@@ -27,7 +27,7 @@ struct NodeConditionWriteTests {
             "status":{"conditions":[\(conditions.joined(separator: ","))]}}
             """
         return try await StubAPIServer.withClient([Self.get: [.json(node)], Self.patch: [.json("{}")]]) { client, api in
-            try await client.show(signs, on: "n1")
+            try await client.setConditions(signs, on: "n1")
             guard let request = api.requests(Self.patch).first else { return nil }
             #expect(request.headers["content-type"] == ["application/strategic-merge-patch+json"])
             struct Patch: Decodable {
@@ -67,7 +67,9 @@ struct NodeConditionWriteTests {
 
     @Test(arguments: [("v1.36.2", false), ("v1.37.0", true), ("v1.38.1+k3s1", true)])
     func `servers from 1.37 on have a place for it`(version: String, hasSigns: Bool) async throws {
-        let call = try await StubAPIServer.call(["GET /version": [.version(version)]]) { try await $0.hasSigns() }
+        let call = try await StubAPIServer.call(["GET /version": [.version(version)]]) {
+            try await $0.supportsConditions()
+        }
         #expect(try call.value == hasSigns)
     }
 
@@ -76,8 +78,8 @@ struct NodeConditionWriteTests {
             try readNode(#"{"metadata":{"name":"n1"},"status":{"conditions":[\#(condition)]}}"#)
         }
         let own = try node(Self.ours)
-        #expect(own.foreignWork == nil && own.showsMaintenance)
+        #expect(own.externalMaintenance == nil && own.hasMaintenanceConditions)
         let theirs = try node(Self.condition("DrainInProgress", "KubectlDrainStarted"))
-        #expect(theirs.foreignWork != nil && !theirs.showsMaintenance)
+        #expect(theirs.externalMaintenance != nil && !theirs.hasMaintenanceConditions)
     }
 }

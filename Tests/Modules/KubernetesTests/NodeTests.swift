@@ -74,7 +74,7 @@ struct NodeTests {
             "GET /api/v1/nodes/n2": [.json(object("n2", #""labels":{}"#))],
             "GET /apis/storage.k8s.io/v1/csinodes": [.list("CSINode", [driver])],
         ]
-        let call = try await StubAPIServer.call(script) { try await $0.inheritance(from: "n1", for: "n2") }
+        let call = try await StubAPIServer.call(script) { try await $0.metadataToCopy(from: "n1", for: "n2") }
         #expect(try call.value.labels == ["pool": "gpu"])
     }
 }

@@ -31,7 +31,7 @@ struct ObserveTests {
         try await StubAPIServer.call(script) { client in
             var seen: [String] = []
             for try await observation in client.observe() {
-                seen.append(Self.words(observation))
+                seen.append(Self.describe(observation))
                 if seen.count == count { break }
                 if pause > .zero { try await client.time.sleep(until: client.time.now + pause) }
             }
@@ -39,15 +39,15 @@ struct ObserveTests {
         }
     }
 
-    private static func words(_ observation: ClusterWatchEvent) -> String {
+    private static func describe(_ observation: ClusterWatchEvent) -> String {
         switch observation {
         case .snapshot(let cluster): "snapshot " + cluster.pods.map(\.id.name).joined(separator: " ")
         case .change(.pod(let pod)): "pod \(pod.id.name) of \(pod.workload.map { "\($0)" } ?? "nobody")"
         case .change(.podGone(let id, let uid)): "gone \(id.name) \(uid)"
         case .change(let change): "\(change)"
-        case .relisted(let changes): "relisted " + changes.map { words(.change($0)) }.joined(separator: ", ")
+        case .relisted(let changes): "relisted " + changes.map { describe(.change($0)) }.joined(separator: ", ")
         case .interrupted(let reason, _): reason.contains("503") ? "interrupted" : reason
-        case .answered: "answered"
+        case .upToDate: "answered"
         }
     }
 
@@ -106,20 +106,27 @@ struct ObserveTests {
         #expect(try call.value == ["snapshot ", "\(raised)"])
     }
 
-    private static let troubles: [(String, [StubResponse], [String])] = [
+    private static let watchFailures: [(String, [StubResponse], [String])] = [
         ("refused with 410", [.json(#"{"kind":"Status","code":410,"reason":"Gone"}"#, status: 410)], ["relisted "]),
         ("a broken line", [.stream([#"{"type":"ADDED","obj"#])], ["relisted "]),
         ("one failure is none", [.overloaded, added(pod("p1", 101))], ["pod p1 of nobody"]),
-        ("away in spite of a new list", [.away, .away, .away], ["relisted ", "interrupted", "snapshot "]),
+        (
+            "away in spite of a new list", [.unavailable, .unavailable, .unavailable],
+            ["relisted ", "interrupted", "snapshot "]
+        ),
     ]
 
-    @Test(arguments: troubles)
-    func `a watch in trouble is taken up again`(name: String, answers: [StubResponse], told: [String]) async throws {
-        #expect(try await observe(told.count + 1, [Self.watch: answers + [.openWatch]]).value == ["snapshot "] + told)
+    @Test(arguments: watchFailures)
+    func `a watch in trouble is taken up again`(name: String, answers: [StubResponse], expected: [String]) async throws
+    {
+        #expect(
+            try await observe(expected.count + 1, [Self.watch: answers + [.openWatch]]).value == ["snapshot "]
+                + expected
+        )
     }
 
     @Test func `a server that is away when history is gone is an interruption, told once`() async throws {
-        let lists: [StubResponse] = [.list("Pod")] + Array(repeating: .away, count: 24) + [.list("Pod")]
+        let lists: [StubResponse] = [.list("Pod")] + Array(repeating: .unavailable, count: 24) + [.list("Pod")]
         let call = try await observe(3, [Self.list: lists, Self.watch: [.recorded("watch-expired"), .openWatch]])
         #expect(try call.value == ["snapshot ", "interrupted", "snapshot "])
     }
@@ -127,7 +134,7 @@ struct ObserveTests {
     @Test func `a refusal that lasts ends the stream, as does a server that cannot be listed at first`() async throws {
         let refused = try await observe(9, [Self.watch: [.badToken], Self.list: [.list("Pod"), .badToken]])
         #expect(refused.failure.hasPrefix("refused"))
-        #expect(try await observe(1, [Self.list: [.away]]).failure.contains("503 for"))
+        #expect(try await observe(1, [Self.list: [.unavailable]]).failure.contains("503 for"))
     }
 
     @Test func `a pod is traced by the ReplicaSets that were listed, or by its hash`() async throws {

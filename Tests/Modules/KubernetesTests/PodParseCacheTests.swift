@@ -59,7 +59,7 @@ struct PodParseCacheTests {
                 if !cursor.isAtEnd() { last.fault = "something is left" }
                 return last
             } catch let error as JSONError {
-                return ParsedPodResult(fault: "\(error.fault)")
+                return ParsedPodResult(fault: "\(error.kind)")
             } catch {
                 return ParsedPodResult(fault: "\(error)")
             }
@@ -118,8 +118,8 @@ struct PodParseCacheTests {
             return try (0..<3).map { _ in try shared.pod(&cursor).0 }
         }
         #expect(pods.map(\.node) == ["node-1", "node-22", "node-22"])
-        #expect(pods[1].isKnownTwin(of: pods[0]))
-        #expect(!pods[2].isKnownTwin(of: pods[1]))
+        #expect(pods[1].sharesTemplate(with: pods[0]))
+        #expect(!pods[2].sharesTemplate(with: pods[1]))
         #expect(pods[2].requests.cpu > pods[1].requests.cpu)
     }
 }

@@ -87,7 +87,7 @@ struct ProbePodTests {
         let probe = ProbePod.manifest(on: "n1", image: "pause")
         let other = probe.replacing("evenkeel-probe-n1", with: "other")
         #expect(try ObjectCollector(reading: [("Pod", probe), ("Pod", other)]).pods.map(\.id.name) == ["other"])
-        #expect(try WatchEventMapper(ObjectCollector()).sees("Pod", probe).isEmpty)
+        #expect(try WatchEventMapper(ObjectCollector()).receive("Pod", probe).isEmpty)
     }
 
     @Test func `a Pending pod with an address is known to have its network`() throws {

@@ -45,19 +45,19 @@ struct RecordingTests {
     // MARK: Where an answer goes
 
     private static func outcome(of exchange: RecordedAPIExchange) async throws -> String {
-        do { return try await replay(exchange) } catch let error as ClusterAPIError { return words(error) }
+        do { return try await replay(exchange) } catch let error as ClusterAPIError { return describe(error) }
     }
 
     private static func replay(_ exchange: RecordedAPIExchange) async throws -> String {
-        let (method, path) = (exchange.method, exchange.place)
+        let (method, path) = (exchange.method, exchange.pathWithoutQuery)
         func ask(_ more: StubResponses = [:], _ body: (KubernetesClient) async throws -> String) async throws -> String
         {
             try await StubAPIServer.call(more.merging(["\(method) \(path)": [exchange.answer]]) { $1 }, body).value
         }
         switch (method, exchange.pod) {
         case ("POST", let pod?) where path.hasSuffix("/eviction"):
-            return try await ask { words(try await $0.evict(pod: pod, uid: "u")) }
-        case ("DELETE", let pod?): return try await ask { words(try await $0.delete(pod: pod, uid: "u")) }
+            return try await ask { describe(try await $0.evict(pod: pod, uid: "u")) }
+        case ("DELETE", let pod?): return try await ask { describe(try await $0.delete(pod: pod, uid: "u")) }
         case ("PATCH", _) where path.hasPrefix("/api/v1/nodes/"):
             let node = StubResponse.json(object(exchange.last, #""resourceVersion":"7""#, spec: ""))
             let script = [
@@ -68,12 +68,12 @@ struct RecordingTests {
         case ("PUT", _) where path.contains("/leases/"): return try await lease(exchange, isNew: false)
         case ("GET", _) where exchange.watch == "true": return try await watch(exchange)
         case ("GET", _) where path.hasPrefix("/api/v1/nodes/"):
-            return try await ask { try await $0.readNode(exchange.last).map(words) ?? "no such node" }
+            return try await ask { try await $0.readNode(exchange.last).map(describe) ?? "no such node" }
         case ("GET", _) where kinds[path] != nil: return try await list(exchange)
         case ("GET", _) where path == "/version":
             let version = { (stated: APIServerVersion) in "version \(stated.release.map { "\($0)" } ?? "unknown")" }
             return try await ask { version(try await KubernetesClient.serverVersion($0.requester)) }
-        default: return try await ask { try await anything(exchange, $0) }
+        default: return try await ask { try await replayOtherRequest(exchange, $0) }
         }
     }
 
@@ -92,7 +92,7 @@ struct RecordingTests {
 
     /// Later pages, and the same page asked for again, are empty.
     private static func list(_ exchange: RecordedAPIExchange) async throws -> String {
-        let (key, kind) = ("GET \(exchange.place)", kinds[exchange.place]?.first?.type.kind ?? "")
+        let (key, kind) = ("GET \(exchange.pathWithoutQuery)", kinds[exchange.pathWithoutQuery]?.first?.type.kind ?? "")
         let call = try await StubAPIServer.call([key: [exchange.answer, .list(kind)]]) { try await $0.snapshot() }
         let (cluster, asked) = (try call.value, call.api.requests(key).count)
         let counts = [
@@ -107,40 +107,45 @@ struct RecordingTests {
         var stream = exchange.answer
         stream.ends = stream.body.contains("\"ERROR\"")
         let expected = stream.ends ? 2 : stream.body.split(separator: "\n").count { !$0.contains("\"BOOKMARK\"") } + 1
-        return try await StubAPIServer.withClient(["WATCH \(exchange.place)": [stream, .openWatch]]) { client, _ in
+        return try await StubAPIServer.withClient(["WATCH \(exchange.pathWithoutQuery)": [stream, .openWatch]]) {
+            client,
+            _ in
             var counts: [String: Int] = [:]
             for try await observation in client.observe().prefix(expected) {
-                counts[words(observation), default: 0] += 1
+                counts[describe(observation), default: 0] += 1
             }
             return counts.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }.joined(separator: ", ")
         }
     }
 
     /// What the client never asks for by itself: it can tell whether that went well, and whether to ask again.
-    private static func anything(_ exchange: RecordedAPIExchange, _ client: KubernetesClient) async throws -> String {
+    private static func replayOtherRequest(
+        _ exchange: RecordedAPIExchange,
+        _ client: KubernetesClient
+    ) async throws -> String {
         let method = HTTPRequest.Method(rawValue: exchange.method) ?? .GET
-        let request = APITransport.Request(method: method, path: exchange.place, purpose: "ask")
+        let request = APITransport.Request(method: method, path: exchange.pathWithoutQuery, purpose: "ask")
         let answer = try await client.transport.exchange(request)
         if answer.isSuccess { return "done" }
-        let setback = APIStatus(answer).setback(request, at: "server")
-        let wait = setback.retryAfter.map { ", after \($0)" } ?? ""
-        return "\(words(setback.error))\(setback.mayPass ? ", may pass" : "")\(wait)"
+        let failure = APIStatus(answer).failure(request, at: "server")
+        let wait = failure.retryAfter.map { ", after \($0)" } ?? ""
+        return "\(describe(failure.error))\(failure.isRetryable ? ", may pass" : "")\(wait)"
     }
 
     // MARK: In words
 
-    private static func words(_ node: Node) -> String {
+    private static func describe(_ node: Node) -> String {
         let taints = node.taints.map { "\($0.key):\($0.effect.rawValue)" }.joined(separator: ",")
         return "node \(node.name), \(node.ready ? "ready" : "not ready"), "
             + "\(node.unschedulable ? "cordoned" : "open"), taints [\(taints)]"
     }
 
-    private static func words(_ observation: ClusterWatchEvent) -> String {
+    private static func describe(_ observation: ClusterWatchEvent) -> String {
         switch observation {
         case .snapshot: "snapshot"
         case .relisted: "relisted"
         case .interrupted: "interrupted"
-        case .answered: "answered"
+        case .upToDate: "answered"
         case .change(.node): "node"
         case .change(.pod): "pod"
         case .change(.podGone): "pod gone"
@@ -149,7 +154,7 @@ struct RecordingTests {
         }
     }
 
-    private static func words(_ outcome: EvictionOutcome) -> String {
+    private static func describe(_ outcome: EvictionOutcome) -> String {
         switch outcome {
         case .admitted: "admitted"
         case .gone: "gone"
@@ -162,7 +167,7 @@ struct RecordingTests {
         }
     }
 
-    private static func words(_ error: ClusterAPIError) -> String {
+    private static func describe(_ error: ClusterAPIError) -> String {
         let code = error.description.split { !$0.isNumber }.first { $0.count == 3 && $0 != "127" }
         return "\(error.kind) (\(code ?? "-"))"
     }

@@ -9,24 +9,24 @@ import Testing
 struct RequestRateLimiterTests {
     private let time = AutoAdvancingClock()
 
-    private func waits(_ pacer: RequestRateLimiter, _ count: Int, isUrgent: Bool = false) async throws -> [Duration] {
+    private func waits(_ limiter: RequestRateLimiter, _ count: Int, isUrgent: Bool = false) async throws -> [Duration] {
         let before = time.waits.count
-        for _ in 0..<count { try await pacer.awaitTurn(isUrgent: isUrgent) }
+        for _ in 0..<count { try await limiter.waitForToken(isUrgent: isUrgent) }
         return Array(time.waits.dropFirst(before))
     }
 
     @Test func `a burst goes at once, then the rate holds, and a pause gives the burst back`() async throws {
-        let pacer = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 3), time: time)
-        #expect(try await waits(pacer, 3).isEmpty)
-        #expect(try await waits(pacer, 4) == Array(repeating: .milliseconds(100), count: 4))
+        let limiter = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 3), time: time)
+        #expect(try await waits(limiter, 3).isEmpty)
+        #expect(try await waits(limiter, 4) == Array(repeating: .milliseconds(100), count: 4))
         try await time.sleep(until: time.now + .seconds(60))
-        #expect(try await waits(pacer, 4) == [.milliseconds(100)])
+        #expect(try await waits(limiter, 4) == [.milliseconds(100)])
     }
 
     @Test func `what keeps the lease never waits, and counts`() async throws {
-        let pacer = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 1), time: time)
-        #expect(try await waits(pacer, 6, isUrgent: true).isEmpty)
-        #expect(try await waits(pacer, 1) == [.milliseconds(600)])
+        let limiter = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 1), time: time)
+        #expect(try await waits(limiter, 6, isUrgent: true).isEmpty)
+        #expect(try await waits(limiter, 1) == [.milliseconds(600)])
     }
 
     @Test func `the requests for the lease are the urgent ones`() async throws {

@@ -86,7 +86,7 @@ struct SnapshotFormatTests {
         for _ in 0..<Int.random(in: 0...2, using: &random) {
             let files = [("a/b.log", [1, 2]), (isYAML ? "c.yaml" : "c.json", bytes)]
             switch Int.random(in: 0..<3, using: &random) {
-            case 0: bytes = try Gzip.pack(bytes)
+            case 0: bytes = try Gzip.compress(bytes)
             case 1: bytes = tar(files)
             default: bytes = try ZipArchiveBuilder.zip(files, isPacked: Bool.random(using: &random))
             }
@@ -106,9 +106,9 @@ struct SnapshotFormatTests {
     }
 
     @Test func `folders are read to the bottom, but for the files of other programs`() throws {
-        for (place, item) in try Self.items().enumerated() {
-            let (ending, text) = place % 2 == 0 ? ("json", try Self.json(item)) : ("yaml", try Self.yaml(item, 0))
-            try folder.write("namespaces/n\(place % 3)/\(place).\(ending)", text)
+        for (index, item) in try Self.items().enumerated() {
+            let (ending, text) = index % 2 == 0 ? ("json", try Self.json(item)) : ("yaml", try Self.yaml(item, 0))
+            try folder.write("namespaces/n\(index % 3)/\(index).\(ending)", text)
         }
         for name in ["._0.json", "pods.log", ".git.yaml"] { try folder.write(name, "no objects") }
         #expect(try SnapshotReader.read(paths: [folder.url.path]) == SnapshotReader.read(paths: [Self.file.path]))
@@ -133,14 +133,14 @@ struct SnapshotFormatTests {
         var bytes = try ZipArchiveBuilder.zip([("a.json", Array("{}".utf8))])
         let directory = try #require(bytes.indices.first { bytes[$0...].starts(with: [0x50, 0x4B, 1, 2]) })
         bytes[directory + 8] = 1
-        #expect(try folder.refusal(of: bytes) == SnapshotError.format(.zip, file: "FILE").description)
+        #expect(try folder.errorMessage(of: bytes) == SnapshotError.format(.zip, file: "FILE").description)
     }
 
     @Test func `archives that are cut off are refused`() throws {
         let bytes = Self.tar([("a.json", Array(repeating: 32, count: 2000))])
-        let (gzip, zip) = (try Gzip.pack(bytes), try ZipArchiveBuilder.zip([("a.json", bytes)]))
+        let (gzip, zip) = (try Gzip.compress(bytes), try ZipArchiveBuilder.zip([("a.json", bytes)]))
         for cut in [bytes.dropLast(2500), gzip.dropLast(9), zip.dropLast(1)] {
-            #expect(try folder.refusal(of: cut).contains("is cut off"))
+            #expect(try folder.errorMessage(of: cut).contains("is cut off"))
         }
     }
 }

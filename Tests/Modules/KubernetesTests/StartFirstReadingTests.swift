@@ -11,11 +11,12 @@ struct StartFirstReadingTests {
     private static let tracked = #""argocd.argoproj.io/tracking-id":"a:apps/Deployment:a/solo""#
 
     /// Of the pod of a Deployment with one replica and this metadata, as a client of this policy reads it.
-    private func startsFirst(_ marks: String, deployment: String = "", pod: String = "", policy: Bool) throws -> Bool {
+    private func startsFirst(_ metadata: String, deployment: String = "", pod: String = "", policy: Bool) throws -> Bool
+    {
         let (inContainer, inPod) = pod.hasPrefix(",\"ports") ? (pod, "") : ("", pod)
         let spec = #""nodeName":"n1","containers":[{"name":"c","image":"i"\#(inContainer)}]\#(inPod)"#
         var collector = try ObjectCollector(reading: [
-            ("Deployment", object("solo", marks, spec: #""selector":{}"# + deployment)),
+            ("Deployment", object("solo", metadata, spec: #""selector":{}"# + deployment)),
             ("ReplicaSet", object("solo-5d4f", owner("Deployment", "solo"), spec: #""replicas":1"#)),
             ("Pod", object("solo-5d4f-x", #""labels":{"app":"solo"}"#, owner("ReplicaSet", "solo-5d4f"), spec: spec)),
         ])
@@ -31,8 +32,12 @@ struct StartFirstReadingTests {
         (#""labels":{"kustomize.toolkit.fluxcd.io/name":"a"}"#, true, false),
         (#""annotations":{\#(tracked),"evenkeel.io/move":"start-first"}"#, false, true),
     ])
-    func `a workload asks for it, or the policy has it unless refused`(marks: String, policy: Bool, does: Bool) throws {
-        #expect(try startsFirst(marks, policy: policy) == does)
+    func `a workload asks for it, or the policy has it unless refused`(
+        metadata: String,
+        policy: Bool,
+        does: Bool
+    ) throws {
+        #expect(try startsFirst(metadata, policy: policy) == does)
     }
 
     static let exclusions = [
@@ -94,7 +99,9 @@ struct StartFirstReadingTests {
             "GET \(Self.deployment)": [.json(json)], "PATCH \(Self.deployment)": [.json("{}")],
         ]
         let call = try await StubAPIServer.call(script) { client in
-            client.starters.withLock { $0 = [WorkloadID(kind: "Deployment", namespace: "a", name: "solo")] }
+            client.startFirstDeployments.withLock {
+                $0 = [WorkloadID(kind: "Deployment", namespace: "a", name: "solo")]
+            }
             return try await client.evict(pod: PodID(namespace: "a", name: "solo-5d4f-x"), uid: "u1")
         }
         #expect(try call.value == outcome)

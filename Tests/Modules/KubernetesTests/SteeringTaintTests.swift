@@ -14,7 +14,7 @@ struct SteeringTaintTests {
     private static let taint = #"{"op":"add","path":"/spec/taints/-","value":\#(mark)}"#
 
     private static func owned(_ run: String) -> String { #""evenkeel.io/steered-by":"\#(run)""# }
-    private static func untaint(_ place: Int) -> String { #"{"op":"remove","path":"/spec/taints/\#(place)"}"# }
+    private static func untaint(_ index: Int) -> String { #"{"op":"remove","path":"/spec/taints/\#(index)"}"# }
 
     private static func node(_ annotations: String? = nil, taints: [String]? = nil, version: Int = 7) -> StubResponse {
         let metadata = (annotations.map { #""annotations":{\#($0)},"# } ?? "") + #""resourceVersion":"\#(version)""#
@@ -58,7 +58,7 @@ struct SteeringTaintTests {
 
     @Test(arguments: marks)
     func `a mark is one conditional write`(name: String, reads: [StubResponse], sent: [String]) async throws {
-        #expect(try await writes(reads) { try await $0.mark(node: "n1", owner: "run-1") } == sent)
+        #expect(try await writes(reads) { try await $0.addSteeringTaint(node: "n1", owner: "run-1") } == sent)
     }
 
     private static let unmarks: [(String, [StubResponse], [String])] = [
@@ -70,6 +70,6 @@ struct SteeringTaintTests {
 
     @Test(arguments: unmarks)
     func `only our own mark goes, with our name`(name: String, reads: [StubResponse], sent: [String]) async throws {
-        #expect(try await writes(reads) { try await $0.unmark(node: "n1") } == sent)
+        #expect(try await writes(reads) { try await $0.removeSteeringTaint(node: "n1") } == sent)
     }
 }

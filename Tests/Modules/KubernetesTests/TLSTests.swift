@@ -12,18 +12,20 @@ struct TLSTests {
         try await StubAPIServer.serve(through: front) { _, port in
             try await StubAPIServer.connect { config in
                 config.server = "https://127.0.0.1:\(port)"
-                config.authority = .init(pem: TestCertificates.authority, source: "ca.crt")
+                config.certificateAuthority = .init(pem: TestCertificates.authority, source: "ca.crt")
                 try change(&config)
             }.failure
         }
     }
 
-    private let demanding = TLSProxy(
+    private let mutualTLS = TLSProxy(
         certificate: TestCertificates.server,
         key: TestCertificates.serverKey,
         authority: TestCertificates.authority
     )
-    private func distrust(_ config: inout Kubeconfig) { config.authority?.pem = TestCertificates.otherAuthority }
+    private func distrust(_ config: inout Kubeconfig) {
+        config.certificateAuthority?.pem = TestCertificates.otherAuthority
+    }
 
     @Test func `a server is spoken to only if the kubeconfig's authority vouches for it`() async throws {
         #expect(try await failure(.good) == "")
@@ -46,8 +48,8 @@ struct TLSTests {
 
     @Test func `a server that does not take our certificate is told from one that we do not trust`() async throws {
         let reason = "it did not accept our client certificate: renew it, and copy the new kubeconfig"
-        #expect(try await failure(demanding) == "refused: SERVER: \(reason)")
-        #expect(try await failure(demanding, distrust).hasPrefix("refused: SERVER: its certificate is not signed by"))
+        #expect(try await failure(mutualTLS) == "refused: SERVER: \(reason)")
+        #expect(try await failure(mutualTLS, distrust).hasPrefix("refused: SERVER: its certificate is not signed by"))
     }
 
     @Test func `a plugin's client certificate is shown to the server`() async throws {
@@ -55,7 +57,7 @@ struct TLSTests {
             let status =
                 #"{"clientCertificateData":\#(quoted(TestCertificates.server)),"clientKeyData":\#(quoted(key))}"#
             let plugin = CredentialPlugin.shell(#"printf '{"status":%s}' "$STATUS""#, ["STATUS": status])
-            return try await failure(demanding) { $0.plugin = plugin }
+            return try await failure(mutualTLS) { $0.plugin = plugin }
         }
         #expect(try await line(key: TestCertificates.serverKey) == "")
         #expect(try await line(key: "").contains(/^refused: .*no PEM/))

@@ -10,9 +10,10 @@ struct TerminatingPodTests {
     ]
 
     @Test(arguments: causes)
-    func `a pod that ends is named with what keeps it`(late: Int, holds: [String], isReachable: Bool, clue: String) {
+    func `a pod that ends is named with what keeps it`(late: Int, finalizers: [String], isReachable: Bool, clue: String)
+    {
         let (pod, end) = (PodID(namespace: "shop", name: "web-1"), Instant(milliseconds: 1_795_600_000_000))
-        let termination = TerminatingPod(pod: pod, uid: "u", deadline: end, finalizers: holds)
+        let termination = TerminatingPod(pod: pod, uid: "u", deadline: end, finalizers: finalizers)
         let cause = termination.cause(at: end + .seconds(late), isReachable: isReachable)
         #expect(cause.hasPrefix("shop/web-1") && cause.contains(clue), "\(cause)")
     }
@@ -23,7 +24,7 @@ struct TerminatingPodTests {
             #""uid":"b","deletionTimestamp":"2026-11-25T10:00:00Z","finalizers":["a/b","c/d"]"#
         )
         let script: StubResponses = ["GET /api/v1/pods": [.list("Pod", [ending, object("web-1", #""uid":"a""#)])]]
-        let call = try await StubAPIServer.call(script) { try await $0.terminations(on: "n1") }
+        let call = try await StubAPIServer.call(script) { try await $0.terminatingPods(on: "n1") }
         let found = try call.value
         #expect(found.map(\.pod.name) == ["web-2"] && found.first?.finalizers == ["a/b", "c/d"])
         #expect(found.first?.deadline == Instant(text: "2026-11-25T10:00:00Z"))

@@ -10,7 +10,7 @@ struct WatchConsistencyTests {
     func `the live picture is that of a fresh reading, after every change`(seed: UInt64) throws {
         var world = RandomObjectStore(random: SplitMix(seed: seed))
         for _ in 0..<10 { _ = world.change(world.someKind()) }
-        let tracer = WatchEventMapper(try world.listed())
+        let mapper = WatchEventMapper(try world.listed())
         var live = try world.listed().cluster()
         for step in 1...50 {
             let kind = world.someKind()
@@ -18,10 +18,10 @@ struct WatchConsistencyTests {
             if step % 5 == 0 {
                 // The watch has missed something.
                 for _ in 0..<3 { _ = world.change(kind) }
-                changes = tracer.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
+                changes = mapper.changes(relisting: ObjectType(kind: kind), try world.listed(kind))
             } else {
                 let (json, gone) = world.change(kind)
-                changes = try tracer.sees(kind, json, gone: gone)
+                changes = try mapper.receive(kind, json, gone: gone)
             }
             for change in changes { live.apply(change) }
             try #require(live.differences(from: world.listed().cluster()) == [], "step \(step), a \(kind)")
@@ -45,7 +45,7 @@ struct WatchConsistencyTests {
         let sets = [("ReplicaSet", object("set", owner("Deployment", "web"))), ("ReplicaSet", object("alone"))]
         let objects = [("Deployment", object("web", spec: "")), ("Pod", pod)] + sets
         var live = try ObjectCollector(reading: objects).cluster()
-        for change in try WatchEventMapper(ObjectCollector(reading: objects)).sees(kind, json) { live.apply(change) }
+        for change in try WatchEventMapper(ObjectCollector(reading: objects)).receive(kind, json) { live.apply(change) }
         let fresh = try ObjectCollector(reading: objects + [(kind, json)]).cluster()
         #expect(live.differences(from: fresh) == [], "\(what)")
     }
@@ -73,7 +73,7 @@ private struct RandomObjectStore {
         "StatefulSet": ["db"], "DaemonSet": ["agent"], "Job": ["etl"],
     ]
     /// Whose the ReplicaSets are, by the first part of their names.
-    private static let wholes: [Substring: String] = [
+    private static let replicaSetOwners: [Substring: String] = [
         "web": owner("Deployment", "web"), "argo": owner("Rollout", "argo"),
     ]
 
@@ -107,7 +107,7 @@ private struct RandomObjectStore {
             metadata += "," + owner(maker, pick(Self.names[maker, default: []]))
             spec = #""nodeName":"\#(pick(["n1", "n2"]))",\#(containers)"#
         default:
-            if kind == "ReplicaSet", let whole = Self.wholes[name.dropLast(2)] { metadata += "," + whole }
+            if kind == "ReplicaSet", let whole = Self.replicaSetOwners[name.dropLast(2)] { metadata += "," + whole }
             metadata += #","annotations":{"evenkeel.io/move":"\#(pick(["start-first", "stop-first"]))"}"#
             let template = #"{"metadata":{"labels":\#(labels)},"spec":{\#(containers)}}"#
             spec = #""replicas":\#(pick([0, 1, 1, 3])),"backoffLimit":\#(pick([0, 6])),"template":\#(template)"#

@@ -26,7 +26,7 @@ struct CertificateTests {
         """
 
     @Test func `a certificate tells when it ends`() {
-        let ends = X509Certificate.all(pem: "Text before it.\n" + Self.certificate + Self.certificate).map(\.end)
+        let ends = X509Certificate.all(pem: "Text before it.\n" + Self.certificate + Self.certificate).map(\.notAfter)
         #expect(ends == [2_661_765_872, 2_661_765_872])
     }
 
@@ -38,7 +38,7 @@ struct CertificateTests {
     }
 
     @Test func `a private key is told from everything else`() {
-        #expect(X509Certificate.isKey(pem: Self.key))
-        for text in ["", "nonsense", Self.certificate] { #expect(!X509Certificate.isKey(pem: text)) }
+        #expect(X509Certificate.isPrivateKey(pem: Self.key))
+        for text in ["", "nonsense", Self.certificate] { #expect(!X509Certificate.isPrivateKey(pem: text)) }
     }
 }

@@ -7,7 +7,7 @@ import Testing
 /// How a machine tells what its kubelet was started with.
 struct ComponentConfigFilesTests {
     /// Runs the question on this machine, with files in folders of its own.
-    private func answer(_ files: [String: String]) throws -> ComponentConfigFiles {
+    private func runScript(_ files: [String: String]) throws -> ComponentConfigFiles {
         let root = FileManager.default.temporaryDirectory.appending(path: "component-files-\(UUID().uuidString)").path
         defer { try? FileManager.default.removeItem(atPath: root) }
         for (path, text) in files {
@@ -33,7 +33,7 @@ struct ComponentConfigFilesTests {
     }
 
     @Test func `the files of kubeadm and of people tell the kubelet's arguments`() throws {
-        let found = try answer([
+        let found = try runScript([
             "/var/lib/kubelet/kubeadm-flags.env":
                 "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.5 --pod-infra-container-image=registry.example/pause:3.9\"\n",
             "/etc/default/kubelet": "# what people add\nKUBELET_EXTRA_ARGS='--runonce --v=2'\n",
@@ -41,9 +41,9 @@ struct ComponentConfigFilesTests {
         ])
         let words = found.kubelet.filter { $0.file != nil }
         #expect(words.map(\.file) == ["/var/lib/kubelet/kubeadm-flags.env", "/etc/default/kubelet"])
-        #expect(words.first?.words.last == "--pod-infra-container-image=registry.example/pause:3.9")
-        #expect(words.last?.words == ["--runonce", "--v=2"])
-        #expect(found.endsWithLastID)
+        #expect(words.first?.arguments.last == "--pod-infra-container-image=registry.example/pause:3.9")
+        #expect(words.last?.arguments == ["--runonce", "--v=2"])
+        #expect(found.subordinateIDsReachMax)
     }
 
     @Test func `secrets in configuration files stay on the machine`() throws {
@@ -69,7 +69,7 @@ struct ComponentConfigFilesTests {
             featureGates:
               SidecarContainers: false
             """
-        let found = try answer([
+        let found = try runScript([
             "/var/lib/kubelet/config.yaml": kubelet,
             "/etc/kubernetes/encryption.yaml": encryption,
             "/etc/kubernetes/manifests/kube-apiserver.yaml":

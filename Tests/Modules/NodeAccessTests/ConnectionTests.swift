@@ -14,12 +14,12 @@ import Testing
     @Test func `one login serves all steps of a node, and a closed shell stays closed`() async throws {
         try await SSHTestNode.run { node in
             let shell = node.shell()
-            try await shell.reach(node.target)
+            try await shell.checkConnection(node.target)
             let step = PlaybookStep(name: "s", check: "false", run: "echo hello", verify: "true")
             for _ in 0..<3 { #expect(try await shell.perform(step, on: node.target).output == "hello\n") }
             await shell.close()
             await #expect(throws: SSHError.connectionClosed(node.target.endpoint)) {
-                try await shell.reach(node.target)
+                try await shell.checkConnection(node.target)
             }
             #expect(try node.logins == 1)
         }
@@ -28,12 +28,12 @@ import Testing
     @Test(arguments: [(0, 2), (2, 32)])
     func `many nodes are reached, through jump hosts or few at a time, and nothing stays open`(
         jumps: Int,
-        places: Int
+        loginsAtOnce: Int
     )
         async throws
     {
         try await SSHTestNode.run { node in
-            node.options.loginsAtOnce = places
+            node.options.maxConcurrentLogins = loginsAtOnce
             node.options.jumps = Array(repeating: node.target.endpoint, count: jumps)
             let (shell, step) = (node.shell(), PlaybookStep(name: "s", run: "echo \"$NUMBER\""))
             let tasks = (0..<12).map { number in
@@ -51,14 +51,16 @@ import Testing
     {
         try await SSHTestNode.run(["ForceCommand false"]) { node in
             func refusal() async -> String {
-                let error = await #expect(throws: SSHError.self) { try await node.shell().reach(node.target) }
+                let error = await #expect(throws: SSHError.self) { try await node.shell().checkConnection(node.target) }
                 return error?.description ?? ""
             }
             #expect(await refusal() == SSHError.commandRefused(node.target.endpoint).description)
 
             var closed = node.target
             closed.ssh.port = FreePort.take()
-            await #expect(throws: SSHError.connectionRefused(closed.endpoint)) { try await node.shell().reach(closed) }
+            await #expect(throws: SSHError.connectionRefused(closed.endpoint)) {
+                try await node.shell().checkConnection(closed)
+            }
             await #expect(throws: SSHError.connectionRefused(closed.endpoint)) {
                 try await node.shell().perform(PlaybookStep(name: "s", run: "true", retries: 3), on: closed)
             }
@@ -104,7 +106,7 @@ import Testing
             let shell = node.shell()
             let script = "echo asked >>~/asked; \(cutOnce("a"))"
             #expect(try await shell.reconnectingOnce(node.target) { try await $0.execute(script) }.succeeded)
-            try await shell.reach(node.target)
+            try await shell.checkConnection(node.target)
             #expect(try node.text("asked") == "asked\nasked\n")
             #expect(try node.logins == 2)
             let checked = PlaybookStep(name: "s", check: cutOnce("check"), run: "exit 1")

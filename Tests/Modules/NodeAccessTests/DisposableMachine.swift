@@ -18,7 +18,7 @@ struct DisposableMachine: Sendable {
     var inputs: [String: String]
 
     /// Whether such machines can be had here.
-    static var isPossible: Bool {
+    static var isSupported: Bool {
         guard getuid() == 0 else { return false }
         return (try? String(contentsOfFile: "/proc/filesystems", encoding: .utf8))?.contains("overlay") == true
     }
@@ -79,13 +79,13 @@ struct DisposableMachine: Sendable {
     }
 
     /// Puts a shell script in the place of a program.
-    func standIn(_ script: String, for name: String, in folder: String = "/usr/local/bin") async throws {
+    func installFake(_ script: String, for name: String, in folder: String = "/usr/local/bin") async throws {
         try await command("install -D -m 755 /dev/stdin '\(folder)/\(name)' <<'STANDIN'\n#!/bin/sh\n\(script)\nSTANDIN")
     }
 
     /// A Debian package with one shell script in it, `/usr/bin/NAME`.
     func makePackage(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
-        try await standIn(program, for: name, in: "/package/usr/bin")
+        try await installFake(program, for: name, in: "/package/usr/bin")
         try await command(
             """
             mkdir -p /package/DEBIAN '\(folder)'
@@ -99,8 +99,8 @@ struct DisposableMachine: Sendable {
     /// The same for dnf. A kernel's program is where a kernel is, and several of its versions can be installed.
     func makeRPM(_ name: String, _ version: String, in folder: String, program: String = "") async throws {
         let isKernel = name.hasPrefix("kernel")
-        let place = isKernel ? "/lib/modules/\(version)-150500.1.1.noarch/vmlinuz" : "/usr/bin/\(name)"
-        try await standIn(program, for: "program", in: "/rpm")
+        let path = isKernel ? "/lib/modules/\(version)-150500.1.1.noarch/vmlinuz" : "/usr/bin/\(name)"
+        try await installFake(program, for: "program", in: "/rpm")
         try await command(
             """
             cat >/rpm/spec <<SPEC
@@ -115,9 +115,9 @@ struct DisposableMachine: Sendable {
             %description
             x
             %install
-            install -D -m 755 /rpm/program %{buildroot}\(place)
+            install -D -m 755 /rpm/program %{buildroot}\(path)
             %files
-            \(place)
+            \(path)
             SPEC
             rpmbuild -bb --quiet --define "_rpmdir \(folder)" \
               --define '_build_name_fmt %%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm' /rpm/spec
@@ -131,7 +131,7 @@ struct DisposableMachine: Sendable {
     }
 
     func fail(_ what: String) async throws { try await command("touch '/fail/\(what)'") }
-    func mend() async throws { try await command("rm -f /fail/*") }
+    func clearFailures() async throws { try await command("rm -f /fail/*") }
 
     /// Does its role's steps in order, up to the first that fails, as a run does.
     func perform(_ more: [String: String] = [:]) async throws -> [StepReport] {
@@ -145,7 +145,7 @@ struct DisposableMachine: Sendable {
 
     /// Asks as a run does whether there is anything to do.
     func needs(_ more: [String: String] = [:]) async throws -> StepReport {
-        try await shell.ask(needed: playbook.needed ?? "", on: node.target, variables: variables(more))
+        try await shell.checkNeeded(script: playbook.needed ?? "", on: node.target, variables: variables(more))
     }
 
     private func variables(_ more: [String: String]) throws -> [String: String] {
@@ -160,7 +160,7 @@ struct DisposableMachine: Sendable {
             needed: playbook.needed,
             checks: playbook.preflight(for: environment.role),
             steps: playbook.preparations(for: environment.role) + playbook.steps(for: environment.role),
-            rounds: [try variables(more)],
+            variablesPerHop: [try variables(more)],
             keepsUploads: false
         )
         return try await shell.preflight(job)
@@ -179,7 +179,7 @@ extension [StepReport] {
     /// Step and outcome, for comparison; with the reason of a failure.
     var lines: [String] { map { "\($0.name): \($0.outcome)\($0.failure.map { " (\($0))" } ?? "")" } }
     /// Why the last step failed, with the end of its output.
-    var trouble: String? { last?.outcome == .failed ? last?.trouble : nil }
+    var failureText: String? { last?.outcome == .failed ? last?.failureMessage : nil }
     var failedStep: String? { last?.outcome == .failed ? last?.name : nil }
     /// What the steps wrote after `evenkeel-notice: `.
     var noticeLines: [String] {

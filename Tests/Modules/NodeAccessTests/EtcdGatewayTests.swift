@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// How the guard of the quorum finds and asks real members of etcd.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct EtcdGatewayTests {
     private func withMachine(_ body: (DisposableMachine) async throws -> Void) async throws {
         try await DisposableMachine.run("kernel-reboot") { machine in
@@ -14,7 +14,7 @@ struct EtcdGatewayTests {
 
     private func ask(_ machine: DisposableMachine, after script: String) async throws -> EtcdQueryResult {
         try await machine.withEtcd(script)
-        return try await EtcdGateway.ask(machine.node.target, over: machine.shell, timeout: .seconds(30))
+        return try await EtcdGateway.query(machine.node.target, over: machine.shell, timeout: .seconds(30))
     }
 
     @Test(arguments: TestThoroughness.cases(3, among: IsolatedEtcdMachine.installations.keys.sorted()))
@@ -62,7 +62,7 @@ struct EtcdGatewayTests {
 
     @Test func `a member whose unit is enabled and stopped is down`() async throws {
         try await withMachine { machine in
-            try await machine.standIn("echo UnitFileState=enabled", for: "systemctl")
+            try await machine.installFake("echo UnitFileState=enabled", for: "systemctl")
             let answer = try await ask(machine, after: "")
             guard case .down = answer else { throw TestSSHServer.SSHServerError(reason: "\(answer)") }
         }
@@ -84,7 +84,7 @@ struct EtcdGatewayTests {
                 return try await quorum.obstacle(toLeaving: ["cp-1"], in: cluster)
             }
             #expect(try await obstacle() == nil)
-            try await machine.standIn("echo UnitFileState=enabled", for: "systemctl")
+            try await machine.installFake("echo UnitFileState=enabled", for: "systemctl")
             #expect(try await obstacle()?.hasPrefix("etcd does not answer on cp-2") == true)
         }
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// Snapshots of real etcd, by the checks and steps that `kubeadm-upgrade` has for them.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct EtcdSnapshotTests {
     private static let file = "/var/backups/evenkeel/etcd-run-before-v1.36.2.db"
     private static let serve = "serve etcd https://127.0.0.1:2379"
@@ -50,7 +50,7 @@ struct EtcdSnapshotTests {
             #expect(try await machine.preflight().findings == [])
             try await machine.withEtcd("kill -KILL -$(head -n 1 /run/started); await https://192.0.2.2:2379")
             #expect(try await machine.preflight().findings.map(\.text) == ["the member m1 of etcd does not answer"])
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             #expect(try await machine.planet(in: Self.file) == "earth\n")
         }
     }
@@ -89,9 +89,9 @@ struct EtcdSnapshotTests {
     @Test func `a download that is cut off leaves no file and no notice`() async throws {
         try await withMachine(after: Self.serve) { machine in
             let cut = #"case $* in *snapshot) /usr/bin/curl "$@" | sed '$d' ;; *) exec /usr/bin/curl "$@" ;; esac"#
-            try await machine.standIn(cut, for: "curl")
+            try await machine.installFake(cut, for: "curl")
             let reports = try await machine.perform()
-            #expect(reports.noticeLines == [] && reports.trouble?.contains("is not complete") == true)
+            #expect(reports.noticeLines == [] && reports.failureText?.contains("is not complete") == true)
             #expect(try await machine.command("ls -A /var/backups/evenkeel") == "")
         }
     }
@@ -126,12 +126,12 @@ struct EtcdSnapshotTests {
             let findings = try await machine.preflight().findings
             #expect(findings.map(\.code) == ["etcd-snapshot"])
             #expect(findings.first?.fix.hasSuffix("--input SNAPSHOT_DIR=none") == true)
-            #expect(try await machine.prepare().trouble?.contains("no etcd snapshot can be taken") == true)
+            #expect(try await machine.prepare().failureText?.contains("no etcd snapshot can be taken") == true)
 
             machine.inputs["SNAPSHOT_DIR"] = "none"
             #expect(try await machine.preflight().findings == [])
             let reports = try await machine.prepare() + machine.perform()
-            #expect(reports.trouble == nil)
+            #expect(reports.failureText == nil)
             #expect(reports.noticeLines == ["no etcd snapshot was taken, because SNAPSHOT_DIR is none"])
         }
     }

@@ -10,7 +10,7 @@ enum IsolatedEtcdMachine {
         try await machine.command(setUp)
         // Each script that Evenkeel sends is read by `sh`.
         let shell = #"exec nsenter --net=/run/network /bin/sh "$@""#
-        try await machine.standIn(shell, for: "sh", in: machine.node.path("bin"))
+        try await machine.installFake(shell, for: "sh", in: machine.node.path("bin"))
         do { try await body() } catch { Issue.record(error) }
         try await machine.command("\(functions)\nstop")
     }

@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// The checks of the kubeadm playbook. apt and tar are real here; `make e2e` has the real kubeadm, kubelet and systemd.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmPreflightTests {
     /// Has no image, and a registry with those of /var/lib/registry.
     private static let ctr = """
@@ -32,11 +32,11 @@ struct KubeadmPreflightTests {
                 machine.playbook.stages[stage].preflight.removeAll { !checks.contains($0.run ?? "") }
             }
             machine.inputs["FREE_MIB"] = "1"
-            try await machine.standIn("case $1 in cat) cat /var/lib/unit ;; esac", for: "systemctl")
-            try await machine.standIn("", for: "systemd-analyze")
-            try await machine.standIn("printf 'Use\\n/ 9 1 8 10%% /\\n'", for: "df")
-            try await machine.standIn(Self.ctr, for: "ctr")
-            try await machine.standIn("cat /var/lib/containerd.toml", for: "containerd")
+            try await machine.installFake("case $1 in cat) cat /var/lib/unit ;; esac", for: "systemctl")
+            try await machine.installFake("", for: "systemd-analyze")
+            try await machine.installFake("printf 'Use\\n/ 9 1 8 10%% /\\n'", for: "df")
+            try await machine.installFake(Self.ctr, for: "ctr")
+            try await machine.installFake("cat /var/lib/containerd.toml", for: "containerd")
             try await machine.command(Self.setUp)
             try await body(&machine)
         }

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// The kubeadm playbook from beginning to end, with real apt and dnf. The cluster's programs stand in.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmStepTests {
     private static let restart = [
         "systemctl daemon-reload", "systemctl restart kubelet", "systemctl is-active --quiet kubelet",
@@ -24,7 +24,7 @@ struct KubeadmStepTests {
     ) async throws {
         try await FakeKubeadmNode.run(as: role) { machine in
             let reports = try await machine.perform()
-            #expect(reports.trouble == nil)
+            #expect(reports.failureText == nil)
             #expect(reports.map(\.name) == machine.playbook.steps(for: role).map(\.name))
             #expect(try await machine.calls() == first + Self.restart)
             let versions = try await machine.command("kubeadm version; kubelet --version; apt-mark showhold")
@@ -32,7 +32,7 @@ struct KubeadmStepTests {
             let flags = try await machine.command("cat \(FakeKubeadmNode.flags)")
             #expect(flags == "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.7 --v=2\"\n", "this kubelet would not start")
             let second = try await machine.perform()
-            #expect(second.trouble == nil)
+            #expect(second.failureText == nil)
             // The step for the etcd snapshot says each time where the snapshot is.
             let repeated = 1 + again.count + (role == .firstControlPlane ? 1 : 0)
             #expect(second.filter { $0.outcome == .alreadyDone }.count == reports.count - repeated)
@@ -60,10 +60,10 @@ struct KubeadmStepTests {
             if hidden == nil { try await machine.fail(fault) }
             #expect(try await machine.perform().failedStep == step)
             if let hidden { try await machine.command("mv /old/\(hidden)_1.36.2* /var/lib/evenkeel/packages/") }
-            try await machine.mend()
+            try await machine.clearFailures()
             let second = try await machine.perform()
             #expect(second.count == machine.playbook.steps(for: .firstControlPlane).count)
-            #expect(second.trouble == nil)
+            #expect(second.failureText == nil)
             #expect(try await machine.command("kubelet --version") == "Kubernetes v1.36.2\n")
         }
     }
@@ -85,7 +85,7 @@ struct KubeadmStepTests {
                     "rm -rf /var/lib/phases /var/lib/evenkeel/upgraded; touch /fail/after-\(phase)"
                 )
                 #expect(try await machine.perform().map(\.outcome) == [.failed], "\(phase)")
-                try await machine.mend()
+                try await machine.clearFailures()
                 #expect(try await machine.perform().map(\.outcome) == [.done], "\(phase)")
                 let done = try await machine.command("cd /var/lib/phases; grep -l --line-regexp 1.36.2 * || :")
                 #expect(done.split(separator: "\n").map(String.init) == phases.sorted(), "\(phase)")
@@ -110,7 +110,7 @@ struct KubeadmStepTests {
             #expect(try await machine.perform().failedStep == "install kubelet and kubectl")
             #expect(try await machine.command("kubelet --version") == "Kubernetes v1.35.4\n")
             try await machine.command("mv /kubectl* /var/lib/evenkeel/packages/")
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             let installed = "rpm --query --queryformat '%{VERSION} ' kubeadm kubelet kubectl; kubelet --version"
             #expect(try await machine.command(installed) == "1.36.2 1.36.2 1.36.2 Kubernetes v1.36.2\n")
             #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .done, .alreadyDone, .done])
@@ -126,7 +126,7 @@ struct KubeadmStepTests {
     ) async throws {
         try await FakeKubeadmNode.run(as: role) { machine in
             let reports = try await machine.perform(["PATCHES": "/etc/patches", "IGNORE_CHECKS": "CreateJob"])
-            #expect(reports.trouble == nil)
+            #expect(reports.failureText == nil)
             let options = "--patches /etc/patches --ignore-preflight-errors CreateJob"
             #expect(try await machine.calls().first == "kubeadm upgrade \(command) \(options)")
         }

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// What the kubeadm playbook does around `kubeadm upgrade`: images, bundles, the API server's clients and holds.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct KubeadmUpgradeTests {
     private static let etcdManifest = "/etc/kubernetes/manifests/etcd.yaml"
 
@@ -34,9 +34,9 @@ struct KubeadmUpgradeTests {
     @Test(arguments: [PlaybookNodeRole.firstControlPlane, .worker])
     func `a node has its images before any leaves service`(role: PlaybookNodeRole) async throws {
         try await withNode(as: role) { machine in
-            try await machine.standIn(Self.crictl, for: "crictl")
+            try await machine.installFake(Self.crictl, for: "crictl")
             try await machine.command("echo mirror/dns/coredns:v1.12.0 >/var/lib/images")
-            #expect(try await machine.prepare().trouble == nil)
+            #expect(try await machine.prepare().failureText == nil)
             let pulled = role == .worker ? ["kube-proxy"] : ["kube-apiserver", "kube-proxy"]
             #expect(try await machine.calls() == pulled.map { "crictl pull mirror/\($0):v1.36.2" })
             #expect(try await machine.command("kubeadm version") == "v1.35.4\n")
@@ -53,20 +53,20 @@ struct KubeadmUpgradeTests {
         script: String
     ) async throws {
         try await withNode(as: .worker) { machine in
-            try await machine.standIn(script, for: tool)
+            try await machine.installFake(script, for: tool)
             try await machine.command(
                 """
                 echo 'containerRuntimeEndpoint: "\(socket)"' >/var/lib/kubelet/instance-config.yaml
                 echo mirror/dns/coredns:v1.12.0 >/var/lib/images
                 """
             )
-            #expect(try await machine.prepare().trouble == nil)
+            #expect(try await machine.prepare().failureText == nil)
             #expect(try await machine.calls() == ["kubeadm pulls v1.36.2 \(socket)"])
 
             try await machine.fail("pull")
             #expect(try await machine.prepare().failedStep == "bring the images")
             try await machine.command("echo mirror/kube-proxy:v1.36.2 >>/var/lib/images")
-            #expect(try await machine.prepare().trouble == nil)
+            #expect(try await machine.prepare().failureText == nil)
         }
     }
 
@@ -77,8 +77,8 @@ struct KubeadmUpgradeTests {
     @Test func `one bundle serves each minor of a plan, and a corrected bundle replaces its files`() async throws {
         try await FakeKubeadmNode.run("kubeadm-upgrade-bundle") { machine in
             machine.inputs.merge(Self.bundle) { $1 }
-            try await machine.standIn(Self.crictl, for: "crictl")
-            try await machine.standIn("echo \"ctr $*\" >>/var/log/calls; cat $5 >>/var/lib/images", for: "ctr")
+            try await machine.installFake(Self.crictl, for: "crictl")
+            try await machine.installFake("echo \"ctr $*\" >>/var/log/calls; cat $5 >>/var/lib/images", for: "ctr")
             let packages = FakeKubeadmNode.packages
             try await machine.makePackage(
                 "kubeadm",
@@ -95,7 +95,7 @@ struct KubeadmUpgradeTests {
             )
             for version in ["v1.37.1", "v1.36.2"] {
                 machine.environment.targetVersion = version
-                #expect(try await machine.prepare().trouble == nil)
+                #expect(try await machine.prepare().failureText == nil)
                 let imported = "ctr --namespace k8s.io images import /var/lib/evenkeel/bundle/images/all.tar"
                 #expect(try await machine.calls() == [imported])
             }
@@ -103,7 +103,7 @@ struct KubeadmUpgradeTests {
             #expect(try await machine.command("kubeadm version; kubelet --version") == "v1.36.2\nKubernetes v1.36.2\n")
 
             try await machine.command("cd /source; tar --create --gzip --file ~/other.tar.gz kubeadm_1.36*")
-            #expect(try await machine.prepare(["BUNDLE": "other.tar.gz"]).trouble == nil)
+            #expect(try await machine.prepare(["BUNDLE": "other.tar.gz"]).failureText == nil)
             let files = try await machine.command("ls /var/lib/evenkeel/bundle")
             #expect(files == "bundle.tar.gz\nkubeadm_1.36.2-1.1_all.deb\nunpacked\n")
         }
@@ -156,7 +156,7 @@ struct KubeadmUpgradeTests {
     ) async throws {
         try await withNode(as: role, only: "upgrade the control plane") { machine in
             machine.environment.upgradeStep = upgradeStep
-            try await machine.standIn(Self.apiServer, for: "kube-apiserver")
+            try await machine.installFake(Self.apiServer, for: "kube-apiserver")
             try await machine.command(
                 """
                 \(Self.startAPIServers)
@@ -167,7 +167,7 @@ struct KubeadmUpgradeTests {
             let reports = try await machine.perform()
             let calls = try await machine.calls()
             try await machine.command("for file in /run/api--*; do kill $(cat $file) 2>/dev/null || :; done")
-            #expect(reports.trouble == nil)
+            #expect(reports.failureText == nil)
             #expect(Array(calls.dropLast()) == (ends ? ["SIGTERM --advertise-address=192.0.2.7"] : []))
             #expect(calls.last?.hasPrefix("kubeadm upgrade") == true)
         }
@@ -190,9 +190,9 @@ struct KubeadmUpgradeTests {
             #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubelet\n")
 
             // This is what a power failure leaves between the installation and the end of the step.
-            try await machine.mend()
+            try await machine.clearFailures()
             try await machine.command("apt-mark showhold >/var/lib/evenkeel/holds; apt-mark unhold kubeadm kubelet")
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             #expect(try await machine.command("apt-mark showhold") == "kubeadm\nkubelet\n")
         }
     }

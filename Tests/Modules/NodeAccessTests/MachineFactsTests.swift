@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct MachineFactsTests {
     private func facts(_ text: String) -> NodeFacts {
-        NodeFacts(text, asked: Instant(milliseconds: 10_000), answered: Instant(milliseconds: 10_100))
+        NodeFacts(text, sentAt: Instant(milliseconds: 10_000), receivedAt: Instant(milliseconds: 10_100))
     }
 
     @Test func `lines become facts, sorted`() {
@@ -37,7 +37,7 @@ import Testing
         #expect(found.certificates.map(\.path) == ["/a.crt", "/b with blank.crt"])
         #expect(found.certificates.first?.expires == Instant(milliseconds: 1_700_000_000_000))
         #expect(found.clockSkewMilliseconds == 3_000)
-        #expect(found.clockBlurMilliseconds == 50)
+        #expect(found.clockUncertaintyMilliseconds == 50)
     }
 
     @Test(arguments: ["", "garbage", "disk\tx\ty\tz", "clock\tnoon", "certificate\t1", "uptime\t-", "a\tb\nversion\tx"])

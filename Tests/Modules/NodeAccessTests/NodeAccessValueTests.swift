@@ -15,7 +15,7 @@ import Testing
         (.exited(.signal("KILL"), elapsed: .seconds(5)), "killed by signal KILL"),
         (.exited(.signal("KILL"), elapsed: .seconds(610)), "ran out of time after 10m"),
         (.exited(.signal("SEGV"), elapsed: .seconds(610)), "killed by signal SEGV"),
-        (.overdue, "ran out of time after 10m"),
+        (.timedOut, "ran out of time after 10m"),
     ])
     func `an end is a failure's line or none`(end: RemoteScriptResult, line: String?) {
         #expect(end.failure(limit: .seconds(600)) == line)
@@ -89,33 +89,33 @@ import Testing
     }
 
     @Test func `no more are inside than there are places, and all get in`() async throws {
-        let gate = LoginSemaphore(places: 3)
-        let crowd = ConcurrencyCounter()
+        let gate = LoginSemaphore(slots: 3)
+        let counter = ConcurrencyCounter()
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<60 {
                 group.addTask {
-                    try await gate.withPlace {
-                        crowd.state.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1), $0.entries + 1) }
+                    try await gate.withSlot {
+                        counter.state.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1), $0.entries + 1) }
                         for _ in 0..<20 { await Task.yield() }
-                        crowd.state.withLock { $0.now -= 1 }
+                        counter.state.withLock { $0.now -= 1 }
                     }
                 }
             }
         }
-        let (now, most, entries) = crowd.state.withLock { $0 }
+        let (now, most, entries) = counter.state.withLock { $0 }
         #expect(now == 0 && most <= 3 && entries == 60)
     }
 
     @Test func `a cancelled task gives up waiting and takes no place, and an error gives its place back`() async throws
     {
-        let gate = LoginSemaphore(places: 1)
-        try await gate.withPlace {
-            let tasks = (0..<5).map { _ in Task { try await gate.withPlace { _ = Issue.record("was let in") } } }
+        let gate = LoginSemaphore(slots: 1)
+        try await gate.withSlot {
+            let tasks = (0..<5).map { _ in Task { try await gate.withSlot { _ = Issue.record("was let in") } } }
             await Task.yield()
             for task in tasks { task.cancel() }
             for task in tasks { await #expect(throws: CancellationError.self) { try await task.value } }
         }
-        await #expect(throws: TestError.self) { try await gate.withPlace { throw TestError() } }
-        #expect(try await gate.withPlace { "free" } == "free")
+        await #expect(throws: TestError.self) { try await gate.withSlot { throw TestError() } }
+        #expect(try await gate.withSlot { "free" } == "free")
     }
 }

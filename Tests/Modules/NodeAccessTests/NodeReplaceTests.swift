@@ -6,7 +6,7 @@ import Testing
 @testable import NodeAccess
 
 /// A node leaves its cluster and joins it again, on a machine whose cluster programs stand in.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct NodeReplaceTests {
     /// Keeps what kubeadm keeps of a node, and what it read of its settings.
     private static let kubeadm = """
@@ -44,10 +44,10 @@ struct NodeReplaceTests {
         "CERTIFICATE_KEY": "f00d",
     ]
 
-    private func member(_ machine: DisposableMachine) async throws {
-        try await machine.standIn(Self.kubeadm, for: "kubeadm")
-        try await machine.standIn("", for: "kubelet")
-        try await machine.standIn(Self.kubectl, for: "kubectl")
+    private func setUpClusterMember(_ machine: DisposableMachine) async throws {
+        try await machine.installFake(Self.kubeadm, for: "kubeadm")
+        try await machine.installFake("", for: "kubelet")
+        try await machine.installFake(Self.kubectl, for: "kubectl")
         let manifests = machine.environment.role == .worker ? "" : "etcd.yaml kube-apiserver.yaml"
         try await machine.command(
             "mkdir -p /etc/kubernetes/manifests; cd /etc/kubernetes/manifests; touch ../kubelet.conf \(manifests)"
@@ -59,7 +59,7 @@ struct NodeReplaceTests {
         role: PlaybookNodeRole
     ) async throws {
         try await DisposableMachine.run("node-replace", as: role, inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             #expect(try await machine.perform().notDone == [])
             let etcd = role == .worker ? [] : ["kubectl readyz", "kubeadm reset phase remove-etcd-member"]
             let rest = [
@@ -96,19 +96,19 @@ struct NodeReplaceTests {
         api: String
     ) async throws {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             try await machine.command(Self.ownSettings)
             var interrupted = machine
             for stage in interrupted.playbook.stages.indices {
                 interrupted.playbook.stages[stage].steps.removeAll { $0.name == "join" }
             }
-            #expect(try await interrupted.perform().trouble == nil)
+            #expect(try await interrupted.perform().failureText == nil)
             #expect(try await machine.calls().last == "kubeadm reset --force --cri-socket unix:///run/crio/crio.sock")
 
             machine.environment.runID = "second"
-            #expect(try await machine.prepare().trouble == nil)
+            #expect(try await machine.prepare().failureText == nil)
             let reports = try await machine.perform(["API": api])
-            #expect(reports.trouble == nil)
+            #expect(reports.failureText == nil)
             let flags = [
                 ("node-labels", "a=1,b=2"), ("max-pods", "50"), ("rotate-certificates", "true"), ("node-ip", "fd00::7"),
             ]
@@ -133,7 +133,7 @@ struct NodeReplaceTests {
         async throws
     {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             for (line, lost) in [("KUBELET_KUBEADM_ARGS=\"-v=2\"", "-v=2"), ("GOGC=50", "GOGC")] {
                 try await machine.command("mkdir -p /var/lib/kubelet; echo '\(line)' >\(FakeKubeadmNode.flags)")
                 let found = try await machine.preflight().findings.first { $0.code == "kubelet/flags" }
@@ -147,7 +147,7 @@ struct NodeReplaceTests {
 
     @Test func `the join waits for the old Node, and a machine without flags says so`() async throws {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             try await machine.command("touch /run/ready")
             let reports = try await machine.perform()
             #expect(reports.last?.attempts == 1)
@@ -184,7 +184,7 @@ struct NodeReplaceTests {
         async throws
     {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             let join = """
                 \(Self.etcd)
                 # etcd takes nobody in while its members have known each other for less than five seconds.
@@ -196,7 +196,7 @@ struct NodeReplaceTests {
                 mkdir -p /etc/kubernetes/manifests
                 echo "    - $two,cp-3=http://127.0.79.13:2380" >/etc/kubernetes/manifests/etcd.yaml
                 """
-            try await machine.standIn(join, for: "join-etcd", in: "/var/lib")
+            try await machine.installFake(join, for: "join-etcd", in: "/var/lib")
             try await machine.command(
                 """
                 \(Self.etcd)
@@ -223,7 +223,7 @@ struct NodeReplaceTests {
         async throws
     {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             try await machine.fail("half-way")
             let reports = try await machine.perform()
             #expect(reports.last?.name == "join")
@@ -232,9 +232,9 @@ struct NodeReplaceTests {
             #expect(
                 try await machine.command("grep -r -l -s abcdef /var/lib/evenkeel /var/tmp/evenkeel.* || :").isEmpty
             )
-            try await machine.mend()
+            try await machine.clearFailures()
             _ = try await machine.calls()
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             #expect(
                 try await machine.calls().filter { $0.hasPrefix("kubeadm") }.map { String($0.prefix(13)) }
                     == ["kubeadm reset", "kubeadm join "]
@@ -250,27 +250,27 @@ struct NodeReplaceTests {
     )
     func `what fails stops there, with the node as it was`(fault: String, step: String) async throws {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             try await machine.fail(fault)
             #expect(try await machine.perform().failedStep == step)
             #expect(try await machine.command("ls /etc/kubernetes/kubelet.conf") == "/etc/kubernetes/kubelet.conf\n")
-            try await machine.mend()
-            #expect(try await machine.perform().trouble == nil)
+            try await machine.clearFailures()
+            #expect(try await machine.perform().failureText == nil)
         }
     }
 
     @Test func `a secret that is missing or has expired is refused before the node leaves service`() async throws {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             let missing = try await machine.prepare(["CERTIFICATE_KEY": ""])
-            #expect(missing.trouble?.contains("CERTIFICATE_KEY is needed") == true)
+            #expect(missing.failureText?.contains("CERTIFICATE_KEY is needed") == true)
             let refusals = [
                 "error: You must be logged in to the server (Unauthorized)": "the cluster refuses TOKEN",
                 "Error from server (Forbidden): secrets is forbidden": "CERTIFICATE_KEY has expired",
             ]
-            for (refusal, words) in refusals {
+            for (refusal, expectedText) in refusals {
                 try await machine.command("echo '\(refusal)' >/var/lib/refusal")
-                #expect(try await machine.prepare().trouble?.contains(words) == true)
+                #expect(try await machine.prepare().failureText?.contains(expectedText) == true)
             }
             #expect(try await machine.calls().isEmpty)
         }
@@ -279,7 +279,7 @@ struct NodeReplaceTests {
     @Test func `preflight names a wrong CA_HASH, and each check of kubeadm that the reset does not mend`() async throws
     {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
-            try await member(machine)
+            try await setUpClusterMember(machine)
             let hash = try await machine.command(
                 """
                 cd /var/lib

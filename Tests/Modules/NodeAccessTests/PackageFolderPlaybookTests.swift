@@ -3,7 +3,7 @@ import Config
 import Rollout
 import Testing
 
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct PackageFolderPlaybookTests {
     /// What is wrong with a folder, how it came to be so, and what the refusal names.
     private static let faults = [
@@ -29,9 +29,9 @@ struct PackageFolderPlaybookTests {
                 #expect(try await machine.preflight().sortedCodes.contains("package-folder-unsafe"), "\(what)")
                 let refused = try await machine.prepare()
                 #expect(refused.last?.outcome == .failed, "\(what)")
-                let words = refused.last?.output ?? ""
-                #expect(words.contains("others than root may \(name)"), "\(what): \(words)")
-                let advice = try #require(words.split(separator: "`").dropFirst().first, "\(what): \(words)")
+                let output = refused.last?.output ?? ""
+                #expect(output.contains("others than root may \(name)"), "\(what): \(output)")
+                let advice = try #require(output.split(separator: "`").dropFirst().first, "\(what): \(output)")
                 try await machine.command(String(advice))
                 #expect(try await machine.prepare().lines == ["send the packages: done"], "\(what)")
             }
@@ -46,7 +46,7 @@ struct PackageFolderPlaybookTests {
                 site.make("one", "1", in: "/old") + site.install("/old")
                     + site.make("one", "2", in: "/var/tmp/evenkeel")
             )
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             #expect(try await machine.command("one") == "one 2\n")
             try await machine.command("chown nobody /var/tmp/evenkeel")
             let refused = try await machine.perform()

@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct PackagePreflightTests {
     /// A defect, the codes that the checks must report, and the shell that removes it. The files of /source are restored
     /// in any case.

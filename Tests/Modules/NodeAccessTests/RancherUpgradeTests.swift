@@ -5,7 +5,7 @@ import Testing
 @testable import NodeAccess
 
 /// The playbooks for k3s and RKE2. Both programs and systemd are stand-ins; etcd, tar and rpm are real.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct RancherUpgradeTests {
     private static let folder = "/var/lib/evenkeel/packages"
 
@@ -62,8 +62,8 @@ struct RancherUpgradeTests {
         _ body: (inout DisposableMachine) async throws -> Void
     ) async throws {
         try await DisposableMachine.run("\(product)-upgrade", as: role, to: "v1.36.2") { machine in
-            try await machine.standIn(Self.systemctl, for: "systemctl")
-            try await machine.standIn(#"test "$1" = -m && echo x86_64 || exec /bin/uname "$@""#, for: "uname")
+            try await machine.installFake(Self.systemctl, for: "systemctl")
+            try await machine.installFake(#"test "$1" = -m && echo x86_64 || exec /bin/uname "$@""#, for: "uname")
             try await machine.command("\(Self.functions)\n\(setUp)")
             try await body(&machine)
         }
@@ -158,7 +158,7 @@ struct RancherUpgradeTests {
             """
         try await withNode("rke2", after: setUp) { machine throws in
             #expect(try await machine.preflight().findings == [])
-            #expect(try await (machine.prepare() + machine.perform()).trouble == nil)
+            #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
             let calls = [
                 "ctr images v1.36.2+rke2r1 amd64", "restorecon -R \(prefix)/lib/systemd/system",
                 "restorecon -R /var/lib/rancher/rke2/agent/images",
@@ -220,7 +220,7 @@ struct RancherUpgradeTests {
             #expect(try await machine.perform().noticeLines == ["the copy of the SQLite database is \(copy)"])
             #expect(try await machine.calls().prefix(2) == ["systemctl stop k3s", "systemctl start k3s"])
             try await machine.command("echo newer >/data/server/db/state.db")
-            #expect(try await machine.perform().trouble == nil)
+            #expect(try await machine.perform().failureText == nil)
             #expect(try await machine.command("cat \(copy)/*; stat -c %a \(copy)") == "rows\nlog\nsecret\n700\n")
         }
     }

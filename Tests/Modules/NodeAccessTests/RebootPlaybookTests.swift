@@ -4,7 +4,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct RebootPlaybookTests {
     private static let runningKernel = #""/boot/vmlinuz-$(uname -r)""#
 
@@ -26,7 +26,7 @@ struct RebootPlaybookTests {
             try await machine.command("echo before >/var/lib/evenkeel/reboot-run")
             #expect(try await machine.perform(["FORCE": "yes"]).lines == ["reboot: alreadyDone"])
             // As if the kernel were older than the machine's start.
-            try await machine.standIn("echo \"1 $3\"", for: "stat")
+            try await machine.installFake("echo \"1 $3\"", for: "stat")
             #expect(try await machine.needs().outcome == .alreadyDone)
         }
     }
@@ -71,18 +71,18 @@ struct RebootPlaybookTests {
                 site.make($0, "\($1)", in: "/old", path: "/lib/modules/\($1)-1.noarch/vmlinuz")
             }
             try await machine.command(kernels.joined() + site.install("/old"))
-            try await machine.standIn("echo 2-1.noarch", for: "uname")
+            try await machine.installFake("echo 2-1.noarch", for: "uname")
             #expect(try await machine.needs().outcome == .alreadyDone)
-            try await machine.standIn("echo 1-1.noarch", for: "uname")
+            try await machine.installFake("echo 1-1.noarch", for: "uname")
             #expect(try await machine.needs().outcome == .done)
-            try await machine.standIn("echo /boot/vmlinuz-1-1.noarch", for: "grubby")
+            try await machine.installFake("echo /boot/vmlinuz-1-1.noarch", for: "grubby")
             #expect(try await machine.needs().outcome == .alreadyDone)
         }
     }
 
     @Test func `what would keep a machine from coming back is named`() async throws {
         try await DisposableMachine.run("kernel-reboot", inputs: ["FORCE": "yes"]) { machine in
-            try await machine.standIn(#"test ! -e "/units/$4" || cat "/units/$4""#, for: "systemctl")
+            try await machine.installFake(#"test ! -e "/units/$4" || cat "/units/$4""#, for: "systemctl")
             try await machine.command(
                 """
                 mkdir -p /units /var/lib/kubelet; echo 'failSwapOn: false' >/var/lib/kubelet/config.yaml

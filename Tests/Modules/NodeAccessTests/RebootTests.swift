@@ -37,7 +37,7 @@ import Testing
         try node.install(answer, as: "systemctl")
         try node.install("echo 'apt   0 root 9 apt-get shutdown Packages are installed block'", as: "systemd-inhibit")
         try node.install("echo forced >>~/trace", as: "reboot")
-        node.options.rebootCommand = "PATH='\(node.path("bin"))':$PATH\n\(SSHNodeShell.Options.reboot)"
+        node.options.rebootCommand = "PATH='\(node.path("bin"))':$PATH\n\(SSHNodeShell.Options.defaultRebootScript)"
     }
 
     private static func failed(_ failure: String, _ output: String = "") -> StepReport {
@@ -49,7 +49,7 @@ import Testing
         "apt 0 root 9 apt-get shutdown Packages are installed block\n"
     )
 
-    private static let stories: [RebootScenario] = [
+    private static let scenarios: [RebootScenario] = [
         RebootScenario(
             testDescription: "it is announced, told, and verified with its new boot id",
             trace: "run old told verify"
@@ -167,26 +167,26 @@ import Testing
         reboot: true
     )
 
-    @Test(arguments: stories) func `a reboot goes as its story says`(story: RebootScenario) async throws {
+    @Test(arguments: scenarios) func `a reboot goes as its story says`(scenario: RebootScenario) async throws {
         try await SSHTestNode.run { node in
             var step = Self.step
             try node.write("", to: "trace")
-            try story.given(node, &step)
-            let time = AutoAdvancingClock { try story.during[$0]?(node) }
+            try scenario.given(node, &step)
+            let time = AutoAdvancingClock { try scenario.during[$0]?(node) }
             let pass = StepGuard(
-                rebooting: { try node.write(node.text("trace") + "\($0)\n", to: "trace") },
-                mayRetry: { story.mayRetry }
+                willReboot: { try node.write(node.text("trace") + "\($0)\n", to: "trace") },
+                mayRetry: { scenario.mayRetry }
             )
             let report = try await node.perform(
                 step,
                 time: time,
                 rebootTimeout: .seconds(61),
-                rebootedFrom: story.rebootedFrom,
+                rebootedFrom: scenario.rebootedFrom,
                 pass: pass
             )
-            #expect(report == story.report)
-            #expect(try node.text("trace").split(separator: "\n") == story.trace.split(separator: " "))
-            #expect(time.waits == story.waits.map { .seconds($0) })
+            #expect(report == scenario.report)
+            #expect(try node.text("trace").split(separator: "\n") == scenario.trace.split(separator: " "))
+            #expect(time.waits == scenario.waits.map { .seconds($0) })
         }
     }
 
@@ -195,7 +195,7 @@ import Testing
     {
         struct JournalFull: Error {}
         try await SSHTestNode.run { node async throws in
-            let pass = StepGuard(rebooting: { _ in throw JournalFull() })
+            let pass = StepGuard(willReboot: { _ in throw JournalFull() })
             await #expect(throws: JournalFull.self) { try await node.perform(Self.step, pass: pass) }
             #expect(try node.text("boot") == "old\n")
             node.options.hostKeys = .strict(KnownHosts(text: "* \(try node.host.publicKey("stranger"))"))

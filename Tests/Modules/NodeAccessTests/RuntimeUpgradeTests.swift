@@ -5,7 +5,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct RuntimeUpgradeTests {
     private static let managers = PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3))
 
@@ -18,7 +18,7 @@ struct RuntimeUpgradeTests {
             let packages = [("27.1.1", "/old"), ("28.5.2", "/source"), ("29.0.0", "/source")].map {
                 site.make("engine", $0, in: $1) + site.make("settings", $0, in: $1, path: "/etc/engine.conf")
             }
-            try await machine.standIn("test ! -e /fail/docker", for: "docker")
+            try await machine.installFake("test ! -e /fail/docker", for: "docker")
             try await machine.command(
                 packages.joined() + site.install("/old") + site.hold("engine") + site.publish + site.interrupt
                     + PackageScripts.unit(starting: "/usr/bin/engine") + "echo mine >/etc/engine.conf; mv /source /gone"
@@ -123,7 +123,7 @@ struct RuntimeUpgradeTests {
         async throws
     {
         try await withContainerd("2.1.9", .apt) { machine, _ in
-            try await machine.standIn(#"test "$1 $2" = "deprecations list" && cat /deprecations"#, for: "ctr")
+            try await machine.installFake(#"test "$1 $2" = "deprecations list" && cat /deprecations"#, for: "ctr")
             #expect(try await machine.preflight().findings.map(\.kind) == [.unknown])
             try await machine.command("echo null >/deprecations")
             #expect(try await machine.preflight().findings == [])

@@ -51,7 +51,7 @@ final class SSHTestNode: Sendable {
         var options = SSHNodeShell.Options(
             credentials: [.privateKeyFile(path: host.path("user"), passphrase: nil)],
             hostKeys: .strict(KnownHosts(text: try host.knownHostsText)),
-            retry: SSHRetryPolicy(attempts: 1),
+            retry: SSHRetryPolicy(maxAttempts: 1),
             rebootCommand: "echo told >>~/trace; echo new >~/boot",
             bootIDFile: host.path("boot")
         )

@@ -104,19 +104,19 @@ import Testing
                     "test $(wc -l <~/count) -ge 2 || { echo 'error: not yet'; exit 4; }; printf 'evenkeel-notice: last'",
                 retries: 2
             )
-            let told = Mutex<[String]>([])
-            let pass = StepGuard(tell: { activity in
+            let reported = Mutex<[String]>([])
+            let pass = StepGuard(onActivity: { activity in
                 switch activity {
-                case .notice(let step, let text): told.withLock { $0.append("\(step): \(text)") }
+                case .notice(let step, let text): reported.withLock { $0.append("\(step): \(text)") }
                 case .retry(let step, let attempt, let attempts, let reason):
-                    told.withLock { $0.append("\(step): \(attempt)/\(attempts): \(reason)") }
+                    reported.withLock { $0.append("\(step): \(attempt)/\(attempts): \(reason)") }
                 default: break
                 }
             })
             let report = try await node.perform(step, pass: pass)
             #expect(report.outcome == .done && !report.output.contains("from run"))
             #expect(
-                told.withLock { $0 } == ["s: from run", "s: 1/3: verify: exit status 4: error: not yet", "s: last"]
+                reported.withLock { $0 } == ["s: from run", "s: 1/3: verify: exit status 4: error: not yet", "s: last"]
             )
         }
     }
@@ -194,12 +194,12 @@ import Testing
                 #expect(report == StepReport(name: "s", outcome: .done, output: "root a'b\nend\n"), "\(password ?? "")")
                 #expect(try !node.text("calls").contains(password ?? "hunter2"))
             }
-            for (given, words) in [("hunter2", "1 incorrect password attempt"), (nil, "a password is required")] {
+            for (given, message) in [("hunter2", "1 incorrect password attempt"), (nil, "a password is required")] {
                 try node.useSudo(wanting: "right", given: given)
                 let refusal = StepReport(
                     name: "s",
                     outcome: .failed,
-                    output: "sudo: \(words)\n",
+                    output: "sudo: \(message)\n",
                     failure: "exit status 1"
                 )
                 #expect(try await node.perform(step) == refusal)

@@ -4,7 +4,7 @@ import Testing
 @testable import NodeAccess
 
 /// An upgrade with a way back, on a machine whose apt and dpkg are real and whose cluster programs stand in.
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct TwoStepUpgradeTests {
     /// Makes the API server's manifest of what the cluster's settings say, as kubeadm does. The new version also
     /// removes flags of the kubelet.
@@ -73,8 +73,8 @@ struct TwoStepUpgradeTests {
     @Test func `there, back, there again and on: the server changes, and the kubelet only at the end`() async throws {
         try await withNode { machine in
             func step(_ name: String, to state: String) async throws {
-                #expect(try await machine.at(name).prepare().trouble == nil)
-                #expect(try await machine.at(name).perform().trouble == nil)
+                #expect(try await machine.at(name).prepare().failureText == nil)
+                #expect(try await machine.at(name).perform().failureText == nil)
                 #expect(try await server(machine) == state, "\(name)")
             }
             try await machine.command("apt-mark hold kubeadm")
@@ -88,7 +88,7 @@ struct TwoStepUpgradeTests {
             #expect(try await machine.calls() == ["\(apply) --etcd-upgrade=false --skip-phases=addon"])
             try await step("back", to: "\(Self.image):v1.35.4\nKubernetes v1.35.4\n")
             #expect(try await machine.command(kept) == before)
-            #expect(try await machine.at("back").wayBackProblems() == [], "a rollback can be repeated")
+            #expect(try await machine.at("back").rollbackProblems() == [], "a rollback can be repeated")
             try await step("trial", to: Self.trial)
             try await step("confirm", to: "\(Self.image):v1.36.2\nKubernetes v1.36.2\n")
             #expect(try await machine.calls().contains(apply))
@@ -122,7 +122,7 @@ struct TwoStepUpgradeTests {
             }
             let socket = "unix:///var/run/crio/crio.sock"
             try await back.command("echo 'containerRuntimeEndpoint: \(socket)' >/var/lib/kubelet/instance-config.yaml")
-            #expect(try await back.perform().trouble == nil)
+            #expect(try await back.perform().failureText == nil)
             #expect(
                 try await back.calls() == [
                     "kubectl annotate --overwrite node node-1 kubeadm.alpha.kubernetes.io/cri-socket=\(socket)",
@@ -136,8 +136,8 @@ struct TwoStepUpgradeTests {
         try await withNode { machine in
             try await machine.fail("kubeadm-apply")
             #expect(try await machine.at("trial").perform().failedStep == "upgrade the control plane")
-            try await machine.mend()
-            #expect(try await machine.at("trial").perform().trouble == nil)
+            try await machine.clearFailures()
+            #expect(try await machine.at("trial").perform().failureText == nil)
             #expect(try await server(machine) == Self.trial)
         }
     }
@@ -146,12 +146,12 @@ struct TwoStepUpgradeTests {
     {
         try await withNode(as: .controlPlane) { machine in
             try await machine.command("echo '\(Self.image):v1.36.2' >/etc/kubernetes/manifests/kube-apiserver.yaml")
-            #expect(try await machine.at("back").wayBackProblems() == ["way-back/closed"])
+            #expect(try await machine.at("back").rollbackProblems() == ["way-back/closed"])
             try await machine.command(
                 "echo '    - --feature-gates=X=true' >>/etc/kubernetes/manifests/kube-apiserver.yaml"
             )
-            #expect(try await machine.at("trial").wayBackProblems() == ["way-back/feature-gates"])
-            #expect(try await machine.at("trial").wayBackProblems(["ALLOW_GATES": "yes"]) == [])
+            #expect(try await machine.at("trial").rollbackProblems() == ["way-back/feature-gates"])
+            #expect(try await machine.at("trial").rollbackProblems(["ALLOW_GATES": "yes"]) == [])
         }
     }
 }
@@ -164,7 +164,7 @@ extension DisposableMachine {
         return machine
     }
 
-    fileprivate func wayBackProblems(_ inputs: [String: String] = [:]) async throws -> [String] {
+    fileprivate func rollbackProblems(_ inputs: [String: String] = [:]) async throws -> [String] {
         var machine = self
         for stage in playbook.stages.indices {
             machine.playbook.stages[stage].preflight.removeAll { $0.run != "check_control_plane" }

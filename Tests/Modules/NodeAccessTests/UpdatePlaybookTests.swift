@@ -4,7 +4,7 @@ import Testing
 
 @testable import NodeAccess
 
-@Suite(.enabled(if: DisposableMachine.isPossible), .serialized)
+@Suite(.enabled(if: DisposableMachine.isSupported), .serialized)
 struct UpdatePlaybookTests {
     /// A machine with a changed configuration file and a package on hold, and in the folder an update for each package,
     /// a new kernel, and a package that the machine does not have.
@@ -21,7 +21,7 @@ struct UpdatePlaybookTests {
 
     private func expectUpdated(_ machine: DisposableMachine, _ site: PackageScripts) async throws {
         let reports = try await machine.perform()
-        #expect(reports.lines == ["install updates: done", "reboot: done"], "\(reports.trouble ?? "")")
+        #expect(reports.lines == ["install updates: done", "reboot: done"], "\(reports.failureText ?? "")")
         let notice =
             "/etc/one.conf.\(site.newEnding) is a new configuration file that is not in use: compare it with yours"
         #expect(reports.noticeLines.contains(notice), "\(reports.noticeLines)")
@@ -115,9 +115,9 @@ struct UpdatePlaybookTests {
 
     @Test func `needed never says no because it could not look`() async throws {
         try await PackageScripts.run("os-patch", with: .apt) { machine, site in
-            func expectUnknown(_ words: String) async throws {
+            func expectUnknown(_ message: String) async throws {
                 let answer = try await machine.needs()
-                #expect(answer.outcome == .failed && answer.output.contains(words), "\(words): \(answer)")
+                #expect(answer.outcome == .failed && answer.output.contains(message), "\(message): \(answer)")
             }
             try await machine.command(site.make("one", "1", in: "/source") + site.install("/source"))
             try await expectUnknown("the machine has no package source")
@@ -129,10 +129,10 @@ struct UpdatePlaybookTests {
             try await expectUnknown("Failed to fetch http://127.0.0.1:1/")
             try await machine.command(site.publish)
             #expect(try await machine.needs().outcome == .alreadyDone)
-            try await machine.standIn("echo told to fail >&2; exit 1", for: "chmod")
+            try await machine.installFake("echo told to fail >&2; exit 1", for: "chmod")
             try await expectUnknown("no place for temporary files")
             try await machine.command("rm /usr/local/bin/chmod")
-            try await machine.standIn("echo told to fail >&2; exit 1", for: "mkdir")
+            try await machine.installFake("echo told to fail >&2; exit 1", for: "mkdir")
             try await expectUnknown("told to fail")
             try await machine.command(
                 "rm /usr/local/bin/mkdir\n" + site.make("one", "2", in: "/source", needs: "absent") + site.publish
@@ -157,7 +157,7 @@ struct UpdatePlaybookTests {
                 echo $! >/run/holder
                 until test -e /run/held || ! kill -0 $!; do :; done
                 """
-            try await machine.standIn("echo waits >>/var/log/calls; kill $(cat /run/holder) || :", for: "sleep")
+            try await machine.installFake("echo waits >>/var/log/calls; kill $(cat /run/holder) || :", for: "sleep")
             try await machine.command(site.publish + hold)
             #expect(try await machine.preflight(["LOCK_WAIT": "0"]).sortedCodes == ["needed", "package-manager-busy"])
             #expect(try await machine.preflight() == PlaybookPreflightResult())
@@ -175,7 +175,10 @@ struct UpdatePlaybookTests {
                     + "rm /etc/dnf/vars/releasever; echo 'PRETTY_NAME=\"Amazon Linux 2023.9\"' >/etc/os-release"
             )
             let silent = try await machine.needs()
-            #expect(silent.outcome == .failed && silent.trouble.contains("--input RELEASE=latest"), "\(silent.trouble)")
+            #expect(
+                silent.outcome == .failed && silent.failureMessage.contains("--input RELEASE=latest"),
+                "\(silent.failureMessage)"
+            )
             #expect(try await machine.needs(["RELEASE": "latest"]).outcome == .alreadyDone)
         }
     }

@@ -47,10 +47,10 @@ import Testing
                     "has the SHA-256"
                 ),
             ]
-            for (step, words) in cases {
+            for (step, message) in cases {
                 let report = try await node.perform(step)
                 let failure = report.failure ?? ""
-                #expect(report.outcome == .failed && failure.contains(words) && !failure.contains("\n"), "\(failure)")
+                #expect(report.outcome == .failed && failure.contains(message) && !failure.contains("\n"), "\(failure)")
             }
             #expect(!node.exists("ran"))
         }

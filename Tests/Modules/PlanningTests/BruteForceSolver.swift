@@ -4,23 +4,23 @@ struct BruteForceSolver {
     private let nodes: Int
     private var seen: Set<Int> = []
     /// The most nodes that leave in any order.
-    private(set) var most = 0
+    private(set) var maxDrainableNodes = 0
 
     init(_ puzzle: RandomRuleCluster) {
         self.puzzle = puzzle
         nodes = puzzle.zones.count
-        explore(puzzle.home, left: (1 << nodes) - 1, renewed: 0)
+        explore(puzzle.home, left: (1 << nodes) - 1, recreated: 0)
     }
 
     /// - Parameter renewed: the pods that have been made anew, and ask for what their templates say.
-    private mutating func explore(_ home: [Int], left: Int, renewed: Int) {
-        if most == nodes { return }
-        var key = left << home.count | renewed
+    private mutating func explore(_ home: [Int], left: Int, recreated: Int) {
+        if maxDrainableNodes == nodes { return }
+        var key = left << home.count | recreated
         for node in home { key = key * 5 + node }
         if !seen.insert(key).inserted { return }
-        most = max(most, nodes - left.nonzeroBitCount)
+        maxDrainableNodes = max(maxDrainableNodes, nodes - left.nonzeroBitCount)
         for wave in 1..<(1 << nodes) where wave & left == wave && wave.nonzeroBitCount <= puzzle.maxOut {
-            if let rounds = rounds(home, wave) { place(home, home, wave, left, rounds, renewed, from: 0) }
+            if let rounds = rounds(home, wave) { place(home, home, wave, left, rounds, recreated, from: 0) }
         }
     }
 
@@ -54,37 +54,38 @@ struct BruteForceSolver {
         _ wave: Int,
         _ left: Int,
         _ rounds: Int,
-        _ renewed: Int,
+        _ recreated: Int,
         from start: Int
     ) {
         var pod = start
         while pod < home.count, !contains(wave, before[pod]) { pod += 1 }
         if pod == home.count {
-            if fitsOnReturn(home, wave, renewed), findsCompanyOnReturn(home, wave), fitsInAnyOrder(home, wave, renewed),
+            if fitsOnReturn(home, wave, recreated), satisfiesRulesOnReturn(home, wave),
+                fitsInAnyOrder(home, wave, recreated),
                 isAllowed(before, home, wave, rounds),
-                !hasNeedlessWait(before, home, wave, rounds, renewed)
+                !hasNeedlessWait(before, home, wave, rounds, recreated)
             {
-                explore(home, left: left & ~wave, renewed: renewed)
+                explore(home, left: left & ~wave, recreated: recreated)
             }
             return
         }
-        for node in 0..<nodes where !contains(wave, node) && hasRoom(home, node, renewed, for: pod) {
+        for node in 0..<nodes where !contains(wave, node) && hasCapacity(home, node, recreated, for: pod) {
             var next = home
             next[pod] = node
-            place(before, next, wave, left, rounds, renewed | 1 << pod, from: pod + 1)
+            place(before, next, wave, left, rounds, recreated | 1 << pod, from: pod + 1)
         }
         if mayWaitForNode(pod, before, wave) {
-            place(before, home, wave, left, rounds, renewed | 1 << pod, from: pod + 1)
+            place(before, home, wave, left, rounds, recreated | 1 << pod, from: pod + 1)
         }
     }
 
     /// Whether every node of the wave holds those that wait for it, as they are made anew.
-    private func fitsOnReturn(_ home: [Int], _ wave: Int, _ renewed: Int) -> Bool {
-        home.indices.allSatisfy { !contains(wave, home[$0]) || hasRoom(home, home[$0], renewed, for: $0) }
+    private func fitsOnReturn(_ home: [Int], _ wave: Int, _ recreated: Int) -> Bool {
+        home.indices.allSatisfy { !contains(wave, home[$0]) || hasCapacity(home, home[$0], recreated, for: $0) }
     }
 
     /// Whether those that wait find on their nodes what they need beside them once all nodes are back.
-    private func findsCompanyOnReturn(_ home: [Int], _ wave: Int) -> Bool {
+    private func satisfiesRulesOnReturn(_ home: [Int], _ wave: Int) -> Bool {
         let waiting = home.indices.filter { contains(wave, home[$0]) }
         let all = Array(home.indices)
         for pod in waiting {
@@ -105,21 +106,22 @@ struct BruteForceSolver {
     }
 
     /// Whether nobody who waits is robbed of its place: each node has room for all that might come there, or these are all alike.
-    private func fitsInAnyOrder(_ home: [Int], _ wave: Int, _ renewed: Int) -> Bool {
+    private func fitsInAnyOrder(_ home: [Int], _ wave: Int, _ recreated: Int) -> Bool {
         let waiting = home.indices.filter { contains(wave, home[$0]) }
         func reaches(_ pod: Int, _ node: Int) -> Bool {
             puzzle.apps[puzzle.app[pod]].volumeZone.map { $0 == puzzle.zones[node] } ?? true
         }
         return waiting.map { home[$0] }.allSatisfy { node in
-            let callers = waiting.filter { reaches($0, node) }
+            let candidates = waiting.filter { reaches($0, node) }
             var crowded = home
-            for pod in callers { crowded[pod] = node }
-            if callers.allSatisfy({ hasRoom(crowded, node, renewed, for: $0) }) { return true }
-            return callers.allSatisfy { one in
-                callers.allSatisfy { other in
-                    let (app, twin) = (puzzle.apps[puzzle.app[one]], puzzle.apps[puzzle.app[other]])
-                    return reaches(one, home[other]) && (app.template ?? app.size) == (twin.template ?? twin.size)
-                        && app.hasDisk == twin.hasDisk && app.hasDevice == twin.hasDevice
+            for pod in candidates { crowded[pod] = node }
+            if candidates.allSatisfy({ hasCapacity(crowded, node, recreated, for: $0) }) { return true }
+            return candidates.allSatisfy { one in
+                candidates.allSatisfy { other in
+                    let (app, otherApp) = (puzzle.apps[puzzle.app[one]], puzzle.apps[puzzle.app[other]])
+                    return reaches(one, home[other])
+                        && (app.template ?? app.size) == (otherApp.template ?? otherApp.size)
+                        && app.hasDisk == otherApp.hasDisk && app.hasDevice == otherApp.hasDevice
                 }
             }
         }
@@ -144,19 +146,19 @@ struct BruteForceSolver {
     }
 
     /// A pod waits though another node could take it, the rest being as it is.
-    private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int, _ renewed: Int) -> Bool {
+    private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int, _ recreated: Int) -> Bool {
         home.indices.contains { pod in
             guard contains(wave, home[pod]) else { return false }
             return (0..<nodes).contains { node in
                 var other = home
                 other[pod] = node
-                return !contains(wave, node) && hasRoom(home, node, renewed, for: pod)
+                return !contains(wave, node) && hasCapacity(home, node, recreated, for: pod)
                     && isAllowed(before, other, wave, rounds)
             }
         }
     }
 
-    private func hasRoom(_ home: [Int], _ node: Int, _ renewed: Int, for pod: Int) -> Bool {
+    private func hasCapacity(_ home: [Int], _ node: Int, _ recreated: Int, for pod: Int) -> Bool {
         let app = puzzle.apps[puzzle.app[pod]]
         if let zone = app.volumeZone, zone != puzzle.zones[node] { return false }
         let others = home.indices.filter { home[$0] == node && $0 != pod }
@@ -167,7 +169,7 @@ struct BruteForceSolver {
         if app.hasDevice, count(\.hasDevice) >= puzzle.devices[node] { return false }
         let load = others.reduce(app.template ?? app.size) { load, other in
             let app = puzzle.apps[puzzle.app[other]]
-            return load + (renewed >> other & 1 == 1 ? app.template ?? app.size : app.size)
+            return load + (recreated >> other & 1 == 1 ? app.template ?? app.size : app.size)
         }
         return load <= RandomRuleCluster.capacity
     }
@@ -179,14 +181,14 @@ struct BruteForceSolver {
             for other in home.indices where other != pod && conflict(pod, other, home) { return false }
         }
         let moved = leaving.filter { home[$0] != before[$0] }
-        let standing = home.indices.filter { !contains(wave, home[$0]) }
+        let placed = home.indices.filter { !contains(wave, home[$0]) }
         let last = lastToLeave(before, home, leaving)
         if Set(last.map { puzzle.app[$0] }).count < last.count { return false }
         for pod in moved {
             guard let topology = puzzle.apps[puzzle.app[pod]].spread else { continue }
-            if !isEven(pod, home, standing + last, topology, wave) { return false }
+            if !isEven(pod, home, placed + last, topology, wave) { return false }
         }
-        return isGrounded(moved, standing, before, home, rounds)
+        return satisfiesAffinity(moved, placed, before, home, rounds)
     }
 
     private func domain(_ node: Int, _ topology: RandomRuleCluster.Topology) -> Int {
@@ -233,23 +235,24 @@ struct BruteForceSolver {
             > puzzle.apps[app].allowed
     }
 
-    private func isGrounded(_ moved: [Int], _ pods: [Int], _ before: [Int], _ home: [Int], _ rounds: Int) -> Bool {
+    private func satisfiesAffinity(_ moved: [Int], _ pods: [Int], _ before: [Int], _ home: [Int], _ rounds: Int) -> Bool
+    {
         var open = moved.filter { puzzle.apps[puzzle.app[$0]].needs != nil }
-        var standing = Set(pods).subtracting(open)
+        var placed = Set(pods).subtracting(open)
         while !open.isEmpty {
             let next = open.first { pod in
                 guard let (app, topology) = puzzle.apps[puzzle.app[pod]].needs else { return true }
                 let meant = home.indices.filter { puzzle.app[$0] == app }
-                let isBeside = meant.contains { other in
-                    standing.contains(other) && domain(home[other], topology) == domain(home[pod], topology)
+                let isInSameDomain = meant.contains { other in
+                    placed.contains(other) && domain(home[other], topology) == domain(home[pod], topology)
                 }
                 let moves = moved.filter { puzzle.app[$0] == app }.map { (before[$0], home[$0]) }
-                if isBeside || keepsOne(app, topology, near: home[pod], moves) { return true }
-                return app == puzzle.app[pod] && rounds == 1 && meant.allSatisfy { !standing.contains($0) }
+                if isInSameDomain || keepsOne(app, topology, near: home[pod], moves) { return true }
+                return app == puzzle.app[pod] && rounds == 1 && meant.allSatisfy { !placed.contains($0) }
             }
             guard let next else { return false }
             open.removeAll { $0 == next }
-            standing.insert(next)
+            placed.insert(next)
         }
         return true
     }

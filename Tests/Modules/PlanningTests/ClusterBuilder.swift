@@ -60,19 +60,19 @@ struct ClusterBuilder {
     mutating func addWorkload(
         _ name: String,
         kind: String = "Deployment",
-        on places: [String],
+        on nodeNames: [String],
         replicas: Int? = nil,
         cpu: Int64 = 1000,
         _ change: (inout Pod) -> Void = { _ in }
     ) {
         let workload = WorkloadID(kind: kind, namespace: "shop", name: name)
         let counts = kind != "DaemonSet" && kind != "Job"
-        workloads.append(Workload(id: workload, replicas: counts ? replicas ?? places.count : nil))
+        workloads.append(Workload(id: workload, replicas: counts ? replicas ?? nodeNames.count : nil))
         let owner = OwnerReference(kind: kind == "Deployment" ? "ReplicaSet" : kind, name: name)
-        for (number, place) in zip(1..., places) {
+        for (number, nodeName) in zip(1..., nodeNames) {
             let id = shop("\(name)-\(number)")
             let requests = Resources(cpu: cpu, pods: 1)
-            var pod = Pod(id: id, labels: ["app": name], node: place, requests: requests, owner: owner)
+            var pod = Pod(id: id, labels: ["app": name], node: nodeName, requests: requests, owner: owner)
             pod.workload = workload
             change(&pod)
             pods.append(pod)
@@ -137,10 +137,10 @@ extension Pod {
     mutating func pin() { nodeSelector = [hostKey: node ?? ""] }
 
     /// Its controller makes another one in its place.
-    mutating func renew(_ change: (inout Pod) -> Void) {
+    mutating func changeReplacement(_ change: (inout Pod) -> Void) {
         var next = self
         change(&next)
-        successor = .other(next)
+        replacementSpec = .other(next)
     }
 }
 

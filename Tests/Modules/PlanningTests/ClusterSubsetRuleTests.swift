@@ -9,7 +9,7 @@ struct ClusterSubsetRuleTests {
     private static let now = Instant(milliseconds: 0)
 
     private func verifier(_ cluster: Cluster, _ policy: MaintenancePolicy) -> PlanVerifier {
-        PlanVerifier(cluster: cluster, policy: policy, campaign: PlanRequest(purpose: .service))
+        PlanVerifier(cluster: cluster, policy: policy, request: PlanRequest(purpose: .maintenance))
     }
 
     /// A wave of one or two nodes, each of their pods on some node by chance.
@@ -23,8 +23,8 @@ struct ClusterSubsetRuleTests {
         return Wave(number: 1, rounds: Int.random(in: 1...2, using: &random), nodes: leaving, moves: moves)
     }
 
-    private func claims(on wave: Wave, _ verifier: PlanVerifier) -> [PlanViolation] {
-        verifier.refutation(of: wave.nodes, rounds: wave.rounds, placements: wave.moves, at: Self.now)
+    private func violations(on wave: Wave, _ verifier: PlanVerifier) -> [PlanViolation] {
+        verifier.liveViolations(of: wave.nodes, rounds: wave.rounds, placements: wave.moves, at: Self.now)
     }
 
     @Test func `every rule says the same of nodes that leave as in the whole cluster`() {
@@ -35,10 +35,10 @@ struct ClusterSubsetRuleTests {
             let puzzle = RandomRuleCluster(seed: seed)
             let cluster = puzzle.cluster
             let wave = wave(in: cluster, &random)
-            let near = cluster.surroundings(of: Set(wave.nodes))
+            let near = cluster.relevantPart(forDraining: Set(wave.nodes))
             let policy = puzzle.policy
-            let whole = claims(on: wave, verifier(cluster, policy))
-            #expect(claims(on: wave, verifier(near, policy)) == whole, "seed \(seed)")
+            let whole = violations(on: wave, verifier(cluster, policy))
+            #expect(violations(on: wave, verifier(near, policy)) == whole, "seed \(seed)")
             if !whole.isEmpty { refused += 1 }
             if near.pods.count < cluster.pods.count { smaller += 1 }
         }
@@ -50,7 +50,7 @@ struct ClusterSubsetRuleTests {
         for seed in 1...UInt64(TestThoroughness.cases(300, of: 4000)) {
             var random = SplitMix(seed: seed)
             var generator = RandomClusterGenerator(seed: seed)
-            let cluster = generator.make().withPartners
+            let cluster = generator.make().withServiceGroup
             let names = cluster.nodes.map(\.name).shuffled(using: &random)
             let (out, candidates) = (Array(names.prefix(1)), Array(names.dropFirst().prefix(3)))
             func admissible(in cluster: Cluster) -> [String] {
@@ -61,7 +61,7 @@ struct ClusterSubsetRuleTests {
                 return verifier(cluster, policy)
                     .admissible(among: candidates, beside: out, draining: out, at: Self.now)
             }
-            let near = cluster.surroundings(of: Set(out + candidates))
+            let near = cluster.relevantPart(forDraining: Set(out + candidates))
             #expect(admissible(in: near) == admissible(in: cluster), "seed \(seed)")
         }
     }

@@ -11,7 +11,7 @@ struct DatabasePrimaryTests {
         Cluster.with(nodes: 6) { builder in
             let others = ["w-1", "w-2", "w-3", "w-4"].filter { $0 != node }
             builder.addWorkload("pg", kind: "StatefulSet", on: [node] + others)
-            builder["pg-1"].leads = true
+            builder["pg-1"].isPrimary = true
             builder.addWorkload("web", on: ["w-5", "w-6"])
         }
     }
@@ -22,10 +22,10 @@ struct DatabasePrimaryTests {
     ) throws {
         let cluster = Self.cluster(primaryOn: node)
         let plan = plan(cluster, maxOut: maxOut)
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
         #expect(plan.waves.last?.nodes.contains(node) == true, "\(plan.waves.map(\.nodes))")
         #expect(plan.waves.last?.reason.contains("shop/pg-1 leads there") == true)
-        #expect(plan.waves.count == Self.withoutLeaders(cluster, maxOut).waves.count)
+        #expect(plan.waves.count == Self.planIgnoringPrimaries(cluster, maxOut).waves.count)
     }
 
     /// As with three servers of k3s. The node whose controller manager leads comes last whatever runs there.
@@ -40,18 +40,18 @@ struct DatabasePrimaryTests {
                 builder[node: name].taints = []
             }
             builder.addWorkload("pg", kind: "StatefulSet", on: names)
-            builder["pg-1"].leads = true
+            builder["pg-1"].isPrimary = true
         }
         cluster.leaders = leaders
         let plan = plan(cluster)
         #expect(plan.waves.map(\.nodes) == order.map { [$0] })
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
     }
 
     @Test func `where all pods say that they lead, none of them does`() {
         let cluster = Cluster.with(nodes: 3) { builder in
             builder.addWorkload("cache", on: ["w-1", "w-2"])
-            for pod in ["cache-1", "cache-2"] { builder[pod].leads = true }
+            for pod in ["cache-1", "cache-2"] { builder[pod].isPrimary = true }
         }
         #expect(!plan(cluster).waves.contains { $0.reason.contains("leads there") })
     }
@@ -65,19 +65,19 @@ struct DatabasePrimaryTests {
                 guard var pod = cluster.pods.first(where: { $0.workload == workload.id && $0.isHealthy }) else {
                     continue
                 }
-                pod.leads = true
+                pod.isPrimary = true
                 cluster.apply(.pod(pod))
             }
             switches += plan(cluster, maxOut: 2).switchovers(on: cluster)
-            before += Self.withoutLeaders(cluster, 2).switchovers(on: cluster)
+            before += Self.planIgnoringPrimaries(cluster, 2).switchovers(on: cluster)
         }
         #expect(switches < before, "\(switches) and \(before)")
     }
 
-    private static func withoutLeaders(_ cluster: Cluster, _ maxOut: Int) -> Plan {
+    private static func planIgnoringPrimaries(_ cluster: Cluster, _ maxOut: Int) -> Plan {
         var cluster = cluster
-        for var pod in cluster.pods where pod.leads {
-            pod.leads = false
+        for var pod in cluster.pods where pod.isPrimary {
+            pod.isPrimary = false
             cluster.apply(.pod(pod))
         }
         return plan(cluster, maxOut: maxOut)
@@ -88,7 +88,7 @@ extension Plan {
     /// How often databases switch over if the first other pod of a database takes over each time.
     fileprivate func switchovers(on cluster: Cluster) -> Int {
         var homes = Dictionary(uniqueKeysWithValues: cluster.pods.map { ($0.id, $0.node ?? "") })
-        var leaders = cluster.pods.filter(\.leads).reduce(into: [:]) { $0[$1.workload] = $1.id }
+        var leaders = cluster.pods.filter(\.isPrimary).reduce(into: [:]) { $0[$1.workload] = $1.id }
         var count = 0
         for wave in waves {
             let out = Set(wave.nodes)

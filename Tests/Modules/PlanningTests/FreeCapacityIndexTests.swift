@@ -35,7 +35,7 @@ struct FreeCapacityIndexTests {
             let wanted = ResourceTable([amounts()], names: names)
             let start = Int.random(in: 0...nodes, using: &random)
             let expected = (start..<nodes).first { isIn[$0] && free.covers(wanted, 0, at: $0) }
-            #expect(index.first(from: start, having: index.wish(wanted, 0)) == expected)
+            #expect(index.first(from: start, having: index.query(wanted, 0)) == expected)
         }
     }
 }

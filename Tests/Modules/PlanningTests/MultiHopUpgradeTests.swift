@@ -24,8 +24,8 @@ import Testing
         to target: String,
         _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2))
     ) throws -> Plan {
-        let plan = campaignPlan(cluster, policy, PlanRequest(purpose: .upgrade(to: try #require(Version(target)))))
-        #expect(plan.brokenClaims(on: cluster).isEmpty, "\(target)")
+        let plan = fullPlan(cluster, policy, PlanRequest(purpose: .upgrade(to: try #require(Version(target)))))
+        #expect(plan.violations(on: cluster).isEmpty, "\(target)")
         return plan
     }
 
@@ -42,10 +42,13 @@ import Testing
     {
         func warnings(_ target: String, via stops: [String], playbook: Bool = true) throws -> [String] {
             let stops = stops.compactMap(Version.init)
-            let campaign = PlanRequest(purpose: .upgrade(to: try #require(Version(target))), stops: stops)
+            let campaign = PlanRequest(
+                purpose: .upgrade(to: try #require(Version(target))),
+                intermediateVersions: stops
+            )
             let file = playbook ? AttachedPlaybook(file: "up.yaml", text: "", inputs: [:]) : nil
-            let plan = campaignPlan(cluster(), MaintenancePolicy(maxOut: .count(2)), campaign, playbook: file)
-            #expect(plan.brokenClaims(on: cluster()).isEmpty)
+            let plan = fullPlan(cluster(), MaintenancePolicy(maxOut: .count(2)), campaign, playbook: file)
+            #expect(plan.violations(on: cluster()).isEmpty)
             return plan.findings.filter { $0.rule == .unnamedPatch }.map(\.fix)
         }
         let fix = "name it with --through 1.30.PATCH, unless the playbook knows by itself"
@@ -85,7 +88,7 @@ import Testing
     }
 
     @Test func `service and replacement waves have no version`() {
-        let plan = campaignPlan(cluster())
+        let plan = fullPlan(cluster())
         #expect(!plan.waves.isEmpty)
         #expect(plan.waves.allSatisfy { $0.version == nil })
         #expect(plan.estimate != nil)
@@ -136,9 +139,9 @@ import Testing
             for target in ["1.29", "1.31", "1.32"] {
                 let plan = try upgrade(cluster, to: target)
                 let last = Dictionary(plan.waves.flatMap { wave in wave.nodes.map { ($0, wave.version) } }) { $1 }
-                #expect(last.values.allSatisfy { $0 == plan.campaign.targetVersion }, "seed \(seed)")
-                let told = Set(plan.findings.compactMap(\.node))
-                #expect(cluster.nodes.allSatisfy { last[$0.name] != nil || told.contains($0.name) }, "seed \(seed)")
+                #expect(last.values.allSatisfy { $0 == plan.request.targetVersion }, "seed \(seed)")
+                let reported = Set(plan.findings.compactMap(\.node))
+                #expect(cluster.nodes.allSatisfy { last[$0.name] != nil || reported.contains($0.name) }, "seed \(seed)")
             }
         }
     }
@@ -159,8 +162,8 @@ import Testing
     }
 
     @Test func `names that the cluster does not have are obstacles`() {
-        let campaign = PlanRequest(purpose: .service, skippedNodes: ["w-1", "w-77"])
-        let plan = campaignPlan(cluster(), MaintenancePolicy(), campaign)
+        let campaign = PlanRequest(purpose: .maintenance, skippedNodes: ["w-1", "w-77"])
+        let plan = fullPlan(cluster(), MaintenancePolicy(), campaign)
         #expect(plan.nodes(.missingNode) == ["w-77"])
         #expect(!plan.nodes.contains("w-1"))
     }
@@ -168,22 +171,22 @@ import Testing
     @Test func `a pool without nodes is told, as its limit limits nothing`() {
         let pools = ["pool=gpu", "pool=gpuu"].compactMap { LabelSelector(text: $0) }
         let cluster = cluster { $0[node: "w-1"].labels["pool"] = "gpu" }
-        let plan = campaignPlan(
+        let plan = fullPlan(
             cluster,
             MaintenancePolicy(pools: pools.map { NodePoolMaxUnavailable(selector: $0, maxOut: .count(1)) })
         )
-        let told = plan.findings.filter { $0.rule == .missingPool }
-        #expect(told.map(\.message) == ["no node matches pool=gpuu, so the limit of this pool has no effect"])
-        #expect(told.map(\.severity) == [.warning])
+        let reported = plan.findings.filter { $0.rule == .missingPool }
+        #expect(reported.map(\.message) == ["no node matches pool=gpuu, so the limit of this pool has no effect"])
+        #expect(reported.map(\.severity) == [.warning])
     }
 
     @Test func `an expired waiver is told, one that holds is not`() {
         let waivers = [500, 1500].map {
             Waiver(rule: .barePod, subject: "shop/p\($0)", reason: "spare", expires: Instant(milliseconds: $0))
         }
-        let plan = campaignPlan(cluster(), MaintenancePolicy(waivers: waivers), at: 1000)
-        let told = plan.findings.filter { $0.rule == .expiredWaiver && $0.message.contains("shop/p500") }
-        #expect(told.map(\.severity) == [.warning])
+        let plan = fullPlan(cluster(), MaintenancePolicy(waivers: waivers), at: 1000)
+        let reported = plan.findings.filter { $0.rule == .expiredWaiver && $0.message.contains("shop/p500") }
+        #expect(reported.map(\.severity) == [.warning])
     }
 
     @Test func `what matters least moves first`() {
@@ -210,7 +213,7 @@ import Testing
         var cluster = cluster()
         let raised = v(30, 2)
         cluster.serverVersion = raised
-        for number in 1...3 { cluster.serverBehaviours["cp-\(number)"] = raised }
+        for number in 1...3 { cluster.effectiveServerVersions["cp-\(number)"] = raised }
         let plan = try upgrade(cluster, to: "1.30.2")
         #expect(plan.obstacles.isEmpty && plan.nodes.count == 6)
         #expect(Set(plan.waves.compactMap(\.version)) == [raised])

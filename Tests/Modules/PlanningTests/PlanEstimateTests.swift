@@ -6,9 +6,9 @@ import Testing
 @Suite struct PlanEstimateTests {
     private let estimates = DurationEstimates(
         round: TimeEstimate(low: 10, high: 20),
-        service: TimeEstimate(low: 100, high: 200),
+        maintenance: TimeEstimate(low: 100, high: 200),
         recovery: TimeEstimate(low: 1, high: 2),
-        serviceByNode: ["w-2": TimeEstimate(low: 50, high: 400)]
+        maintenanceByNode: ["w-2": TimeEstimate(low: 50, high: 400)]
     )
     private let move = PlannedMove(pod: shop("web-1"), from: "w-1", to: "w-3")
     private var cluster: Cluster { .with(nodes: 3) { $0.addWorkload("web", kind: "Job", on: ["w-1"]) } }
@@ -45,13 +45,13 @@ import Testing
     }
 
     @Test func `waves come one after another`() {
-        let plan = plan(.service, nodes: ["w-1", "w-2"])
+        let plan = plan(.maintenance, nodes: ["w-1", "w-2"])
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 101 + 51, high: 202 + 402))
     }
 
     @Test func `a pod that has a week to end costs no more than a drain may last`() {
         let cluster = Cluster.with(nodes: 3) { $0.addWorkload("web", on: ["w-1"]) { $0.gracePeriod = 604_800 } }
-        var plan = plan(.service, nodes: ["w-1"])
+        var plan = plan(.maintenance, nodes: ["w-1"])
         plan.waves[0].moves = [move]
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 10 + 101, high: 1800 + 202))
     }
@@ -59,7 +59,7 @@ import Testing
     @Test func `waves that overlap take as long as the places that their nodes share`() {
         var overlapping = estimates
         overlapping.overlapsWaves = true
-        var plan = plan(.service, nodes: ["w-1", "w-3", "w-2"])
+        var plan = plan(.maintenance, nodes: ["w-1", "w-3", "w-2"])
         plan.policy.maxOut = .count(2)
         // At best two are out at a time; at worst one, as in the widest wave.
         #expect(overlapping.estimate(of: plan, in: cluster) == TimeEstimate(low: 150 + 1, high: 200 + 200 + 400 + 2))

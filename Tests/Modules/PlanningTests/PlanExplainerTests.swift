@@ -13,11 +13,11 @@ import Testing
         let waves = zip(1..., waves).map { number, nodes in
             Wave(number: number, rounds: 1, nodes: nodes, moves: moves.filter { nodes.contains($0.from) })
         }
-        return Plan(waves, PlanRequest(purpose: .service), policy)
+        return Plan(waves, PlanRequest(purpose: .maintenance), policy)
     }
 
     private func alternatives(_ plan: Plan, _ cluster: Cluster, _ node: String) -> [NodeExplanation.EarlierWave] {
-        PlanExplainer(plan, on: cluster).explain(node)?.places.flatMap(\.earlier) ?? []
+        PlanExplainer(plan, on: cluster).explain(node)?.assignments.flatMap(\.earlier) ?? []
     }
 
     private func possible(_ alternative: NodeExplanation.EarlierWave?) -> NodeExplanation.PlanCostIncrease? {
@@ -25,13 +25,13 @@ import Testing
     }
 
     private func reason(_ alternative: NodeExplanation.EarlierWave?) -> String {
-        guard case .forbidden(let ground, let why) = alternative?.verdict else { return "possible" }
-        return "\(ground.rawValue): \(why)"
+        guard case .forbidden(let cause, let why) = alternative?.verdict else { return "possible" }
+        return "\(cause.rawValue): \(why)"
     }
 
     @Test func `a full wave says so`() {
         let cluster = Cluster.with(nodes: 3)
-        let found = alternatives(campaignPlan(cluster, MaintenancePolicy(maxOut: .count(1))), cluster, "w-3")
+        let found = alternatives(fullPlan(cluster, MaintenancePolicy(maxOut: .count(1))), cluster, "w-3")
         #expect(found.map(\.wave) == [1, 2])
         #expect(found.map(reason) == Array(repeating: "max-out: it is full: 1 of 1 nodes allowed out", count: 2))
     }
@@ -111,42 +111,44 @@ import Testing
         builder.addNode("w-1", version: Version("1.28"))
         let target = try #require(Version("1.30"))
         let campaign = PlanRequest(purpose: .upgrade(to: target))
-        let plan = campaignPlan(builder.cluster, MaintenancePolicy(maxOut: .count(2)), campaign)
+        let plan = fullPlan(builder.cluster, MaintenancePolicy(maxOut: .count(2)), campaign)
         let member = try #require(PlanExplainer(plan, on: builder.cluster).explain("cp-2"))
-        #expect(member.places.map(\.wave) == [2, 5])
+        #expect(member.assignments.map(\.wave) == [2, 5])
         #expect(
-            member.places[0].earlier.map(reason)
+            member.assignments[0].earlier.map(reason)
                 == ["control-plane: control-plane nodes leave one at a time, and cp-1 is out then"]
         )
-        #expect(member.places[1].earlier.map(\.wave) == [3, 4])
-        #expect(reason(member.places[1].earlier[0]) == "version: it takes its nodes to v1.29, and cp-2 goes to v1.30")
+        #expect(member.assignments[1].earlier.map(\.wave) == [3, 4])
+        #expect(
+            reason(member.assignments[1].earlier[0]) == "version: it takes its nodes to v1.29, and cp-2 goes to v1.30"
+        )
         let worker = alternatives(plan, builder.cluster, "w-1")
         #expect(reason(worker.last) == "control-plane: control-plane node cp-3 is out then, and leaves alone")
     }
 
     @Test func `a node that is left out says what keeps it`() throws {
         let cluster = Cluster.with(nodes: 2) { $0.addPod("debug", on: "w-1") }
-        let explanation = try #require(PlanExplainer(campaignPlan(cluster), on: cluster).explain("w-1"))
-        #expect(explanation.places.isEmpty)
+        let explanation = try #require(PlanExplainer(fullPlan(cluster), on: cluster).explain("w-1"))
+        #expect(explanation.assignments.isEmpty)
         #expect(explanation.findings.map(\.rule) == [.barePod])
-        #expect(explanation.passedOver == nil)
+        #expect(explanation.skipReason == nil)
     }
 
     @Test(arguments: [
-        (PlanRequest(purpose: .service, skippedNodes: ["w-1"]), "the plan skips it"),
+        (PlanRequest(purpose: .maintenance, skippedNodes: ["w-1"]), "the plan skips it"),
         (
-            PlanRequest(purpose: .service, selector: LabelSelector(matchLabels: ["pool": "gpu"])),
+            PlanRequest(purpose: .maintenance, selector: LabelSelector(matchLabels: ["pool": "gpu"])),
             "the plan's selector does not match its labels"
         ),
-        (PlanRequest(purpose: .service, nodeNames: ["w-2"]), "the plan names its nodes, and not this one"),
+        (PlanRequest(purpose: .maintenance, nodeNames: ["w-2"]), "the plan names its nodes, and not this one"),
         (PlanRequest(purpose: .replace(node: "w-2", with: nil)), "the plan replaces w-2 only"),
     ])
     func `a node that is not chosen says why`(campaign: PlanRequest, why: String) {
         let cluster = Cluster.with(nodes: 2)
         var plan = plan([["w-2"]])
-        plan.campaign = campaign
-        #expect(PlanExplainer(plan, on: cluster).explain("w-1")?.passedOver == why)
-        #expect(PlanExplainer(plan, on: cluster).explain("w-2")?.passedOver == nil || why.contains("labels"))
+        plan.request = campaign
+        #expect(PlanExplainer(plan, on: cluster).explain("w-1")?.skipReason == why)
+        #expect(PlanExplainer(plan, on: cluster).explain("w-2")?.skipReason == nil || why.contains("labels"))
         #expect(PlanExplainer(plan, on: cluster).explain("w-9") == nil)
     }
 }

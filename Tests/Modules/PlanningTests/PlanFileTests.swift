@@ -8,14 +8,14 @@ import Testing
     private static let web = shop("web-1")
 
     private static let sample = Plan(
-        campaign: PlanRequest(
+        request: PlanRequest(
             purpose: .upgrade(to: v(36, 2)),
             selector: LabelSelector(
                 matchLabels: ["pool": "gpu"],
                 matchExpressions: [.init(key: "spot", operator: .doesNotExist)]
             ),
             nodeNames: ["w-1", "w-2"],
-            stops: [v(35, 6)]
+            intermediateVersions: [v(35, 6)]
         ),
         policy: MaintenancePolicy(maxOut: .percent(10), oneZoneAtATime: true, defaultBudget: .count(2)),
         playbook: AttachedPlaybook(file: "upgrade.yaml", text: "steps:\n- run: true\n", inputs: ["a": "b"]),
@@ -45,11 +45,11 @@ import Testing
         bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 1)
     )
 
-    private static let plainest = Plan([], PlanRequest(purpose: .service), MaintenancePolicy(defaultBudget: nil))
+    private static let plainest = Plan([], PlanRequest(purpose: .maintenance), MaintenancePolicy(defaultBudget: nil))
 
     /// Every key that a plan file may have.
     private static let fullest = Plan(
-        campaign: PlanRequest(purpose: .replace(node: "w-1", with: "w-9"), skippedNodes: ["w-7", "w-8"]),
+        request: PlanRequest(purpose: .replace(node: "w-1", with: "w-9"), skippedNodes: ["w-7", "w-8"]),
         policy: MaintenancePolicy(
             maxOut: .count(3),
             perZone: .percent(50),

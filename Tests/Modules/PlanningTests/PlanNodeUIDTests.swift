@@ -16,7 +16,7 @@ import Testing
 
     private static func plan(on cluster: Cluster) -> Plan {
         let waves = zip(1..., cluster.nodes).map { Wave(number: $0, rounds: 1, nodes: [$1.name], moves: []) }
-        return Plan(waves).knowingNodes(of: cluster)
+        return Plan(waves).recordingNodeUIDs(of: cluster)
     }
 
     @Test(
@@ -36,13 +36,13 @@ import Testing
 
     @Test func `a big plan knows 20 nodes from its whole length`() {
         let plan = Self.plan(on: Self.cluster((1...100).map { "uid-\($0)" }))
-        let places = plan.nodes.indices.filter { plan.nodeUIDs[plan.nodes[$0]] != nil }
-        #expect(places == Array(stride(from: 0, to: 100, by: 5)))
+        let indices = plan.nodes.indices.filter { plan.nodeUIDs[plan.nodes[$0]] != nil }
+        #expect(indices == Array(stride(from: 0, to: 100, by: 5)))
     }
 
     @Test func `a plan from an anonymous snapshot knows no UIDs`() {
         var cluster = Self.cluster(["a", "b"])
-        cluster.namesReplacedAt = Instant(milliseconds: 1)
+        cluster.anonymizedAt = Instant(milliseconds: 1)
         #expect(Self.plan(on: cluster).nodeUIDs.isEmpty)
     }
 }

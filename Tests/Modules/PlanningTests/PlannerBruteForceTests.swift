@@ -37,8 +37,8 @@ import Testing
 
         var cluster: Cluster {
             .with(nodes: 0) { builder in
-                let offer = Resources(cpu: Int64(capacity) * 1000, pods: 10)
-                for node in 0..<nodes { builder.addNode("w-\(node)", allocatable: offer) }
+                let allocatable = Resources(cpu: Int64(capacity) * 1000, pods: 10)
+                for node in 0..<nodes { builder.addNode("w-\(node)", allocatable: allocatable) }
                 for group in allowed.indices {
                     let pods = workload.indices.filter { workload[$0] == group }
                     builder.addWorkload("app-\(group)", on: pods.map { "w-\(home[$0])" })
@@ -74,8 +74,8 @@ import Testing
 
         private func expand(_ state: State, _ inMoreRounds: Bool, _ visit: (State) -> Void) {
             let left = state.left.sorted()
-            for (place, first) in left.enumerated() {
-                for second in [first] + left[(place + 1)...] {
+            for (position, first) in left.enumerated() {
+                for second in [first] + left[(position + 1)...] {
                     let wave: Set<Int> = [first, second]
                     if wave.count > maxOut || !(inMoreRounds || keepsBudgets(state.home, wave)) { continue }
                     let left = state.left.subtracting(wave)

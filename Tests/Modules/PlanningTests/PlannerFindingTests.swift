@@ -19,9 +19,9 @@ import Testing
             (.maxUnavailable(.percent(1)), nil, 0, false, nil),
             // Unready pods hold each other; the others are spent though unready ones are free; all are unready and free.
             (.minAvailable(.count(2)), nil, 2, false, .unhealthyPods),
-            (.minAvailable(.count(2)), nil, 1, true, .spentBudget),
+            (.minAvailable(.count(2)), nil, 1, true, .exhaustedBudget),
             (.minAvailable(.count(1)), nil, 3, true, nil),
-            (.maxUnavailable(.count(1)), .ofThree(allowed: 0), 0, false, .spentBudget),
+            (.maxUnavailable(.count(1)), .ofThree(allowed: 0), 0, false, .exhaustedBudget),
             (.maxUnavailable(.count(1)), .ofThree(allowed: 1, isCurrent: false), 0, false, .uncountedBudget),
         ] as [(DisruptionBudget.Rule, DisruptionBudget.Status?, Int, Bool, Finding.Rule?)]
     )
@@ -29,12 +29,12 @@ import Testing
         rule: DisruptionBudget.Rule,
         status: DisruptionBudget.Status?,
         unready: Int,
-        goFree: Bool,
+        alwaysAllow: Bool,
         obstacle: Finding.Rule?
     ) {
         let plan = plan(of: 4, nodes: ["w-1"]) { builder in
             builder.addWorkload("web", on: ["w-1", "w-2", "w-3"])
-            let unhealthy: DisruptionBudget.UnhealthyPodEviction = goFree ? .alwaysAllow : .ifHealthyBudget
+            let unhealthy: DisruptionBudget.UnhealthyPodEviction = alwaysAllow ? .alwaysAllow : .ifHealthyBudget
             builder.addBudget("guard", app: "web", rule, unhealthy: unhealthy, status: status)
             // The last pods fail first, so that the pod on w-1 is healthy unless all are not.
             for number in 0..<unready { builder["web-\(3 - number)"].ready = false }
@@ -70,14 +70,14 @@ import Testing
     ) {
         plan(of: 6) { builder in
             builder.addWorkload("web", kind: kind, on: (1...pods).map { "w-\($0)" })
-            for place in (pods - broken)..<pods { builder.pods[place].ready = false }
-        }.check(leaving, findings, without: kind == "Deployment" && broken == 1 ? [.spentBudget] : [])
+            for index in (pods - broken)..<pods { builder.pods[index].ready = false }
+        }.check(leaving, findings, without: kind == "Deployment" && broken == 1 ? [.exhaustedBudget] : [])
     }
 
     @Test func `pods of a workload under its own size are an obstacle by the default budget`() {
         let plan = plan(of: 2) { $0.addWorkload("web", on: ["w-1", "w-2"], replicas: 3) }
         plan.check([], ["spent-budget w-1", "spent-budget w-2"])
-        #expect(plan.finding(.spentBudget)?.budget == nil)
+        #expect(plan.finding(.exhaustedBudget)?.budget == nil)
     }
 
     @Test func `pods without a controller are named one by one, so that each can be mended or waived`() {
@@ -159,11 +159,11 @@ import Testing
                 $0.addBudget("web", app: "web", rule)
                 $0["web-3"].ready = false
             }
-            return plan(cluster, nodes: ["w-1"]).finding(.spentBudget)?.fix
+            return plan(cluster, nodes: ["w-1"]).finding(.exhaustedBudget)?.fix
         }
         #expect(fix(.minAvailable(.count(2))) == "wait until its pods are healthy, or add a replica")
-        let patience = "wait until shop/web-3 is Ready; repair it if it does not get there"
-        #expect(fix(.maxUnavailable(.count(1))) == patience)
+        let waitAdvice = "wait until shop/web-3 is Ready; repair it if it does not get there"
+        #expect(fix(.maxUnavailable(.count(1))) == waitAdvice)
     }
 
     /// Pods that keep apart, or bind a port, on all nodes but the fourth, if there is one.
@@ -188,8 +188,8 @@ import Testing
         let raising = "raise the replicas to 4 (with an autoscaler: its minReplicas), or lower minAvailable"
         #expect(fix(replicas: 3, minAvailable: 3) == (nodes == 3 ? lowering : raising))
         // Who has followed the wrong advice has a pod that finds no place.
-        let patience = "wait until its pods are healthy, or add a replica"
-        #expect(fix(replicas: 4, minAvailable: 3) == (nodes == 3 ? lowering : patience))
+        let waitAdvice = "wait until its pods are healthy, or add a replica"
+        #expect(fix(replicas: 4, minAvailable: 3) == (nodes == 3 ? lowering : waitAdvice))
     }
 
     /// A run lets them go down with their node if they come back, as far as their budget does.
@@ -242,16 +242,20 @@ import Testing
             $0.addPod("once", on: "w-4")
             $0[node: "w-5"].unschedulable = true
         }
-        (cluster.terms.pod, cluster.terms.cordoned, cluster.terms.scratch) = ("task", "paused", "anonymous volumes")
-        (cluster.terms.excluded, cluster.terms.widening) = ("that its constraints exclude", "change its constraints")
-        (cluster.terms.loose, cluster.terms.owning) = ("belongs to no service", "run it as a service")
+        (cluster.wording.pod, cluster.wording.cordoned, cluster.wording.scratch) = (
+            "task", "paused", "anonymous volumes"
+        )
+        (cluster.wording.excludedNodesText, cluster.wording.nodeAffinityFix) = (
+            "that its constraints exclude", "change its constraints"
+        )
+        (cluster.wording.barePodText, cluster.wording.barePodFix) = ("belongs to no service", "run it as a service")
         let findings = plan(cluster).findings
-        let expected: Set<Finding.Rule> = [.emptyDirectory, .slowShutdown, .pinnedPod, .barePod, .foreignCordon]
+        let expected: Set<Finding.Rule> = [.emptyDirectory, .slowShutdown, .pinnedPod, .barePod, .externalCordon]
         #expect(expected.isSubset(of: findings.map(\.rule)), "\(findings)")
         #expect(kubernetesWords(in: findings.flatMap { [$0.message, $0.fix] }).isEmpty, "\(findings)")
         for rule in Finding.Rule.allCases {
-            let told = FindingHeadline.of(rule, .obstacle).text(2, in: cluster.terms)
-            #expect(kubernetesWords(in: ["\(told)"]).isDisjoint(with: ["pod", "pods", "cordoned"]), "\(told)")
+            let headline = FindingHeadline.of(rule, .obstacle).text(2, in: cluster.wording)
+            #expect(kubernetesWords(in: ["\(headline)"]).isDisjoint(with: ["pod", "pods", "cordoned"]), "\(headline)")
         }
     }
 
@@ -261,7 +265,7 @@ import Testing
             $0.addStaticPod("nginx-proxy", on: "w-1")
             $0.addWorkload("exporter", kind: "DaemonSet", on: ["w-1"]) { $0.hostPorts = [HostPort(port: 9182)] }
         }
-        #expect(cluster.loneServices.isEmpty)
+        #expect(cluster.singleNodeServices.isEmpty)
     }
 
     @Test func `a budget without pods and a campaign without nodes are told`() {

@@ -82,7 +82,7 @@ import Testing
     ) {
         let plan = plan(of: 3, nodes: ["w-1"]) {
             $0.addWorkload("web", kind: state.hasPrefix("step") ? "Workflow" : "Deployment", on: ["w-1", "w-1"]) {
-                $0.endsByItself = state == "step that ends"
+                $0.runsToCompletion = state == "step that ends"
                 if state == "waits" { $0.pin() }
             }
             $0.addBudget("web", app: "web", rule)
@@ -115,7 +115,7 @@ import Testing
         let lost = (1...3).map { SnapshotWarning.unknownNode(pod: shop("p-\($0)"), node: "w-9") }
         let nodes = Cluster.with(nodes: 2).nodes
         let cluster = Cluster(nodes: nodes, pods: [], notes: lost + [.duplicate(object: "Node w-1")])
-        let odd = plan(cluster, nodes: ["w-1"]).findings.filter { $0.rule == .oddObject }
+        let odd = plan(cluster, nodes: ["w-1"]).findings.filter { $0.rule == .inconsistentObject }
         #expect(odd.map(\.severity) == [.warning, .warning])
         #expect(odd.first?.message == "Node w-1: is there twice, and differs: the later one counts")
         #expect(odd.last?.message.hasPrefix("pod shop/p-1: its node w-9") == true)

@@ -4,8 +4,11 @@ import Testing
 @testable import Planning
 
 @Suite struct PlannerLimitTests {
-    private func plan(_ cluster: Cluster, _ policy: MaintenancePolicy, purpose: PlanRequest.PlanKind = .service) -> Plan
-    {
+    private func plan(
+        _ cluster: Cluster,
+        _ policy: MaintenancePolicy,
+        purpose: PlanRequest.PlanKind = .maintenance
+    ) -> Plan {
         hop(cluster, policy, PlanRequest(purpose: purpose))
     }
 
@@ -59,15 +62,15 @@ import Testing
         #expect(plan.waves.map(\.nodes) == [["w-1"]])
         #expect(plan.obstacles.isEmpty)
         #expect(plan.waves.first?.version == nil)
-        #expect(plan.brokenClaims(on: cluster).filter { $0.description.contains("not Ready") == false }.isEmpty)
+        #expect(plan.violations(on: cluster).filter { $0.description.contains("not Ready") == false }.isEmpty)
     }
 
     @Test func `who takes a control-plane node away for good is told of its member of etcd`() {
         let cluster = Cluster.with(nodes: 2) { builder in
             for name in ["cp-1", "cp-2", "cp-3", "cp-4"] { builder.addNode(name, isControlPlane: true) }
         }
-        for heir in ["cp-4", nil] {
-            let replaced = plan(cluster, MaintenancePolicy(), purpose: .replace(node: "cp-1", with: heir))
+        for replacementNode in ["cp-4", nil] {
+            let replaced = plan(cluster, MaintenancePolicy(), purpose: .replace(node: "cp-1", with: replacementNode))
             #expect(replaced.finding(.controlPlaneQuorum)?.message.contains("etcd continues to count") == true)
         }
         let drain = PlanRequest(purpose: .replace(node: "cp-1", with: nil), awaitsUncordon: true)
@@ -78,9 +81,9 @@ import Testing
     @Test(arguments: [
         ("w-9", nil, Finding.Rule.missingNode), ("w-1", "w-9", .missingNode), ("w-1", "w-2", .nodeNotReady),
     ])
-    func `a replacement needs both nodes`(node: String, substitute: String?, rule: Finding.Rule) {
+    func `a replacement needs both nodes`(node: String, replacementNode: String?, rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 3) { $0[node: "w-2"].ready = false }
-        let plan = plan(cluster, MaintenancePolicy(), purpose: .replace(node: node, with: substitute))
+        let plan = plan(cluster, MaintenancePolicy(), purpose: .replace(node: node, with: replacementNode))
         #expect(plan.obstacles.map(\.rule) == [rule])
         #expect(plan.waves.isEmpty)
     }
@@ -100,12 +103,12 @@ import Testing
             var plan = plan(cluster, MaintenancePolicy(maxOut: .count(8)))
             let ingress: Set = ["w-1", "w-2", "w-3"]
             #expect(plan.waves.map { ingress.intersection($0.nodes).count }.max() == most)
-            #expect(plan.nodes.count == 8 && plan.brokenClaims(on: cluster).isEmpty)
+            #expect(plan.nodes.count == 8 && plan.violations(on: cluster).isEmpty)
             plan.waves = [Wave(number: 1, rounds: 1, nodes: ingress.sorted(), moves: [])]
-            let fault = PlanViolation.WaveViolation.tooManyOfService("DaemonSet shop/ingress", 3, limit: most)
-            #expect(plan.brokenClaims(on: cluster).contains(.wave(fault, wave: 1)))
-            let near = cluster.surroundings(of: ingress)
-            #expect(plan.brokenClaims(on: near).contains(.wave(fault, wave: 1)), "also where other pods are left out")
+            let violation = PlanViolation.WaveViolation.tooManyOfService("DaemonSet shop/ingress", 3, limit: most)
+            #expect(plan.violations(on: cluster).contains(.wave(violation, wave: 1)))
+            let near = cluster.relevantPart(forDraining: ingress)
+            #expect(plan.violations(on: near).contains(.wave(violation, wave: 1)), "also where other pods are left out")
         }
     }
 }

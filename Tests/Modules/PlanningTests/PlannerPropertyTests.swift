@@ -9,8 +9,8 @@ import Testing
     private func plans(_ seed: Int) -> [(cluster: Cluster, plan: Plan)] {
         (0..<5).map { turn in
             var random = RandomClusterGenerator(seed: UInt64(seed * 10 + turn))
-            let made = random.make(serversCarry: turn == 4)
-            let cluster = turn < 2 ? made : made.withPartners
+            let made = random.make(controlPlaneRunsPods: turn == 4)
+            let cluster = turn < 2 ? made : made.withServiceGroup
             let plan = plan(
                 cluster,
                 maxOut: 1 + turn % 3,
@@ -23,7 +23,7 @@ import Testing
     }
 
     private func expectSound(_ plan: Plan, on cluster: Cluster, _ which: Comment) {
-        #expect(plan.brokenClaims(on: cluster).isEmpty, which)
+        #expect(plan.violations(on: cluster).isEmpty, which)
         #expect(Set(plan.obstacles.compactMap(\.node) + plan.nodes) == Set(cluster.nodes.map(\.name)), which)
     }
 
@@ -52,7 +52,7 @@ import Testing
                 policy.waivers += plan.obstacles.compactMap { found in
                     found.subject.map { Waiver(found.rule, $0, until: 1) }
                 }
-                plan = hop(cluster, policy, plan.campaign, effort: 6)
+                plan = hop(cluster, policy, plan.request, effort: 6)
                 expectSound(plan, on: cluster, "seed \(seed), turn \(turn)")
             }
         }

@@ -14,7 +14,7 @@ import Testing
     }
 
     private func plan(_ puzzle: RandomRuleCluster, _ cluster: Cluster) -> Plan {
-        hop(cluster, puzzle.policy, PlanRequest(purpose: .service), effort: 2)
+        hop(cluster, puzzle.policy, PlanRequest(purpose: .maintenance), effort: 2)
     }
 
     @Test(arguments: blocks)
@@ -23,8 +23,8 @@ import Testing
             let puzzle = RandomRuleCluster(seed: UInt64(seed))
             let cluster = puzzle.cluster
             let plan = plan(puzzle, cluster)
-            #expect(plan.brokenClaims(on: cluster).isEmpty, "seed \(seed)")
-            #expect(plan.nodes.count == BruteForceSolver(puzzle).most, "seed \(seed)")
+            #expect(plan.violations(on: cluster).isEmpty, "seed \(seed)")
+            #expect(plan.nodes.count == BruteForceSolver(puzzle).maxDrainableNodes, "seed \(seed)")
             // A third of them is enough for what takes as many plans again as there are obstacles.
             if seed.isMultiple(of: 3) { expectRealObstacles(of: plan, puzzle, cluster, seed: seed) }
         }
@@ -46,7 +46,7 @@ import Testing
         if findings.isEmpty { return nil }
         let rules = Set(findings.map(\.rule))
         var nodes = cluster.nodes
-        if rules.contains(.noRoom) { for index in nodes.indices { nodes[index].allocatable.cpu *= 10 } }
+        if rules.contains(.noCapacity) { for index in nodes.indices { nodes[index].allocatable.cpu *= 10 } }
         var volumes = Array(cluster.volumes.values)
         if rules.contains(.volume) { for index in volumes.indices { volumes[index].topology = [:] } }
         var budgets = cluster.budgets
@@ -55,7 +55,7 @@ import Testing
         }
         let pods = cluster.pods.map { pod in
             var cleared = pod.cleared(of: rules)
-            if pod.isReplacedByAnother { cleared.successor = .other(pod.renewed.cleared(of: rules)) }
+            if pod.hasDifferentReplacement { cleared.replacementSpec = .other(pod.replacement.cleared(of: rules)) }
             return cleared
         }
         return Cluster(
@@ -64,13 +64,15 @@ import Testing
             workloads: Array(cluster.workloads.values),
             budgets: budgets,
             volumes: volumes,
-            volumeLimits: rules.contains(.noRoom) ? [:] : cluster.volumeLimits,
-            devices: rules.contains(.noRoom) ? DeviceInventory() : cluster.devices
+            volumeLimits: rules.contains(.noCapacity) ? [:] : cluster.volumeLimits,
+            devices: rules.contains(.noCapacity) ? DeviceInventory() : cluster.devices
         )
     }
 
     @Test(.thorough) func `the seeds meet every rule`() {
-        let wanted: Set<Finding.Rule> = [.noRoom, .podAntiAffinity, .podAffinity, .topologySpread, .hostPort, .volume]
+        let wanted: Set<Finding.Rule> = [
+            .noCapacity, .podAntiAffinity, .podAffinity, .topologySpread, .hostPort, .volume,
+        ]
         var rules: Set<Finding.Rule> = []
         for seed in Self.blocks.flatMap(seeds) where !rules.isSuperset(of: wanted) {
             let puzzle = RandomRuleCluster(seed: UInt64(seed))

@@ -15,7 +15,7 @@ func plan(
     effort: Int = 800
 ) -> Plan {
     let purpose: PlanRequest.PlanKind =
-        replaced.map { .replace(node: $0, with: nil) } ?? target.map { .upgrade(to: $0) } ?? .service
+        replaced.map { .replace(node: $0, with: nil) } ?? target.map { .upgrade(to: $0) } ?? .maintenance
     let policy = MaintenancePolicy(maxOut: .count(maxOut), oneZoneAtATime: oneZoneAtATime, defaultBudget: defaultBudget)
     return hop(cluster, policy, PlanRequest(purpose: purpose, nodeNames: nodes), effort: effort)
 }
@@ -26,14 +26,9 @@ func hop(
     _ policy: MaintenancePolicy,
     _ campaign: PlanRequest,
     at now: Int64 = 0,
-    effort: Int = HopPlanner.thorough
+    effort: Int = HopPlanner.defaultEffort
 ) -> Plan {
-    var planner = HopPlanner(
-        cluster: cluster,
-        policy: policy,
-        campaign: campaign,
-        createdAt: Instant(milliseconds: now)
-    )
+    var planner = HopPlanner(cluster: cluster, policy: policy, request: campaign, createdAt: Instant(milliseconds: now))
     planner.effort = effort
     return planner.plan()
 }
@@ -42,12 +37,12 @@ extension Plan {
     /// A plan by hand.
     init(
         _ waves: [Wave],
-        _ campaign: PlanRequest = PlanRequest(purpose: .service),
+        _ request: PlanRequest = PlanRequest(purpose: .maintenance),
         _ policy: MaintenancePolicy = MaintenancePolicy(),
         at now: Instant = Instant(milliseconds: 0)
     ) {
         let bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
-        self.init(campaign: campaign, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
+        self.init(request: request, policy: policy, createdAt: now, waves: waves, findings: [], bounds: bounds)
     }
 
     /// - Parameters:
@@ -60,23 +55,25 @@ extension Plan {
         #expect(absent.allSatisfy { finding($0) == nil }, "\(findings)")
         let wanted = wanted.map { $0.split(separator: ": ", maxSplits: 1).map(String.init) }
         let rules = Set(wanted.map { $0[0].prefix { $0 != " " } })
-        let told = findings.filter { rules.contains($0.rule.rawValue[...]) }.map { finding in
+        let reported = findings.filter { rules.contains($0.rule.rawValue[...]) }.map { finding in
             (
                 head: "\(finding.rule.rawValue) \(finding.node ?? "-")",
                 text: "\(finding.severity): \(finding.message); \(finding.fix)"
             )
         }
-        #expect(told.map(\.head).sorted() == wanted.map { $0[0] }.sorted(), "\(findings)")
+        #expect(reported.map(\.head).sorted() == wanted.map { $0[0] }.sorted(), "\(findings)")
         for wanted in wanted where wanted.count > 1 {
             let parts = wanted[1].split(separator: " … ")
-            let isTold = told.contains { told in told.head == wanted[0] && parts.allSatisfy { told.text.contains($0) } }
-            #expect(isTold, "\(wanted[1]) in \(told)")
+            let isReported = reported.contains { reported in
+                reported.head == wanted[0] && parts.allSatisfy { reported.text.contains($0) }
+            }
+            #expect(isReported, "\(wanted[1]) in \(reported)")
         }
     }
 
     /// What the verifier holds against the plan.
-    func brokenClaims(on cluster: Cluster) -> [PlanViolation] {
-        PlanVerifier(cluster: cluster, policy: policy, campaign: campaign).brokenClaims(of: self)
+    func violations(on cluster: Cluster) -> [PlanViolation] {
+        PlanVerifier(cluster: cluster, policy: policy, request: request).violations(of: self)
     }
 
     func finding(_ rule: Finding.Rule) -> Finding? { findings.first { $0.rule == rule } }
@@ -95,14 +92,14 @@ func plan(
 ) -> Plan {
     let cluster = Cluster.with(nodes: count, build)
     let plan = plan(cluster, maxOut: maxOut, defaultBudget: defaultBudget, nodes: nodes, replacing: replaced)
-    #expect(plan.brokenClaims(on: cluster).isEmpty)
+    #expect(plan.violations(on: cluster).isEmpty)
     return plan
 }
 
-func campaignPlan(
+func fullPlan(
     _ cluster: Cluster,
     _ policy: MaintenancePolicy = MaintenancePolicy(),
-    _ campaign: PlanRequest = PlanRequest(purpose: .service),
+    _ campaign: PlanRequest = PlanRequest(purpose: .maintenance),
     playbook: AttachedPlaybook? = nil,
     at now: Int64 = 0,
     run: String? = nil
@@ -111,7 +108,7 @@ func campaignPlan(
     return Planner(
         cluster: cluster,
         policy: policy,
-        campaign: campaign,
+        request: campaign,
         playbook: playbook,
         createdAt: now,
         run: run
@@ -126,7 +123,7 @@ extension Waiver {
 
 extension Cluster {
     /// As if a Service selected the pods of all workloads that have one pod and no budget, and no others.
-    var withPartners: Cluster {
+    var withServiceGroup: Cluster {
         let singles = workloads.values.filter { workload in
             workload.id.keepsReplicas && workload.replicas == 1
                 && pods.allSatisfy { $0.workload != workload.id || budgets(of: $0).isEmpty }
@@ -134,7 +131,7 @@ extension Cluster {
         let partners = singles.map(\.id).sorted()
         if partners.count < 2 { return self }
         var other = self
-        for id in partners { other.partners[id] = partners }
+        for id in partners { other.serviceGroups[id] = partners }
         return other
     }
 }
@@ -151,11 +148,11 @@ struct RandomClusterGenerator {
     /// 4 to 10 nodes in three zones, some of them control plane, and workloads with budgets of all kinds.
     ///
     /// - Parameter serversCarry: the control plane runs ordinary pods, too, as in small clusters of k3s.
-    mutating func make(serversCarry: Bool = false) -> Cluster {
-        let members = serversCarry ? 3 : [0, 0, 1, 3][below(4)]
-        let name = serversCarry ? "x" : "cp"
+    mutating func make(controlPlaneRunsPods: Bool = false) -> Cluster {
+        let members = controlPlaneRunsPods ? 3 : [0, 0, 1, 3][below(4)]
+        let name = controlPlaneRunsPods ? "x" : "cp"
         for number in 0..<members { builder.addNode("\(name)-\(number)", zone: "z-\(number)", isControlPlane: true) }
-        if serversCarry {
+        if controlPlaneRunsPods {
             for number in 0..<members { builder[node: "x-\(number)"].taints = [] }
             for number in 0..<(1 + below(4)) { builder.addWorkload("early-\(number)", on: ["x-\(below(3))"]) }
         }
@@ -171,12 +168,12 @@ struct RandomClusterGenerator {
     }
 
     private mutating func addWorkload(_ name: String, workers: Int) {
-        let places = (0...below(4)).map { _ in "w-\(below(workers))" }
+        let nodeNames = (0...below(4)).map { _ in "w-\(below(workers))" }
         let kind = ["Deployment", "StatefulSet", "DaemonSet", "Deployment"][below(4)]
         let cpu = Int64(200 + 200 * below(5))
-        builder.addWorkload(name, kind: kind, on: places, cpu: cpu)
+        builder.addWorkload(name, kind: kind, on: nodeNames, cpu: cpu)
         switch below(6) {
-        case 0: builder.addBudget(name, app: name, .minAvailable(.count(below(places.count + 1))))
+        case 0: builder.addBudget(name, app: name, .minAvailable(.count(below(nodeNames.count + 1))))
         case 1: builder.addBudget(name, app: name, .maxUnavailable(.percent(50)))
         case 2: builder.addBudget(name, app: name, .maxUnavailable(.count(1 + below(2))), unhealthy: .alwaysAllow)
         case 3 where below(4) == 0:

@@ -27,7 +27,7 @@ import Testing
             change(&$0)
         }
         let plan = PlanningTests.plan(cluster, maxOut: 2, to: target, nodes: nodes)
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
         return plan
     }
 

@@ -7,7 +7,7 @@ import Testing
 @Suite struct PlannerWaitingTests {
     @Test(arguments: [nil, 1]) func `three replicas on three nodes that keep apart leave one after another`(own: Int?) {
         let plan = plan(of: 3, maxOut: 3) {
-            $0.addApart(on: ["w-1", "w-2", "w-3"])
+            $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"])
             if let own { $0.addBudget("db", app: "db", .maxUnavailable(.count(own))) }
         }
         #expect(plan.waves.map(\.nodes) == [["w-1"], ["w-2"], ["w-3"]])
@@ -19,7 +19,7 @@ import Testing
     }
 
     @Test func `a pod takes a place rather than wait`() {
-        let plan = plan(of: 4, maxOut: 2) { $0.addApart(on: ["w-1", "w-2", "w-3"]) }
+        let plan = plan(of: 4, maxOut: 2) { $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"]) }
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != $0.from })
     }
 
@@ -32,16 +32,19 @@ import Testing
             builder.addBudget("pair", app: "pair", .maxUnavailable(.count(2)))
             if needed == "cache" { builder.addWorkload("cache", on: ["w-1"], cpu: 1000) }
         }
-        let (campaign, policy) = (PlanRequest(purpose: .service, nodeNames: ["w-1"]), MaintenancePolicy())
-        let plan = campaignPlan(cluster, policy, campaign)
+        let (campaign, policy) = (PlanRequest(purpose: .maintenance, nodeNames: ["w-1"]), MaintenancePolicy())
+        let plan = fullPlan(cluster, policy, campaign)
         #expect(plan.waves.isEmpty && Set(plan.obstacles.map(\.node)) == ["w-1"], "\(plan.findings.map(\.message))")
 
         let waits = cluster.pods.map { move($0.id.name, "w-1", "w-1") }
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
-        let claims = verifier.brokenClaims(
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
+        let violations = verifier.violations(
             of: Plan([Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: waits)], campaign, policy)
         )
-        #expect(claims.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)), "\(claims)")
+        #expect(
+            violations.contains(.move(shop("\(needed)-1"), .waitsNeedlessly(couldRunOn: "w-2"), wave: 1)),
+            "\(violations)"
+        )
     }
 
     /// `w-3` keeps the zone `b` in the count, and takes no pod.
@@ -56,8 +59,8 @@ import Testing
             }
             builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
         }
-        let plan = campaignPlan(cluster, MaintenancePolicy(), PlanRequest(purpose: .service, nodeNames: ["w-1"]))
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        let plan = fullPlan(cluster, MaintenancePolicy(), PlanRequest(purpose: .maintenance, nodeNames: ["w-1"]))
+        #expect(plan.violations(on: cluster).isEmpty)
         #expect(plan.nodes == (honoursTaints ? [] : ["w-1"]))
     }
 
@@ -118,7 +121,7 @@ import Testing
     @Test func `a step of a workflow that waits for its node is away, and no service is down`() throws {
         let plan = plan(of: 2, nodes: ["w-1"]) {
             $0.addPinned("etl", kind: "Workflow", on: ["w-1"])
-            $0["etl-1"].endsByItself = true
+            $0["etl-1"].runsToCompletion = true
         }
         let finding = try #require(plan.finding(.pinnedPod))
         #expect(finding.outage == nil && finding.workload == nil)
@@ -126,14 +129,14 @@ import Testing
     }
 
     /// Either it may run on its own node only, or another workload has the room on the other one.
-    @Test(arguments: [Finding.Rule.pinnedPod, .noRoom])
+    @Test(arguments: [Finding.Rule.pinnedPod, .noCapacity])
     func `a waived obstacle tells how long the only pod of a workload is down`(rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 2) {
             $0.addWorkload("db", on: ["w-1"], cpu: 3000) { if rule == .pinnedPod { $0.pin() } }
-            if rule == .noRoom { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }
+            if rule == .noCapacity { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }
         }
-        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
-        let plan = campaignPlan(cluster, MaintenancePolicy(waivers: [Waiver(rule, "shop/db")]), campaign)
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        let plan = fullPlan(cluster, MaintenancePolicy(waivers: [Waiver(rule, "shop/db")]), campaign)
         #expect(plan.finding(rule)?.outage == "for \(Self.time)")
     }
 
@@ -143,22 +146,22 @@ import Testing
             $0.addPinned("db", on: ["w-1"])
             ($0[node: "w-1"].unschedulable, $0[node: "w-1"].cordonOwner) = (true, owner)
         }
-        let policy = MaintenancePolicy(waivers: [Waiver(.foreignCordon, "w-1")])
-        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
-        #expect(campaignPlan(cluster, policy, campaign, run: "run-1").nodes == (owner == "run-1" ? ["w-1"] : []))
+        let policy = MaintenancePolicy(waivers: [Waiver(.externalCordon, "w-1")])
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
+        #expect(fullPlan(cluster, policy, campaign, run: "run-1").nodes == (owner == "run-1" ? ["w-1"] : []))
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign, run: "run-1")
-        let claims = verifier.brokenClaims(of: Plan([wave], campaign, policy))
-        #expect(claims == (owner == "run-1" ? [] : [refused("db-1", "w-1", .unschedulable)]))
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign, run: "run-1")
+        let violations = verifier.violations(of: Plan([wave], campaign, policy))
+        #expect(violations == (owner == "run-1" ? [] : [refused("db-1", "w-1", .unschedulable)]))
     }
 
     @Test(arguments: [true, false])
     func `pods wait for a node that is drained by hand, and none for one that is replaced`(comesBack: Bool) {
-        let cluster = Cluster.with(nodes: 3) { $0.addApart(on: ["w-1", "w-2", "w-3"]) }
+        let cluster = Cluster.with(nodes: 3) { $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"]) }
         let campaign = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: comesBack)
-        let plan = campaignPlan(cluster, MaintenancePolicy(), campaign)
+        let plan = fullPlan(cluster, MaintenancePolicy(), campaign)
         #expect(plan.nodes == (comesBack ? ["w-1"] : []))
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
         let message = plan.finding(.podAntiAffinity)?.message ?? ""
         #expect(message.hasSuffix("is away until somebody uncordons it") == comesBack, "\(message)")
     }
@@ -166,18 +169,18 @@ import Testing
 
 extension ClusterBuilder {
     /// Pods of `db` on these nodes, no two of which may share one.
-    fileprivate mutating func addApart(on places: [String]) {
-        addWorkload("db", on: places) { $0.podAntiAffinity = [term("db", hostKey)] }
+    fileprivate mutating func addAntiAffinePods(on nodeNames: [String]) {
+        addWorkload("db", on: nodeNames) { $0.podAntiAffinity = [term("db", hostKey)] }
     }
 
     /// Pods that may run only where they are, and a budget where `allowed` is given.
     fileprivate mutating func addPinned(
         _ name: String,
         kind: String = "StatefulSet",
-        on places: [String],
+        on nodeNames: [String],
         allowed: Int? = nil
     ) {
-        addWorkload(name, kind: kind, on: places) { $0.pin() }
+        addWorkload(name, kind: kind, on: nodeNames) { $0.pin() }
         if let allowed { addBudget(name, app: name, .maxUnavailable(.count(allowed))) }
     }
 }

@@ -9,7 +9,7 @@ import Testing
         _ cluster: Cluster,
         _ waivers: [(Finding.Rule, String)],
         until expires: Int64 = 2_000,
-        purpose: PlanRequest.PlanKind = .service,
+        purpose: PlanRequest.PlanKind = .maintenance,
         nodes: [String]? = ["w-1"]
     ) -> Plan {
         let policy = MaintenancePolicy(maxOut: .count(2), waivers: waivers.map { Waiver($0, $1, until: expires) })
@@ -49,14 +49,14 @@ import Testing
             // It would not wait by itself, as its successor has to run before it ends.
             $0.addWorkload("db", on: ["w-1"]) { pod in
                 pod.pin()
-                pod.waitsForSuccessor = true
+                pod.waitsForReplacement = true
             }
         },
-        ObstacleCase(rule: .noRoom, subject: "shop/big-1", target: "w-1") {
+        ObstacleCase(rule: .noCapacity, subject: "shop/big-1", target: "w-1") {
             $0.addWorkload("big", on: ["w-1"], cpu: 3000)
             $0.addWorkload("full", kind: "DaemonSet", on: ["w-2"], cpu: 3000)
         },
-        ObstacleCase(rule: .foreignCordon, subject: "w-1") { $0[node: "w-1"].unschedulable = true },
+        ObstacleCase(rule: .externalCordon, subject: "w-1") { $0[node: "w-1"].unschedulable = true },
         ObstacleCase(rule: .nodeNotReady, subject: "w-1") { $0[node: "w-1"].ready = false },
     ]
 
@@ -99,11 +99,11 @@ import Testing
     @Test(arguments: [true, false])
     func `a pod that has outgrown its node cannot wait for it, by no waiver either`(isWaived: Bool) {
         let cluster = Cluster.with(nodes: 2) {
-            $0.addWorkload("big", on: ["w-1"]) { $0.renew { $0.requests.cpu = 6000 } }
+            $0.addWorkload("big", on: ["w-1"]) { $0.changeReplacement { $0.requests.cpu = 6000 } }
         }
-        let plan = plan(cluster, isWaived ? [(.noRoom, "shop/big")] : [])
+        let plan = plan(cluster, isWaived ? [(.noCapacity, "shop/big")] : [])
         #expect(plan.nodes.isEmpty)
-        #expect(plan.obstacles.map(\.rule) == [.noRoom])
+        #expect(plan.obstacles.map(\.rule) == [.noCapacity])
         #expect(plan.obstacles.first?.subject == nil)
         #expect(plan.obstacles.first?.message.contains("its next pod asks for more than that node has") == true)
     }
@@ -117,7 +117,7 @@ import Testing
             if change == "taint" { $0[node: "w-1"].taints = [Taint(key: "new", effect: .noSchedule)] }
             if change == "cordon" { $0[node: "w-1"].unschedulable = true }
         }
-        var plan = plan(cluster, [(.pinnedPod, "shop/db"), (.foreignCordon, "w-1")])
+        var plan = plan(cluster, [(.pinnedPod, "shop/db"), (.externalCordon, "w-1")])
         let obstacle = try #require(plan.obstacles.first)
         #expect(plan.nodes.isEmpty)
         #expect(plan.obstacles.map(\.rule) == [.pinnedPod] && obstacle.subject == nil)
@@ -128,10 +128,10 @@ import Testing
         #expect(obstacle.message.hasSuffix("it cannot wait for \(causes[change] ?? "")"), "\(obstacle.message)")
         // The verifier judges for itself.
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])]
-        let faults: [String: PlanViolation.DestinationNodeViolation] = [
+        let violations: [String: PlanViolation.DestinationNodeViolation] = [
             "label": .nodeSelector, "taint": .taint(Taint(key: "new", effect: .noSchedule)), "cordon": .unschedulable,
         ]
-        #expect(plan.brokenClaims(on: cluster) == faults[change].map { [refused("db-1", "w-1", $0)] })
+        #expect(plan.violations(on: cluster) == violations[change].map { [refused("db-1", "w-1", $0)] })
     }
 
     @Test func `a waiver that meets no obstacle is noted`() {
@@ -143,7 +143,7 @@ import Testing
     @Test func `no waiver is offered, or counts, for a pod that no run can move`() {
         let cluster = Cluster.with(nodes: 2) {
             let caveat = EvictionRisk.immovable(why: "its update has paused", fix: "finish it")
-            $0.addWorkload("web", on: ["w-1"]) { $0.caveats = [caveat] }
+            $0.addWorkload("web", on: ["w-1"]) { $0.evictionRisks = [caveat] }
         }
         for subject in ["shop/web", "shop/web-1", "w-1"] {
             let plan = plan(cluster, [(.evictionForbidden, subject)])
@@ -156,7 +156,7 @@ import Testing
 
     @Test func `a pod that may wait moves all the same where there is room`() {
         let cluster = Cluster.with(nodes: 2) { $0.addWorkload("web", on: ["w-1"]) }
-        #expect(plan(cluster, [(.noRoom, "shop/web-1")]).waves.flatMap(\.moves).map(\.to) == ["w-2"])
+        #expect(plan(cluster, [(.noCapacity, "shop/web-1")]).waves.flatMap(\.moves).map(\.to) == ["w-2"])
     }
 
     @Test func `a pod waits for no node that never returns`() {
@@ -175,6 +175,6 @@ import Testing
         }
         let plan = plan(cluster, [(.pinnedPod, "shop/db-1")], nodes: nil)
         #expect(plan.nodes == ["w-1"])
-        #expect(plan.nodes(.noRoom) == ["w-2"])
+        #expect(plan.nodes(.noCapacity) == ["w-2"])
     }
 }

@@ -19,7 +19,7 @@ import Testing
         #expect(plan.totals.evictions == 3)
         let reason = "3 of 3 allowed out; shop/web spends 3 of 3"
         #expect(maxUnavailable < 3 || plan.waves.map(\.reason) == [reason], "it names the tightest budget")
-        #expect(plan.brokenClaims(on: web(maxUnavailable: maxUnavailable)).isEmpty)
+        #expect(plan.violations(on: web(maxUnavailable: maxUnavailable)).isEmpty)
     }
 
     @Test func `the empty node leaves first so that each pod moves once`() {
@@ -123,18 +123,18 @@ import Testing
     @Test func `the plan carries what it was made for`() {
         let playbook = AttachedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
         let policy = MaintenancePolicy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
-        let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1"])
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
         let (cluster, now) = (Cluster.with(nodes: 2), Instant(milliseconds: 1_764_000_000_000))
         let planner = HopPlanner(
             cluster: cluster,
             policy: policy,
-            campaign: campaign,
+            request: campaign,
             playbook: playbook,
             createdAt: now
         )
         let plan = planner.plan()
         #expect(plan.playbook == playbook && plan.createdAt == now)
-        #expect(plan.policy == policy && plan.campaign == campaign)
+        #expect(plan.policy == policy && plan.request == campaign)
     }
 
     @Test func `a full node leaves before lighter ones, while room is still in one piece`() {

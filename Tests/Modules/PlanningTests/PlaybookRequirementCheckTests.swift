@@ -12,7 +12,7 @@ import Testing
         var node = Node(name: "a", allocatable: Resources())
         (node.kubeletVersion, node.systemImage) = (Version(version), system)
         var cluster = Cluster(nodes: [node])
-        cluster.evidence.isOfKubeadm = isKubeadm
+        cluster.upgradeCheckData.isKubeadm = isKubeadm
         return cluster
     }
 
@@ -40,7 +40,7 @@ import Testing
 
     @Test func `a playbook for upgrades is refused in a maintenance`() throws {
         #expect(
-            try unmet("kubeadm-upgrade", PlanRequest(purpose: .service), cluster("1.35.1", "Ubuntu")) == ["purpose"]
+            try unmet("kubeadm-upgrade", PlanRequest(purpose: .maintenance), cluster("1.35.1", "Ubuntu")) == ["purpose"]
         )
     }
 
@@ -51,8 +51,8 @@ import Testing
         #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu", isKubeadm: true)) == "kubeadm-upgrade")
         #expect(try suggestion(Self.upgrade, cluster("1.35.1+k3s1", "Ubuntu")) == "k3s-upgrade")
         #expect(try suggestion(Self.upgrade, cluster("1.35.1", "Ubuntu")) == nil)
-        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Rocky Linux 9")) == "os-patch")
-        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Flatcar")) == "kernel-reboot")
-        #expect(try suggestion(PlanRequest(purpose: .service), cluster("1.35.1", "Talos (v1.9.0)")) == nil)
+        #expect(try suggestion(PlanRequest(purpose: .maintenance), cluster("1.35.1", "Rocky Linux 9")) == "os-patch")
+        #expect(try suggestion(PlanRequest(purpose: .maintenance), cluster("1.35.1", "Flatcar")) == "kernel-reboot")
+        #expect(try suggestion(PlanRequest(purpose: .maintenance), cluster("1.35.1", "Talos (v1.9.0)")) == nil)
     }
 }

@@ -54,8 +54,8 @@ struct PolicyPropertyTests {
             let draw = try RandomPlan(seed: UInt64(seed * 10 + turn), minors: [0, 0, 0, 1, 1, 2][turn])
             let (plan, cluster) = (draw.plan, draw.cluster)
             let which: Comment = "seed \(seed), turn \(turn): \(draw.text)"
-            #expect(plan.brokenClaims(on: cluster) == [], which)
-            let chosen = cluster.nodes.filter(plan.campaign.includes).map(\.name)
+            #expect(plan.violations(on: cluster) == [], which)
+            let chosen = cluster.nodes.filter(plan.request.includes).map(\.name)
             #expect(Set(plan.obstacles.compactMap(\.node) + plan.nodes).isSuperset(of: chosen), which)
             #expect(plan.bounds.waves <= plan.totals.waves, which)
             guard let canary = plan.policy.canary else { continue }
@@ -76,17 +76,21 @@ struct PolicyPropertyTests {
         init(seed: UInt64, minors: Int) throws {
             var random = RandomClusterGenerator(seed: seed)
             var generator = SeededGenerator(seed: seed + 1_000_000)
-            cluster = random.make(serversCarry: generator.below(6) == 0)
+            cluster = random.make(controlPlaneRunsPods: generator.randomIndex(6) == 0)
             for var node in cluster.nodes {
                 node.kubeletVersion = v(30, 1)
                 cluster.apply(.node(node))
             }
             if cluster.controlPlane.servers.isEmpty { cluster.serverVersion = v(30 + minors, 1) }
-            var job = Pod(id: shop("job"), node: "w-\(generator.below(4))", requests: Resources(cpu: 100, pods: 1))
+            var job = Pod(
+                id: shop("job"),
+                node: "w-\(generator.randomIndex(4))",
+                requests: Resources(cpu: 100, pods: 1)
+            )
             job.owner = OwnerReference(kind: "Job", name: "job")
             cluster.apply(.pod(job))
             let lines = values.sorted { $0.key < $1.key }.map {
-                "  \($0.key): \($0.value[generator.below($0.value.count)])"
+                "  \($0.key): \($0.value[generator.randomIndex($0.value.count)])"
             }
             text = (["policy:"] + lines).joined(separator: "\n")
             let settings = try Settings.load(file: "evenkeel.yaml", text: text).policy
@@ -95,8 +99,8 @@ struct PolicyPropertyTests {
             var planner = Planner(
                 cluster: cluster,
                 policy: try MaintenancePolicy(settings, file: "evenkeel.yaml"),
-                campaign: PlanRequest(
-                    purpose: minors == 0 ? .service : .upgrade(to: v(30 + minors, 1)),
+                request: PlanRequest(
+                    purpose: minors == 0 ? .maintenance : .upgrade(to: v(30 + minors, 1)),
                     skippedNodes: settings.skip
                 ),
                 createdAt: Instant(milliseconds: 0),

@@ -11,19 +11,19 @@ struct ProofFallbackTests {
         $0.addBudget("web", app: "web", .maxUnavailable(.count(1)))
     }
     private let policy = MaintenancePolicy(maxOut: .count(2))
-    private let campaign = PlanRequest(purpose: .service, nodeNames: ["w-1", "w-2"])
-    private static let claim = PlanViolation.wave(.noCanary, wave: 1)
+    private let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1", "w-2"])
+    private static let sampleViolation = PlanViolation.wave(.noCanary, wave: 1)
 
     private func outcome(refusing isRefused: @escaping @Sendable (Wave) -> Bool) -> PlanVerificationResult {
         let planner = Planner(
             cluster: cluster,
             policy: policy,
-            campaign: campaign,
+            request: campaign,
             createdAt: Instant(milliseconds: 0)
         )
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: campaign)
         return planner.prove(planner.plan(), by: verifier) { verifier, plan in
-            verifier.brokenClaims(of: plan) + (plan.waves.contains(where: isRefused) ? [Self.claim] : [])
+            verifier.violations(of: plan) + (plan.waves.contains(where: isRefused) ? [Self.sampleViolation] : [])
         }
     }
 
@@ -32,9 +32,9 @@ struct ProofFallbackTests {
             Issue.record("no earlier draft was given")
             return
         }
-        #expect(claim == Self.claim)
+        #expect(claim == Self.sampleViolation)
         #expect(plan.waves.map(\.nodes.count) == [1, 1] && plan.obstacles.isEmpty)
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
     }
 
     @Test func `a plan that passes stays, and there is none if no draft passes`() {

@@ -97,12 +97,14 @@ struct RandomRuleCluster {
     var cluster: Cluster {
         var builder = ClusterBuilder()
         let names = Dictionary(uniqueKeysWithValues: zones.indices.map { ("w-\($0)", $0) })
-        let offer = Resources(cpu: Int64(Self.capacity) * 1000, pods: 10)
-        for (node, zone) in zones.enumerated() { builder.addNode("w-\(node)", zone: "z-\(zone)", allocatable: offer) }
+        let allocatable = Resources(cpu: Int64(Self.capacity) * 1000, pods: 10)
+        for (node, zone) in zones.enumerated() {
+            builder.addNode("w-\(node)", zone: "z-\(zone)", allocatable: allocatable)
+        }
         for (number, value) in apps.enumerated() {
             let name = "app-\(number)"
-            let places = app.indices.filter { app[$0] == number }.map { "w-\(home[$0])" }
-            builder.addWorkload(name, on: places, cpu: Int64(value.size) * 1000)
+            let nodeNames = app.indices.filter { app[$0] == number }.map { "w-\(home[$0])" }
+            builder.addWorkload(name, on: nodeNames, cpu: Int64(value.size) * 1000)
             builder.addBudget(name, app: name, .maxUnavailable(.count(value.allowed)))
             for index in builder.pods.indices where builder.pods[index].labels["app"] == name {
                 rule(value, name, &builder.pods[index])
@@ -116,7 +118,7 @@ struct RandomRuleCluster {
                 }
                 if value.hasDevice { builder.devices.claims[pod] = ["card": 1] }
                 if let template = value.template {
-                    builder.pods[index].renew { $0.requests.cpu = Int64(template) * 1000 }
+                    builder.pods[index].changeReplacement { $0.requests.cpu = Int64(template) * 1000 }
                 }
             }
             if let zone = value.volumeZone {
@@ -127,7 +129,7 @@ struct RandomRuleCluster {
         // A workload of which one pod is wanted is not to be down for want of room; that rule is tried by itself.
         builder.workloads = builder.workloads.map { $0.replicas == 1 ? Workload(id: $0.id) : $0 }
         if let diskLimit { builder.volumeLimits = names.mapValues { _ in ["disk": diskLimit] } }
-        if !devices.isEmpty { builder.devices.offers = names.mapValues { ["card": Int64(devices[$0])] } }
+        if !devices.isEmpty { builder.devices.capacity = names.mapValues { ["card": Int64(devices[$0])] } }
         return builder.cluster
     }
 

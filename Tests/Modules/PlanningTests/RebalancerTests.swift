@@ -11,7 +11,7 @@ struct RebalancerTests {
     }
 
     /// `w-1` is full of pods whose replicas stand on `w-2`, and `w-3` is empty.
-    private func afterCampaign(_ change: (inout ClusterBuilder) -> Void = { _ in }) -> Cluster {
+    private func unbalancedCluster(_ change: (inout ClusterBuilder) -> Void = { _ in }) -> Cluster {
         .with(nodes: 3) { builder in
             for app in ["a", "b", "c"] { builder.addWorkload(app, on: ["w-1", "w-2"]) }
             change(&builder)
@@ -19,16 +19,16 @@ struct RebalancerTests {
     }
 
     @Test func `pods move from full nodes to the empty one, as long as it pays`() {
-        let moves = moves(afterCampaign())
+        let moves = moves(unbalancedCluster())
         #expect(moves.map(\.to) == ["w-3", "w-3"])
         #expect(Set(moves.map(\.from)) == ["w-1", "w-2"])
     }
 
     @Test func `what the moves bring is told`() {
-        var rebalancing = Rebalancer(afterCampaign(), defaultBudget: .count(1))
-        #expect(rebalancing.fullness == NodeUtilizationRange(most: 75, least: 0))
+        var rebalancing = Rebalancer(unbalancedCluster(), defaultBudget: .count(1))
+        #expect(rebalancing.utilization == NodeUtilizationRange(highest: 75, lowest: 0))
         while rebalancing.next() != nil {}
-        #expect(rebalancing.fullness == NodeUtilizationRange(most: 50, least: 50))
+        #expect(rebalancing.utilization == NodeUtilizationRange(highest: 50, lowest: 50))
     }
 
     @Test func `nodes that are about as full as each other are left alone`() {
@@ -67,17 +67,19 @@ struct RebalancerTests {
             }
         }
         let changes: [(inout ClusterBuilder) -> Void] = [
-            pods { $0.veto = .doNotDisrupt }, pods { $0.leads = true }, pods { $0.claims = ["data"] },
-            pods { $0.hold = "2026-12-24" }, pods { $0.caveats = [.gate("wait")] }, pods { $0.terminating = true },
+            pods { $0.doNotEvictAnnotation = .doNotDisrupt }, pods { $0.isPrimary = true },
+            pods { $0.claims = ["data"] },
+            pods { $0.hold = "2026-12-24" }, pods { $0.evictionRisks = [.gate("wait")] },
+            pods { $0.terminating = true },
             pods { $0.pin() }, budgets([""], .minAvailable(.count(2))),
             budgets(["1", "2"], .maxUnavailable(.count(1))),
             { $0[node: "w-3"].taints = [Taint(key: "gpu", effect: .noSchedule)] },
             { $0[node: "w-3"].unschedulable = true },
         ]
         for (number, change) in changes.enumerated() {
-            #expect(moves(afterCampaign(change)).isEmpty, "change \(number)")
+            #expect(moves(unbalancedCluster(change)).isEmpty, "change \(number)")
         }
-        let cluster = afterCampaign()
+        let cluster = unbalancedCluster()
         #expect(moves(cluster, sparing: Set(cluster.workloads.keys)).isEmpty)
     }
 
@@ -96,12 +98,12 @@ struct RebalancerTests {
         for seed in 1...UInt64(TestThoroughness.cases(300, of: 5000)) {
             var random = RandomClusterGenerator(seed: seed)
             var cluster = random.make()
-            for _ in 0..<Rebalancer.mostMoves {
+            for _ in 0..<Rebalancer.maxMoves {
                 var rebalancing = Rebalancer(cluster, defaultBudget: .count(1))
-                let before = rebalancing.fullness
+                let before = rebalancing.utilization
                 guard let move = rebalancing.next(), var pod = cluster.pod(move.pod) else { break }
                 count += 1
-                #expect(rebalancing.fullness.most <= before.most, "seed \(seed)")
+                #expect(rebalancing.utilization.highest <= before.highest, "seed \(seed)")
                 #expect(pod.isHealthy && pod.node == move.from, "seed \(seed)")
                 for budget in cluster.budgets(of: pod) {
                     let healthy = cluster.pods.count { budget.selects($0) && $0.isHealthy }
@@ -126,7 +128,10 @@ struct RebalancerTests {
             }
         }
         let sum = RebalanceSummary(after: plan(cluster), in: cluster)
-        #expect(sum.pods > 0 && sum.after.most <= sum.before.most && sum.after.least > sum.before.least, "\(sum)")
+        #expect(
+            sum.pods > 0 && sum.after.highest <= sum.before.highest && sum.after.lowest > sum.before.lowest,
+            "\(sum)"
+        )
     }
 }
 

@@ -20,14 +20,14 @@ struct SelectorMatchCacheTests {
             pod("web-6"), pod("web-7", in: "test"),
         ]
         var memo = SelectorMatchCache()
-        var asked = 0
+        var lookups = 0
         for pod in pods {
             let selecting = memo.selecting(pod) { pod in
-                asked += 1
+                lookups += 1
                 return budget.selects(pod) ? [0] : []
             }
             #expect(selecting.isEmpty != budget.selects(pod), "\(pod.id)")
         }
-        #expect(asked == pods.count - 1)
+        #expect(lookups == pods.count - 1)
     }
 }

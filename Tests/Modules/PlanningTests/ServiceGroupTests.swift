@@ -10,13 +10,13 @@ struct ServiceGroupTests {
     /// Four nodes, and the pods of `a`, `b` and `c` on these.
     ///
     /// - Parameter pinned: they run on no other node.
-    private func quorum(on places: [String], pinned: Bool = false) -> Cluster {
+    private func quorum(on nodeNames: [String], pinned: Bool = false) -> Cluster {
         let cluster = Cluster.with(nodes: 4) { builder in
-            for (name, place) in zip(["a", "b", "c"], places) {
-                builder.addWorkload(name, kind: "StatefulSet", on: [place]) { if pinned { $0.pin() } }
+            for (name, nodeName) in zip(["a", "b", "c"], nodeNames) {
+                builder.addWorkload(name, kind: "StatefulSet", on: [nodeName]) { if pinned { $0.pin() } }
             }
         }
-        return cluster.withPartners
+        return cluster.withServiceGroup
     }
 
     @Test func `they leave one after another, and a plan that takes them together is refused`() {
@@ -25,10 +25,10 @@ struct ServiceGroupTests {
         #expect(plan.waves.map(\.rounds) == [3])
         let use = WaveDisruptionBudgetUsage(budget: Self.name, evictions: 3, allowed: 1, isDefault: true)
         #expect(plan.waves.map(\.budgets) == [[use]])
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
         plan.waves[0].rounds = 1
-        let claim = PlanViolation.budget(Self.name, evictions: 3, allowed: 1, rounds: 1, isDefault: true, wave: 1)
-        #expect(plan.brokenClaims(on: cluster).contains(claim))
+        let violation = PlanViolation.budget(Self.name, evictions: 3, allowed: 1, rounds: 1, isDefault: true, wave: 1)
+        #expect(plan.violations(on: cluster).contains(violation))
     }
 
     @Test func `those that wait for their nodes are never away together`() {
@@ -36,11 +36,11 @@ struct ServiceGroupTests {
         var plan = plan(cluster, maxOut: 4)
         #expect(plan.nodes.count == 4)
         #expect(plan.waves.allSatisfy { $0.moves.count < 2 })
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
         let moves = [move("a-1", "w-1", "w-1"), move("b-1", "w-2", "w-2")]
         plan.waves = [Wave(number: 1, rounds: 2, nodes: ["w-1", "w-2"], moves: moves)]
-        let claim = PlanViolation.move(shop("a-1"), .waitsBeside(shop("b-1")), wave: 1)
-        #expect(plan.brokenClaims(on: cluster).contains(claim))
+        let violation = PlanViolation.move(shop("a-1"), .waitsDuringEviction(shop("b-1")), wave: 1)
+        #expect(plan.violations(on: cluster).contains(violation))
     }
 
     @Test(arguments: [true, false]) func `a node with two of them can leave all the same`(pinned: Bool) {
@@ -48,7 +48,7 @@ struct ServiceGroupTests {
         let plan = plan(cluster, nodes: ["w-1"])
         #expect(plan.waves.map(\.rounds) == [2])
         #expect(plan.obstacles.isEmpty)
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
     }
 
     @Test func `nobody leaves while one is broken`() {
@@ -57,12 +57,12 @@ struct ServiceGroupTests {
         pod.ready = false
         cluster.apply(.pod(pod))
         let plan = plan(cluster, maxOut: 4)
-        #expect(plan.nodes(.spentBudget).sorted() == ["w-1", "w-3"])
-        let finding = plan.finding(.spentBudget)
+        #expect(plan.nodes(.exhaustedBudget).sorted() == ["w-1", "w-3"])
+        let finding = plan.finding(.exhaustedBudget)
         #expect(finding?.message.contains("default budget of \(Self.name), which serve together, (") == true)
         let wait = "wait until shop/b-1 is Ready; repair it if it does not get there"
         #expect(finding?.fix == wait)
-        #expect(plan.brokenClaims(on: cluster).isEmpty)
+        #expect(plan.violations(on: cluster).isEmpty)
     }
 
     @Test func `one whose pod is gone is missed too`() {

@@ -5,7 +5,7 @@ import Testing
 
 /// A path as text: hops by `VERSION:CONTROL-PLANE/WORKERS`.
 @Suite struct UpgradePathTests {
-    private static func travellers(_ text: String, _ prefix: String) -> [UpgradePath.UpgradingNode] {
+    private static func upgradingNodes(_ text: String, _ prefix: String) -> [UpgradePath.UpgradingNode] {
         zip(1..., text.split(separator: " ")).map { number, version in
             UpgradePath.UpgradingNode(name: "\(prefix)\(number)", version: version == "?" ? nil : Version(version))
         }
@@ -18,8 +18,8 @@ import Testing
     private static func path(_ target: String, _ controlPlane: String, _ workers: String) throws -> UpgradePath {
         UpgradePath(
             to: try #require(Version(target)),
-            controlPlane: travellers(controlPlane, "c"),
-            workers: travellers(workers, "w")
+            controlPlane: upgradingNodes(controlPlane, "c"),
+            workers: upgradingNodes(workers, "w")
         )
     }
 
@@ -126,8 +126,8 @@ import Testing
         let path = UpgradePath(
             to: try #require(Version("1.32.1")),
             by: ["1.29.9", "1.31.4"].compactMap(Version.init),
-            controlPlane: Self.travellers("1.28 1.29.2", "c"),
-            workers: Self.travellers("1.28", "w")
+            controlPlane: Self.upgradingNodes("1.28 1.29.2", "c"),
+            workers: Self.upgradingNodes("1.28", "w")
         )
         #expect(path.hops.map(Self.text) == ["v1.29.9:c1/", "v1.30:c1,c2/", "v1.31.4:c1,c2/w1", "v1.32.1:c1,c2/w1"])
     }
@@ -136,10 +136,10 @@ import Testing
         let path = UpgradePath(
             to: try #require(Version("1.32.1")),
             by: ["1.29.9", "1.30.2", "1.31.4"].compactMap(Version.init),
-            controlPlane: Self.travellers("1.30.1", "c"),
-            workers: Self.travellers("1.30.1", "w")
+            controlPlane: Self.upgradingNodes("1.30.1", "c"),
+            workers: Self.upgradingNodes("1.30.1", "w")
         )
-        #expect(path.unusedStops.map(\.description) == ["v1.29.9", "v1.30.2"])
+        #expect(path.unusedIntermediateVersions.map(\.description) == ["v1.29.9", "v1.30.2"])
     }
 
     @Test func `only nodes that the campaign includes travel`() {
@@ -153,6 +153,6 @@ import Testing
         )
         let path = UpgradePath(of: campaign, in: builder.cluster)
         #expect(path?.hops.map(\.nodes) == [["cp-1"], ["cp-1", "w-1"]])
-        #expect(UpgradePath(of: PlanRequest(purpose: .service), in: builder.cluster) == nil)
+        #expect(UpgradePath(of: PlanRequest(purpose: .maintenance), in: builder.cluster) == nil)
     }
 }

@@ -12,7 +12,7 @@ struct VerifierAdmissionTests {
         policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(3)),
         in cluster: Cluster
     ) -> [String] {
-        PlanVerifier(cluster: cluster, policy: policy, campaign: PlanRequest(purpose: .service))
+        PlanVerifier(cluster: cluster, policy: policy, request: PlanRequest(purpose: .maintenance))
             .admissible(among: candidates, beside: out, draining: draining, at: Instant(milliseconds: 0))
     }
 

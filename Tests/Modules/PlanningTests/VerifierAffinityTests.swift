@@ -5,23 +5,23 @@ import Testing
 
 /// What `VerifierSchedulerTests` does not come upon by chance, or hardly.
 struct VerifierAffinityTests {
-    @Test(arguments: grounds + firsts + repulsions)
+    @Test(arguments: affinityCases + selfAffinityCases + antiAffinityCases)
     func `affinity finds its matching pod in place, and anti-affinity holds both ways`(example: PlacementCase) {
         example.check()
     }
 
-    static func lonely(_ pod: String, _ node: String, _ zone: String) -> PlanViolation {
+    static func affinityViolation(_ pod: String, _ node: String, _ zone: String) -> PlanViolation {
         refused(pod, node, .affinity(in: domain(zoneKey, zone)))
     }
 
-    static let grounds: [PlacementCase] = [
+    static let affinityCases: [PlacementCase] = [
         moving("the fellow's node lacks the key", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db")]
             $0[node: "w-3"].labels[zoneKey] = nil
-        }.gives(lonely("web-1", "w-4", "b")),
+        }.expecting(affinityViolation("web-1", "w-4", "b")),
         moving("the fellow leaves for elsewhere", ["web-1": "w-1>w-2", "db-1": "w-1>w-4"]) {
             $0["web-1"].podAffinity = [term("db")]
-        }.gives(lonely("web-1", "w-2", "a")),
+        }.expecting(affinityViolation("web-1", "w-2", "a")),
         moving("a chain grounded at its end", ["a-1": "w-1>w-3", "b-1": "w-1>w-3", "c-1": "w-1>w-3"]) {
             $0["a-1"].podAffinity = [term("b")]
             $0["b-1"].podAffinity = [term("c")]
@@ -33,7 +33,7 @@ struct VerifierAffinityTests {
         moving("a fellow on its way out is none", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db")]
             $0["db-1"].terminating = true
-        }.gives(lonely("web-1", "w-4", "b")),
+        }.expecting(affinityViolation("web-1", "w-4", "b")),
         moving("one fellow matches all terms", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db"), tier]
             $0["db-1"].labels["tier"] = "1"
@@ -41,10 +41,10 @@ struct VerifierAffinityTests {
         moving("two fellows that match a term each are none", ["web-1": "w-1>w-4", "db-1": "w-3", "x-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db"), tier]
             $0["x-1"].labels["tier"] = "1"
-        }.gives(lonely("web-1", "w-4", "b")),
+        }.expecting(affinityViolation("web-1", "w-4", "b")),
         moving("each term in its own domain", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAffinity = [term("db"), term("db", hostKey)]
-        }.gives(refused("web-1", "w-4", .affinity(in: domain(hostKey, "w-4")))),
+        }.expecting(refused("web-1", "w-4", .affinity(in: domain(hostKey, "w-4")))),
     ]
 
     static let tier = PodAffinityTerm(
@@ -54,16 +54,18 @@ struct VerifierAffinityTests {
     )
 
     /// `web` seeks its own kind; `web-1` and `web-2` stand on `w-1`.
-    static let firsts: [PlacementCase] = [
-        moving("the first of its kind, and another beside it", ["web-1": "w-1>w-3", "web-2": "w-1>w-4"]) { $0.pair() },
-        moving("the second elsewhere", ["web-1": "w-1>w-3", "web-2": "w-1>w-5"]) { $0.pair() }
-            .gives(lonely("web-2", "w-5", "c")),
+    static let selfAffinityCases: [PlacementCase] = [
+        moving("the first of its kind, and another beside it", ["web-1": "w-1>w-3", "web-2": "w-1>w-4"]) {
+            $0.addSelfAffinity()
+        },
+        moving("the second elsewhere", ["web-1": "w-1>w-3", "web-2": "w-1>w-5"]) { $0.addSelfAffinity() }
+            .expecting(affinityViolation("web-2", "w-5", "c")),
         moving("one of its kind stays on its way out", ["web-1": "w-1>w-3", "web-2": "w-1>w-3", "web-3": "w-3"]) {
-            $0.pair()
+            $0.addSelfAffinity()
             $0["web-3"].terminating = true
-        }.gives(lonely("web-1", "w-3", "b"), lonely("web-2", "w-3", "b")),
+        }.expecting(affinityViolation("web-1", "w-3", "b"), affinityViolation("web-2", "w-3", "b")),
         moving("one of its kind where no domain is", ["web-1": "w-1>w-3", "web-2": "w-1>w-3", "web-3": "w-5"]) {
-            $0.pair()
+            $0.addSelfAffinity()
             $0[node: "w-5"].labels[zoneKey] = nil
         },
         moving("two firsts of which one must go before the other", ["a-1": "w-1>w-3", "b-1": "w-1>w-5"]) {
@@ -72,25 +74,35 @@ struct VerifierAffinityTests {
             $0["b-1"].podAffinity = [PodAffinityTerm(selector: both, namespaces: ["shop"], topologyKey: zoneKey)]
         },
         moving("in several rounds nobody is the first of its kind", ["web-1": "w-1>w-3", "web-2": "w-1>w-3"]) {
-            $0.pair(rounds: 2)
-        }.gives(lonely("web-1", "w-3", "b"), lonely("web-2", "w-3", "b")),
+            $0.addSelfAffinity(rounds: 2)
+        }.expecting(affinityViolation("web-1", "w-3", "b"), affinityViolation("web-2", "w-3", "b")),
         moving("in several rounds the later is the fellow", ["web-1": "w-1>w-2", "web-2": "w-1>w-2"]) {
-            $0.pair(rounds: 2)
+            $0.addSelfAffinity(rounds: 2)
         },
         moving("in several rounds both need a fellow in the end", ["web-1": "w-1>w-2", "web-2": "w-1>w-3"]) {
-            $0.pair(rounds: 2)
-        }.gives(lonely("web-1", "w-2", "a"), lonely("web-2", "w-3", "b")),
+            $0.addSelfAffinity(rounds: 2)
+        }.expecting(affinityViolation("web-1", "w-2", "a"), affinityViolation("web-2", "w-3", "b")),
     ]
 
-    static func apart(_ pod: String, _ node: String, from other: String, _ zone: String) -> PlanViolation {
+    static func antiAffinityViolation(
+        _ pod: String,
+        _ node: String,
+        from other: String,
+        _ zone: String
+    ) -> PlanViolation {
         refused(pod, node, .antiAffinity(to: shop(other), in: domain(zoneKey, zone)))
     }
 
-    static func kept(_ pod: String, _ node: String, by other: String, _ zone: String) -> PlanViolation {
-        refused(pod, node, .foreignAntiAffinity(of: shop(other), in: domain(zoneKey, zone)))
+    static func otherAntiAffinityViolation(
+        _ pod: String,
+        _ node: String,
+        by other: String,
+        _ zone: String
+    ) -> PlanViolation {
+        refused(pod, node, .existingAntiAffinity(of: shop(other), in: domain(zoneKey, zone)))
     }
 
-    static let repulsions: [PlacementCase] = [
+    static let antiAffinityCases: [PlacementCase] = [
         moving("a pod that has left in the same wave repels no more", ["web-1": "w-1>w-4", "db-1": "w-3>w-5"]) {
             $0["web-1"].podAntiAffinity = [term("db")]
         },
@@ -109,15 +121,21 @@ struct VerifierAffinityTests {
         moving("what stays on a node of the wave repels", ["web-1": "w-1>w-2", "agent-1": "w-1"]) {
             $0["agent-1"].podAntiAffinity = [term("web")]
             $0["agent-1"].owner?.kind = "DaemonSet"
-        }.gives(kept("web-1", "w-2", by: "agent-1", "a")),
+        }.expecting(otherAntiAffinityViolation("web-1", "w-2", by: "agent-1", "a")),
         moving("two moved pods of one workload", ["web-1": "w-1>w-3", "web-2": "w-5>w-4"]) {
             for pod in ["web-1", "web-2"] { $0[pod].podAntiAffinity = [term("web")] }
         }
-        .gives(apart("web-1", "w-3", from: "web-2", "b"), kept("web-1", "w-3", by: "web-2", "b"))
-        .gives(apart("web-2", "w-4", from: "web-1", "b"), kept("web-2", "w-4", by: "web-1", "b")),
+        .expecting(
+            antiAffinityViolation("web-1", "w-3", from: "web-2", "b"),
+            otherAntiAffinityViolation("web-1", "w-3", by: "web-2", "b")
+        )
+        .expecting(
+            antiAffinityViolation("web-2", "w-4", from: "web-1", "b"),
+            otherAntiAffinityViolation("web-2", "w-4", by: "web-1", "b")
+        ),
         moving("a term that stands twice is one", ["web-1": "w-1>w-4", "db-1": "w-3"]) {
             $0["web-1"].podAntiAffinity = [term("db"), term("web"), term("db")]
-        }.gives(apart("web-1", "w-4", from: "db-1", "b")),
+        }.expecting(antiAffinityViolation("web-1", "w-4", from: "db-1", "b")),
     ]
 
     /// `db-1` of `bank`, whose namespace has the label `team=money`, stands where `web-1` of `shop` is to go.
@@ -140,8 +158,8 @@ struct VerifierAffinityTests {
         scenario.add("db-1", on: "w-3") { $0.id.namespace = "bank" }
         scenario.drain(["w-1"], ["web-1": "w-3"])
         let other = PodID(namespace: "bank", name: "db-1")
-        let claim = refused("web-1", "w-3", .antiAffinity(to: other, in: domain(zoneKey, "b")))
-        #expect(scenario.claims == (isBroken ? [claim] : []))
+        let violation = refused("web-1", "w-3", .antiAffinity(to: other, in: domain(zoneKey, "b")))
+        #expect(scenario.violations == (isBroken ? [violation] : []))
     }
 
     @Test(
@@ -158,13 +176,13 @@ struct VerifierAffinityTests {
         }
         scenario.add("db-1", on: "w-3")
         scenario.drain(["w-1"], ["web-1": "w-3"])
-        #expect(scenario.claims.isEmpty != isBroken)
+        #expect(scenario.violations.isEmpty != isBroken)
     }
 }
 
 extension PlacementScenario {
     /// Pods of `web` that seek their own kind, of which one may be away at a time where there are several rounds.
-    fileprivate mutating func pair(rounds: Int = 1) {
+    fileprivate mutating func addSelfAffinity(rounds: Int = 1) {
         for pod in ["web-1", "web-2"] { self[pod].podAffinity = [term("web")] }
         if rounds > 1 { builder.addBudget("web", app: "web", .maxUnavailable(.count(1))) }
         waves[0].rounds = rounds

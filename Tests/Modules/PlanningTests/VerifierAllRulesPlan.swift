@@ -86,7 +86,7 @@ struct AllRulesPlan {
         base.drain(["w-4"], ["web-2": "w-3", "gpu-1": "w-2", "db-1": "w-3", "db-2": "w-3"])
         base.drain(["w-5", "w-6"], ["web-3": "w-2", "bare-1": "w-5", "pin-1": "w-6", "pin-2": "w-2", "own-1": "w-6"])
         base.waves[3].isCanary = true
-        base.aim(at: Self.wanted)
+        base.setUpgrade(to: Self.wanted)
     }
 
 }

@@ -86,7 +86,7 @@ struct VerifierLimitTests {
         scenario.builder.addControlPlane()
         scenario.leaders = ["cp-2"]
         func refutation(_ remaining: Set<String>) -> [PlanViolation] {
-            scenario.verifier.refutation(of: ["cp-2"], rounds: 1, placements: [], wave: 5, remaining: remaining)
+            scenario.verifier.liveViolations(of: ["cp-2"], rounds: 1, placements: [], wave: 5, remaining: remaining)
         }
         #expect(refutation(["cp-2", "w-1"]) == [])
         #expect(refutation(["cp-3", "cp-2"]) == [.controlPlane(.leaderFirst("cp-2", before: "cp-3"), wave: 5)])
@@ -97,7 +97,7 @@ struct VerifierLimitTests {
         scenario.campaign.skippedNodes = ["w-2"]
         scenario.add("web-1", on: "w-1")
         scenario.drain(["w-1"], ["web-1": "w-2"])
-        #expect(scenario.claims == [])
+        #expect(scenario.violations == [])
     }
 
     @Test(arguments: [("run-1", true), ("run-2", false), (nil, true)])
@@ -106,9 +106,9 @@ struct VerifierLimitTests {
         (scenario[node: "w-3"].unschedulable, scenario[node: "w-3"].cordonOwner) = (true, "run-1")
         scenario.drain(["w-3"], [:])
         let (cluster, policy) = (scenario.cluster, scenario.policy)
-        let verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: scenario.campaign, run: run)
-        let foreign = PlanViolation.node("w-3", .foreignCordon(by: "run-1"), wave: 1)
-        #expect(verifier.brokenClaims(of: scenario.plan) == (isOwn ? [] : [foreign]))
+        let verifier = PlanVerifier(cluster: cluster, policy: policy, request: scenario.campaign, run: run)
+        let foreign = PlanViolation.node("w-3", .externalCordon(by: "run-1"), wave: 1)
+        #expect(verifier.violations(of: scenario.plan) == (isOwn ? [] : [foreign]))
     }
 }
 
@@ -120,12 +120,12 @@ struct VerifierReplacementTests {
     /// `web-1` leaves `w-1` for `w-5`, or for `w-2` where `w-5` takes no pods.
     static func replacing(
         _ name: String,
-        with successor: String?,
+        with replacementNode: String?,
         _ expected: PlanViolation...,
         change: @escaping PlacementCase.Change = { _ in }
     ) -> PlacementCase {
         PlacementCase(name, expected) {
-            $0.campaign.purpose = .replace(node: "w-1", with: successor)
+            $0.campaign.purpose = .replace(node: "w-1", with: replacementNode)
             $0.add("web-1", on: "w-1")
             $0.drain(["w-1"], ["web-1": "w-5"])
             change(&$0)
@@ -164,6 +164,6 @@ struct VerifierReplacementTests {
         scenario.campaign.purpose = .replace(node: "cp-3", with: nil)
         scenario.drain(["cp-3"], [:])
         let quorum = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
-        #expect(scenario.claims == (isBroken ? [quorum] : []))
+        #expect(scenario.violations == (isBroken ? [quorum] : []))
     }
 }

@@ -14,17 +14,17 @@ struct VerifierLiveTests {
     }
 
     @Test func `a wave is checked on the cluster as it is`() {
-        #expect(scenario.verifier.brokenClaims(of: scenario.waves[3], settled: members) == [])
-        let early = scenario.verifier.brokenClaims(of: scenario.waves[4], settled: members)
+        #expect(scenario.verifier.violations(of: scenario.waves[3], settled: members) == [])
+        let early = scenario.verifier.violations(of: scenario.waves[4], settled: members)
         #expect(early.contains(.move(shop("web-1"), .needless, wave: 5)))
     }
 
     @Test func `a settled node is not serviced again, and no control-plane node follows a settled worker`() {
         var scenario = scenario
         scenario[node: "w-1"].kubeletVersion = AllRulesPlan.wanted
-        let again = scenario.verifier.brokenClaims(of: scenario.waves[3], settled: ["w-1"])
+        let again = scenario.verifier.violations(of: scenario.waves[3], settled: ["w-1"])
         #expect(again == [.node("w-1", .repeated, wave: 4)])
-        let late = scenario.verifier.brokenClaims(of: scenario.waves[2], settled: ["w-1"])
+        let late = scenario.verifier.violations(of: scenario.waves[2], settled: ["w-1"])
         #expect(late == [.controlPlane(.afterWorkers("cp-3"), wave: 3)])
     }
 
@@ -32,16 +32,16 @@ struct VerifierLiveTests {
         var scenario = scenario
         var moves = scenario.waves[3].moves
         scenario["web-1"].id.name = "web-x7k2"
-        let old = scenario.verifier.refutation(of: ["w-1"], rounds: 1, placements: moves, wave: 4)
+        let old = scenario.verifier.liveViolations(of: ["w-1"], rounds: 1, placements: moves, wave: 4)
         #expect(old.contains(.move(shop("web-x7k2"), .missing(node: "w-1"), wave: 4)))
         moves[0].pod.name = "web-x7k2"
-        #expect(scenario.verifier.refutation(of: ["w-1"], rounds: 1, placements: moves) == [])
+        #expect(scenario.verifier.liveViolations(of: ["w-1"], rounds: 1, placements: moves) == [])
     }
 
     @Test func `without a witness the other rules still hold, and more rounds than needed refute nothing`() {
         var scenario = scenario
         func refutation(rounds: Int = 1) -> [PlanViolation] {
-            scenario.verifier.refutation(of: ["w-1"], rounds: rounds, placements: nil)
+            scenario.verifier.liveViolations(of: ["w-1"], rounds: rounds, placements: nil)
         }
         #expect(refutation() == [])
         #expect(refutation(rounds: .max) == [])
@@ -66,7 +66,7 @@ struct PlanViolationTextTests {
             overspent("shop/web", 2, of: 1, wave: 4),
             "wave 4: budget shop/web allows 1 at once, the wave evicts 2 in 1 round"
         ),
-        (.node("w-3", .foreignCordon(by: nil), wave: 6), "wave 6: node w-3 was cordoned by somebody else"),
+        (.node("w-3", .externalCordon(by: nil), wave: 6), "wave 6: node w-3 was cordoned by somebody else"),
         (
             toW4(.taint(Taint(key: "gpu", effect: .noSchedule))),
             "wave 1: pod shop/web-1 cannot go to node w-4, whose taint gpu=:NoSchedule it does not tolerate"
@@ -81,7 +81,7 @@ struct PlanViolationTextTests {
             "wave 1: pod shop/web-1 cannot go to node w-4, its anti-affinity keeps it from pod shop/db-1 in zone=b"
         ),
         (
-            toW4(.foreignAntiAffinity(of: db, in: zone)),
+            toW4(.existingAntiAffinity(of: db, in: zone)),
             "wave 1: pod shop/web-1 cannot go to node w-4, the anti-affinity of pod shop/db-1 keeps it out of zone=b"
         ),
         (
@@ -115,7 +115,7 @@ struct PlanViolationTextTests {
             "wave 1: control-plane node cp-1 leads, and comes before cp-2"
         ),
     ])
-    func `a broken claim is one clear line`(claim: PlanViolation, text: String) {
-        #expect("\(claim)" == text)
+    func `a broken claim is one clear line`(violation: PlanViolation, text: String) {
+        #expect("\(violation)" == text)
     }
 }

@@ -18,7 +18,7 @@ struct VerifierMoveTests {
             case "terminating": $0["web-1"].terminating = true
             default: $0["web-1"].node = nil
             }
-        }.gives(.move(web, .needless, wave: 1))
+        }.expecting(.move(web, .needless, wave: 1))
     }
 
     static let taint = Taint(key: "gpu", effect: .noExecute)
@@ -27,7 +27,7 @@ struct VerifierMoveTests {
         moving("a taint of another effect", ["web-1": "w-1>w-5"]) {
             $0[node: "w-5"].taints = [taint]
             $0["web-1"].tolerations = [Toleration(key: "gpu", exists: true, effect: .noSchedule)]
-        }.gives(refused("web-1", "w-5", .taint(taint))),
+        }.expecting(refused("web-1", "w-5", .taint(taint))),
         moving("a taint that is tolerated, and one that only advises", ["web-1": "w-1>w-5"]) {
             $0[node: "w-5"].taints = [taint, Taint(key: "x", effect: .preferNoSchedule)]
             $0["web-1"].tolerations = [Toleration(key: "gpu", exists: true)]
@@ -54,11 +54,11 @@ struct VerifierMoveTests {
         moving("a terminating pod holds its room", ["web-1": "w-1>w-5", "db-1": "w-5"]) {
             $0[node: "w-5"].allocatable.pods = 1
             $0["db-1"].terminating = true
-        }.gives(.room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 1)),
+        }.expecting(.capacity("w-5", .init(resource: "pods", requested: 1, free: 0), wave: 1)),
         moving("what came in an earlier wave holds its room", ["web-1": "w-1>w-5", "db-1": "w-2"]) {
             $0[node: "w-5"].allocatable.pods = 1
             $0.drain(["w-2"], ["db-1": "w-5"])
-        }.gives(.room("w-5", .init(resource: "pods", wanted: 1, free: 0), wave: 2)),
+        }.expecting(.capacity("w-5", .init(resource: "pods", requested: 1, free: 0), wave: 2)),
         PlacementCase("a terminating pod ends with its node's wave") {
             $0.add("old-1", on: "w-1") { $0.terminating = true }
             $0.add("web-1", on: "w-5")
@@ -78,8 +78,8 @@ struct VerifierMoveTests {
         for pod in ["web-1", "db-1"] { scenario.add(pod, on: "w-1") { $0.requests = half } }
         scenario.drain(["w-1"], ["web-1": "w-5", "db-1": "w-5"])
         scenario[node: "w-5"].allocatable = half + half
-        #expect(scenario.claims == [])
+        #expect(scenario.violations == [])
         scenario[node: "w-5"].allocatable -= bit
-        #expect(scenario.claims == [.room("w-5", .init(resource: resource, wanted: 64, free: 63), wave: 1)])
+        #expect(scenario.violations == [.capacity("w-5", .init(resource: resource, requested: 64, free: 63), wave: 1)])
     }
 }

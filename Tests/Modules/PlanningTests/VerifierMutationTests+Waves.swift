@@ -19,11 +19,11 @@ extension VerifierMutationTests {
         },
         one("a node twice in a wave", .node("w-3", .repeated, wave: 6)) { $0.waves[5].nodes.append("w-3") },
         one("a node not Ready", .node("w-3", .notReady, wave: 6)) { $0[node: "w-3"].ready = false },
-        one("somebody's cordon", .node("w-3", .foreignCordon(by: nil), wave: 6)) {
+        one("somebody's cordon", .node("w-3", .externalCordon(by: nil), wave: 6)) {
             $0[node: "w-3"].unschedulable = true
         },
-        one("a node that somebody else services", .node("w-3", .foreignWork(reboot), wave: 6)) {
-            $0[node: "w-3"].foreignWork = reboot
+        one("a node that somebody else services", .node("w-3", .externalMaintenance(reboot), wave: 6)) {
+            $0[node: "w-3"].externalMaintenance = reboot
         },
         one("too many nodes", .wave(.tooManyNodes(2, limit: 1), wave: 8)) { $0.policy.maxOut = .count(1) },
         one("too many nodes for a percentage", .wave(.tooManyNodes(2, limit: 1), wave: 8)) {
@@ -46,7 +46,7 @@ extension VerifierMutationTests {
         one("a canary too big", .wave(.canaryTooBig(2, limit: 1), wave: 4)) { $0.waves[3].nodes.append("w-2") },
     ]
 
-    private static let reboot = ExternalMaintenance(by: "kured", sign: "its lock")
+    private static let reboot = ExternalMaintenance(by: "kured", marker: "its lock")
     private static let noMajority = PlanViolation.controlPlane(.quorum(ready: 1, needed: 2, members: 3), wave: 1)
 
     static let controlPlane: [Mutation] = [
@@ -77,7 +77,7 @@ extension VerifierMutationTests {
         one("a member of etcd without its pod", noMajority) { scenario in
             for node in ["cp-1", "cp-3"] { scenario.builder.addStaticPod("etcd", on: node) }
         },
-        one("a member that somebody else services", noMajority) { $0[node: "cp-2"].foreignWork = reboot },
+        one("a member that somebody else services", noMajority) { $0[node: "cp-2"].externalMaintenance = reboot },
         one("a member that somebody else has cordoned", noMajority) { $0[node: "cp-2"].unschedulable = true },
         one("a majority of etcd on workers", .controlPlane(.several(["w-5", "w-6"]), wave: 8)) { scenario in
             for node in ["w-1", "w-5", "w-6"] { scenario.builder.addStaticPod("etcd", on: node) }
@@ -108,7 +108,7 @@ extension VerifierMutationTests {
 
     static let versions: [Mutation] = [
         one("another major", .skew("cp-1", .tooFar(from: v(35, 1), to: Version(major: 2, minor: 0)), wave: 1)) {
-            $0.aim(at: Version(major: 2, minor: 0))
+            $0.setUpgrade(to: Version(major: 2, minor: 0))
         },
         one("an API server that is older than the kubelet beside it", newerThanServer) {
             for name in ["cp-1", "cp-2", "cp-3"] { $0[node: name].kubeletVersion = wanted }
@@ -129,7 +129,7 @@ extension VerifierMutationTests {
             "a worker three minors behind, before 1.28",
             .skew("w-5", .tooOld(kubelet: v(24), server: v(27), limit: 2), wave: 1)
         ) {
-            $0.aim(at: v(27), from: v(26))
+            $0.setUpgrade(to: v(27), from: v(26))
             $0[node: "w-5"].kubeletVersion = v(24)
         },
         one(
@@ -150,7 +150,7 @@ extension VerifierMutationTests {
             .skew("w-3", .newerThanEmulated(target: wanted, emulated: v(35)), wave: 6)
         ) { $0.builder.emulatedVersion = v(35) },
         one("a release older than the node's", .skew("w-3", .downgrade(from: release(2), to: release(1)), wave: 6)) {
-            $0.aim(at: release(1))
+            $0.setUpgrade(to: release(1))
             $0[node: "w-3"].kubeletVersion = release(2)
         },
         every("no version", waves) { plan, index in
@@ -159,7 +159,7 @@ extension VerifierMutationTests {
         },
         every("another version", waves) { plan, index in
             plan.waves[index].version = v(36, 1)
-            return exactly(.wave(.notOnTheWay(v(36, 1), wanted: wanted), wave: index + 1))
+            return exactly(.wave(.notOnUpgradePath(v(36, 1), wanted: wanted), wave: index + 1))
         },
         every("a node left on the way", waves) { plan, index in
             plan.waves[index].version = v(35)
@@ -208,30 +208,30 @@ extension VerifierMutationTests {
 
     /// What the verifier says where a waiver of the plan counts no more, in the order of the waivers.
     private static let unwaived: [PlanViolation] = [
-        .move(shop("pin-1"), .waitsBeside(shop("pin-2")), wave: 8),
+        .move(shop("pin-1"), .waitsDuringEviction(shop("pin-2")), wave: 8),
         .move(shop("bare-1"), .bare(node: "w-5"), wave: 8),
         overspent("shop/tight", 1, of: 0, wave: 5),
     ]
 
     private static func waiver(_ name: String, _ change: @escaping @Sendable (inout Waiver) -> Void) -> Mutation {
-        every(name, Array(unwaived.indices)) { plan, place in
-            change(&plan.policy.waivers[place])
-            return exactly(unwaived[place])
+        every(name, Array(unwaived.indices)) { plan, index in
+            change(&plan.policy.waivers[index])
+            return exactly(unwaived[index])
         }
     }
 
     private static let own = shop("own-1")
-    private static let beside = PlanViolation.move(own, .waitsBeside(shop("own-2")), wave: 8)
+    private static let conflictingWait = PlanViolation.move(own, .waitsDuringEviction(shop("own-2")), wave: 8)
     private static let needless = PlanViolation.move(own, .waitsNeedlessly(couldRunOn: "w-1"), wave: 8)
 
     /// Pods that wait for their own node without a waiver.
     static let waits: [Mutation] = [
-        one("a wait while another pod of the budget is away", beside) {
+        one("a wait while another pod of the budget is away", conflictingWait) {
             $0.add("own-2", on: "w-5")
             $0.builder.budgets[2].rule = .maxUnavailable(.count(2))
             $0.waves[7].moves.append(move("own-2", "w-5", "w-2"))
         },
-        one("a wait of more pods of one node than may be away", beside) {
+        one("a wait of more pods of one node than may be away", conflictingWait) {
             $0.add("own-2", on: "w-6") { $0.nodeSelector = [hostKey: "w-6"] }
             $0.waves[7].moves.append(move("own-2", "w-6", "w-6"))
             $0.waves[7].rounds = 2
@@ -258,7 +258,7 @@ extension VerifierMutationTests {
         waiver("a waiver expired") { $0.expires = Instant(milliseconds: 0) },
         waiver("a waiver of another subject") { $0.subject += "-x" },
         waiver("a waiver of another rule") { $0.rule = .versionSkew },
-        one("a bare pod made again", .move(shop("bare-1"), .notMadeAgain(to: "w-1"), wave: 8)) {
+        one("a bare pod made again", .move(shop("bare-1"), .notRecreated(to: "w-1"), wave: 8)) {
             $0.waves[7].moves[1].to = "w-1"
         },
     ]
@@ -268,7 +268,7 @@ extension PlacementScenario {
     /// An upgrade to this version.
     ///
     /// - Parameter present: the version of every node; nil leaves them as they are.
-    mutating func aim(at version: Version, from present: Version? = nil) {
+    mutating func setUpgrade(to version: Version, from present: Version? = nil) {
         campaign.purpose = .upgrade(to: version)
         for index in waves.indices { waves[index].version = version }
         guard let present else { return }

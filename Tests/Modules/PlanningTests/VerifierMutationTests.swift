@@ -17,62 +17,62 @@ struct VerifierMutationTests {
     static let plan = AllRulesPlan().base
 
     @Test func `the plan as it is holds`() {
-        #expect(Self.plan.claims == [])
+        #expect(Self.plan.violations == [])
     }
 
     @Test(arguments: kinds) func `a plan with one claim broken is refused for that`(kind: Mutation) {
         let mutants = kind.make()
         #expect(!mutants.isEmpty)
         for (number, mutant) in mutants.enumerated() {
-            let claims = mutant.plan.claims
-            #expect(claims.contains(where: mutant.reason), "mutant \(number): \(claims)")
-            #expect(claims.allSatisfy { $0.isOneLine }, "mutant \(number): \(claims)")
+            let violations = mutant.plan.violations
+            #expect(violations.contains(where: mutant.reason), "mutant \(number): \(violations)")
+            #expect(violations.allSatisfy { $0.isOneLine }, "mutant \(number): \(violations)")
         }
     }
 
     @Test func `a kubelet may be three minors behind from 1.28 on, and newer by a patch than what is wanted`() {
         var plan = Self.plan
-        plan.aim(at: v(28), from: v(27))
+        plan.setUpgrade(to: v(28), from: v(27))
         plan[node: "w-5"].kubeletVersion = v(25)
-        #expect(plan.claims == [])
-        plan.aim(at: v(36), from: v(35))
+        #expect(plan.violations == [])
+        plan.setUpgrade(to: v(36), from: v(35))
         plan[node: "w-3"].kubeletVersion = v(36, 7)
-        #expect(plan.claims == [])
+        #expect(plan.violations == [])
     }
 
     static let kinds = [
-        lists, places, successors, matchingPods, nodes, controlPlane, versions, budgets, waits, waivers,
+        lists, targetNodes, replacementPods, matchingPods, nodes, controlPlane, versions, budgets, waits, waivers,
     ].flatMap(\.self)
 
     /// A mutant for each of the places at which `change` gives a reason.
     static func every<Place: Sendable>(
         _ name: String,
-        _ places: [Place],
+        _ positions: [Place],
         _ change: @escaping @Sendable (inout PlacementScenario, Place) -> ViolationMatcher?
     ) -> Mutation {
         Mutation(testDescription: name) {
-            places.compactMap { place in
+            positions.compactMap { position in
                 var mutant = plan
-                guard let reason = change(&mutant, place) else { return nil }
+                guard let reason = change(&mutant, position) else { return nil }
                 return (mutant, reason)
             }
         }
     }
 
     /// One mutant whose reason is one claim.
-    static func one(_ name: String, _ claim: PlanViolation, _ change: @escaping PlacementCase.Change) -> Mutation {
-        every(name, [claim]) { plan, claim in
+    static func one(_ name: String, _ violation: PlanViolation, _ change: @escaping PlacementCase.Change) -> Mutation {
+        every(name, [violation]) { plan, violation in
             change(&plan)
-            return exactly(claim)
+            return exactly(violation)
         }
     }
 
-    static func exactly(_ claim: PlanViolation) -> ViolationMatcher { { $0 == claim } }
+    static func exactly(_ violation: PlanViolation) -> ViolationMatcher { { $0 == violation } }
 
     /// A move of the plan, by the place of its wave and its own in it.
     struct IndexedMove {
         let wave: Int
-        let place: Int
+        let index: Int
         let move: PlannedMove
 
         var name: String { move.pod.name }
@@ -98,15 +98,15 @@ struct VerifierMutationTests {
         }
 
         func lacks(_ resource: String) -> ViolationMatcher {
-            { claim in
-                guard case .room(move.to, let shortage, wave + 1) = claim else { return false }
-                return shortage.resource == resource && shortage.free < shortage.wanted
+            { violation in
+                guard case .capacity(move.to, let shortage, wave + 1) = violation else { return false }
+                return shortage.resource == resource && shortage.free < shortage.requested
             }
         }
     }
 
     static let steps = plan.waves.indices.flatMap { wave in
-        plan.waves[wave].moves.enumerated().map { IndexedMove(wave: wave, place: $0.offset, move: $0.element) }
+        plan.waves[wave].moves.enumerated().map { IndexedMove(wave: wave, index: $0.offset, move: $0.element) }
     }
 
     /// The moves to other nodes.
@@ -121,11 +121,12 @@ struct VerifierMutationTests {
         by rule: String,
         where isWrong: (IndexedMove, String) -> Bool
     ) -> Mutation {
-        let ways = moves(of: app).flatMap { step in open(in: step.wave).filter { isWrong(step, $0) }.map { (step, $0) }
+        let redirects = moves(of: app).flatMap { step in
+            open(in: step.wave).filter { isWrong(step, $0) }.map { (step, $0) }
         }
-        return every(name, ways) { plan, way in
-            plan[way.0].to = way.1
-            return way.0.refused(at: way.1, by: rule)
+        return every(name, redirects) { plan, redirect in
+            plan[redirect.0].to = redirect.1
+            return redirect.0.refused(at: redirect.1, by: rule)
         }
     }
 
@@ -146,15 +147,15 @@ struct VerifierMutationTests {
 
 extension PlacementScenario {
     subscript(step: VerifierMutationTests.IndexedMove) -> PlannedMove {
-        get { waves[step.wave].moves[step.place] }
-        set { waves[step.wave].moves[step.place] = newValue }
+        get { waves[step.wave].moves[step.index] }
+        set { waves[step.wave].moves[step.index] = newValue }
     }
 }
 
 extension VerifierMutationTests {
     static let lists: [Mutation] = [
         every("a move left out", steps) { plan, step in
-            plan.waves[step.wave].moves.remove(at: step.place)
+            plan.waves[step.wave].moves.remove(at: step.index)
             return step.breaks(.missing(node: step.move.from))
         },
         every("a move twice", steps) { plan, step in
@@ -186,7 +187,7 @@ extension VerifierMutationTests {
         },
     ]
 
-    static let places: [Mutation] = [
+    static let targetNodes: [Mutation] = [
         every("to its own node without a waiver", departures) { plan, step in
             plan[step].to = step.move.from
             return { $0.waveNumber == step.wave + 1 }
@@ -214,7 +215,7 @@ extension VerifierMutationTests {
         },
         every("to a node whose taint has too high a number", departures) { plan, step in
             plan[node: step.move.to].taints = [Taint(key: "load", value: "7", effect: .noSchedule)]
-            plan[step.name].tolerations = [Toleration(key: "load", exists: false, value: "7", order: .less)]
+            plan[step.name].tolerations = [Toleration(key: "load", exists: false, value: "7", comparison: .less)]
             return step.refused(by: "taint")
         },
         every("to a node that its affinity excludes", departures) { plan, step in
@@ -245,7 +246,7 @@ extension VerifierMutationTests {
         every("a device that the node does not have", departures) { plan, step in
             plan.devices.claims = [step.move.pod: ["card": 1]]
             for node in plan.builder.nodes where node.name != step.move.to {
-                plan.devices.offers[node.name] = ["card": 1]
+                plan.devices.capacity[node.name] = ["card": 1]
             }
             return step.lacks("card")
         },
@@ -254,27 +255,27 @@ extension VerifierMutationTests {
             return step.breaks(.unproven(.devices("why")))
         },
         every("a field that nobody knows", departures) { plan, step in
-            plan[step.name].caveats = [.unknownField("novel")]
+            plan[step.name].evictionRisks = [.unknownField("novel")]
             return step.breaks(.unproven(.unknownField("novel")))
         },
     ]
 
     /// What the scheduler holds against the pods that controllers make, and not against those that run.
-    static let successors: [Mutation] = [
+    static let replacementPods: [Mutation] = [
         every("a template that asks for more than the pod", departures) { plan, step in
-            plan[step.name].renew { $0.requests.cpu = 99_000 }
+            plan[step.name].changeReplacement { $0.requests.cpu = 99_000 }
             return step.lacks("cpu")
         },
         every("a template that selects other nodes", departures) { plan, step in
-            plan[step.name].renew { $0.nodeSelector = ["x": "y"] }
+            plan[step.name].changeReplacement { $0.nodeSelector = ["x": "y"] }
             return step.refused(.nodeSelector)
         },
         every("a template with a scheduling gate", departures) { plan, step in
-            plan[step.name].renew { $0.caveats = [.gate("quota")] }
+            plan[step.name].changeReplacement { $0.evictionRisks = [.gate("quota")] }
             return step.breaks(.unproven(.gate("quota")))
         },
         every("a feature that the node does not declare", departures) { plan, step in
-            plan[step.name].renew { $0.features = ["F"] }
+            plan[step.name].changeReplacement { $0.features = ["F"] }
             return step.refused(.feature("F"))
         },
     ]
@@ -303,9 +304,9 @@ extension VerifierMutationTests {
         },
         every("a volume of another zone", moves(of: "db").flatMap { step in [1, 2, 5, 6].map { (step, "w-\($0)") } }) {
             plan,
-            way in
-            plan[way.0].to = way.1
-            return way.0.refused(at: way.1, .unreachableVolume(shop("data")))
+            redirect in
+            plan[redirect.0].to = redirect.1
+            return redirect.0.refused(at: redirect.1, .unreachableVolume(shop("data")))
         },
         every("a volume torn apart", moves(of: "db-2")) { plan, step in
             plan.builder.addNode("w-7", zone: "b", version: AllRulesPlan.wanted)

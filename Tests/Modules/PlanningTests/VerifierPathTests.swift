@@ -43,41 +43,46 @@ struct VerifierPathTests {
         path("three minors, workers once"),
         path("workers brought along in two passes") { $0.insert(["w-1", "w-2"], v(34), at: 3) },
         path("a minor left out") { $0.waves.removeSubrange(..<3) }
-            .gives(tooFar("cp-1", wave: 1), tooFar("cp-2", wave: 1), tooFar("cp-3", wave: 1), tooFar("cp-2", wave: 2))
-            .gives(tooFar("cp-3", wave: 2), tooFar("cp-3", wave: 3)),
+            .expecting(
+                tooFar("cp-1", wave: 1),
+                tooFar("cp-2", wave: 1),
+                tooFar("cp-3", wave: 1),
+                tooFar("cp-2", wave: 2)
+            )
+            .expecting(tooFar("cp-3", wave: 2), tooFar("cp-3", wave: 3)),
         path("one member a minor ahead of the last") { $0.waves.swapAt(2, 3) }
-            .gives(tooFar("cp-3", wave: 3)),
+            .expecting(tooFar("cp-3", wave: 3)),
         path("workers too early") { $0.insert(["w-1"], v(35), at: 3) }
-            .gives(.skew("w-1", .newerThanServer(target: v(35), server: v(34)), wave: 4))
-            .gives(.controlPlane(.afterWorkers("cp-1"), wave: 5), .controlPlane(.afterWorkers("cp-2"), wave: 6))
-            .gives(.controlPlane(.afterWorkers("cp-3"), wave: 7)),
+            .expecting(.skew("w-1", .newerThanServer(target: v(35), server: v(34)), wave: 4))
+            .expecting(.controlPlane(.afterWorkers("cp-1"), wave: 5), .controlPlane(.afterWorkers("cp-2"), wave: 6))
+            .expecting(.controlPlane(.afterWorkers("cp-3"), wave: 7)),
         path("workers too late") { $0[node: "w-1"].kubeletVersion = v(32) }
-            .gives(tooOld(wave: 7), tooOld(wave: 8), tooOld(wave: 9)),
+            .expecting(tooOld(wave: 7), tooOld(wave: 8), tooOld(wave: 9)),
         path("the lagging worker is brought along") {
             $0[node: "w-1"].kubeletVersion = v(32)
             $0.insert(["w-1"], v(34), at: 3)
         },
         path("the same minor twice") { for _ in 1...2 { $0.insert(["w-1"], v(34), at: 3) } }
-            .gives(.node("w-1", .repeated, wave: 5)),
+            .expecting(.node("w-1", .repeated, wave: 5)),
         path("a control-plane node after workers of its minor") { $0.waves.swapAt(8, 9) }
-            .gives(.skew("w-1", .newerThanServer(target: wanted, server: v(35)), wave: 9))
-            .gives(.skew("w-2", .newerThanServer(target: wanted, server: v(35)), wave: 9))
-            .gives(.controlPlane(.afterWorkers("cp-3"), wave: 10)),
+            .expecting(.skew("w-1", .newerThanServer(target: wanted, server: v(35)), wave: 9))
+            .expecting(.skew("w-2", .newerThanServer(target: wanted, server: v(35)), wave: 9))
+            .expecting(.controlPlane(.afterWorkers("cp-3"), wave: 10)),
         path("a patch on the way") { $0.waves[0].version = v(34, 5) }
-            .gives(.wave(.notOnTheWay(v(34, 5), wanted: wanted), wave: 1)),
+            .expecting(.wave(.notOnUpgradePath(v(34, 5), wanted: wanted), wave: 1)),
         path("past the wanted version") { $0.insert(["cp-1"], v(37), at: 10) }
-            .gives(.wave(.notOnTheWay(v(37), wanted: wanted), wave: 11))
-            .gives(.node("cp-1", .leftBehind(at: v(37), wanted: wanted), wave: 11)),
+            .expecting(.wave(.notOnUpgradePath(v(37), wanted: wanted), wave: 11))
+            .expecting(.node("cp-1", .leftBehind(at: v(37), wanted: wanted), wave: 11)),
         path("a worker left on the way") {
             $0.waves[9].nodes = ["w-1"]
             $0.insert(["w-2"], v(35), at: 10)
-        }.gives(.node("w-2", .leftBehind(at: v(35), wanted: wanted), wave: 11)),
+        }.expecting(.node("w-2", .leftBehind(at: v(35), wanted: wanted), wave: 11)),
         path("the leader last in each minor") { $0.leaders = ["cp-3"] },
         path("the leader first in one minor") {
             $0.leaders = ["cp-1"]
             $0.waves.swapAt(0, 2)
             $0.waves.swapAt(6, 8)
-        }.gives(.controlPlane(.leaderFirst("cp-1", before: "cp-2"), wave: 4)),
+        }.expecting(.controlPlane(.leaderFirst("cp-1", before: "cp-2"), wave: 4)),
         PlacementCase("a service that names a version", .wave(.needlessVersion(v(35)), wave: 1)) {
             $0.drain(["w-1"], [:], to: v(35))
         },
@@ -88,7 +93,7 @@ struct VerifierPathTests {
         let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
         for name in members { path[node: name].kubeletVersion = v(34, 1) }
         func refutation(of node: String, to version: Version?) -> [PlanViolation] {
-            path.verifier.refutation(of: [node], rounds: 1, placements: [], settled: members, version: version)
+            path.verifier.liveViolations(of: [node], rounds: 1, placements: [], settled: members, version: version)
         }
         #expect(refutation(of: "cp-1", to: v(35)) == [])
         #expect(refutation(of: "cp-1", to: v(34)) == [.node("cp-1", .repeated, wave: 1)])

@@ -8,7 +8,7 @@ import Testing
     var builder = ClusterBuilder()
 
     var policy = MaintenancePolicy(maxOut: .count(2), defaultBudget: nil)
-    var campaign = PlanRequest(purpose: .service)
+    var campaign = PlanRequest(purpose: .maintenance)
     var waves: [Wave] = []
     var moment = Instant(milliseconds: 1000)
 
@@ -31,7 +31,7 @@ import Testing
         rounds: Int = 1,
         to version: Version? = nil
     ) {
-        let moves = moves.map { move($0.key, place(of: $0.key) ?? "", $0.value) }
+        let moves = moves.map { move($0.key, currentNode(of: $0.key) ?? "", $0.value) }
         waves.append(Wave(number: waves.count + 1, rounds: rounds, nodes: nodes, moves: moves, version: version))
     }
 
@@ -52,22 +52,22 @@ import Testing
 
     mutating func renumber() { for index in waves.indices { waves[index].number = index + 1 } }
 
-    private func place(of pod: String) -> String? {
+    private func currentNode(of pod: String) -> String? {
         let last = waves.flatMap(\.moves).last { $0.pod.name == pod }
         return last?.to ?? builder.pods.first { $0.id.name == pod }?.node
     }
 
     var cluster: Cluster { builder.cluster }
 
-    var verifier: PlanVerifier { PlanVerifier(cluster: cluster, policy: policy, campaign: campaign) }
+    var verifier: PlanVerifier { PlanVerifier(cluster: cluster, policy: policy, request: campaign) }
 
     var plan: Plan { Plan(waves, campaign, policy, at: moment) }
 
-    var claims: [PlanViolation] { verifier.brokenClaims(of: plan) }
+    var violations: [PlanViolation] { verifier.violations(of: plan) }
 
     /// What the verifier says to the first wave on the live cluster.
-    var refutation: [PlanViolation] {
-        verifier.refutation(of: waves[0].nodes, rounds: waves[0].rounds, placements: waves[0].moves, at: moment)
+    var liveViolations: [PlanViolation] {
+        verifier.liveViolations(of: waves[0].nodes, rounds: waves[0].rounds, placements: waves[0].moves, at: moment)
     }
 }
 
@@ -88,17 +88,17 @@ struct PlacementCase: Sendable, CustomTestStringConvertible {
     }
 
     /// - Parameter claims: what the verifier says, after all that was named before.
-    func gives(_ claims: PlanViolation...) -> PlacementCase {
-        PlacementCase(testDescription, expected + claims, build: build)
+    func expecting(_ violations: PlanViolation...) -> PlacementCase {
+        PlacementCase(testDescription, expected + violations, build: build)
     }
 
     /// - Parameter isLive: the first wave has the same answer on the live cluster.
     func check(isLive: Bool = true) {
         var scenario = PlacementScenario()
         build(&scenario)
-        #expect(scenario.claims == expected)
+        #expect(scenario.violations == expected)
         #expect(expected.allSatisfy { $0.isOneLine })
-        if isLive { #expect(scenario.refutation == expected.filter { $0.waveNumber == 1 }) }
+        if isLive { #expect(scenario.liveViolations == expected.filter { $0.waveNumber == 1 }) }
     }
 }
 
@@ -121,8 +121,8 @@ func moving(
 ) -> PlacementCase {
     PlacementCase(name) { scenario in
         var wave = Wave(number: 1, rounds: 1, nodes: [], moves: [])
-        for (pod, way) in pods {
-            let stops = way.split(separator: ">").map(String.init)
+        for (pod, route) in pods {
+            let stops = route.split(separator: ">").map(String.init)
             scenario.add(pod, on: stops[0])
             guard stops.count > 1 else { continue }
             wave.moves.append(move(pod, stops[0], stops[1]))

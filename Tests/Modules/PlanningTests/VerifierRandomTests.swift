@@ -11,14 +11,14 @@ struct VerifierRandomTests {
         let cluster = Self.cluster(&random)
         let plan = NaivePlanner(cluster: cluster).plan()
         let recount = NaiveVerifier(cluster: cluster, maxOut: 1)
-        #expect(plan.brokenClaims(on: cluster) == [])
+        #expect(plan.violations(on: cluster) == [])
         #expect(recount.accepts(plan.waves))
         guard !plan.waves.isEmpty else { return }
         for _ in 0..<40 {
             var changed = plan
             Self.mutate(&changed.waves, &random)
-            let claims = changed.brokenClaims(on: cluster)
-            #expect(claims.isEmpty == recount.accepts(changed.waves), "\(claims) for \(changed.waves)")
+            let violations = changed.violations(on: cluster)
+            #expect(violations.isEmpty == recount.accepts(changed.waves), "\(violations) for \(changed.waves)")
         }
     }
 
@@ -30,7 +30,7 @@ struct VerifierRandomTests {
             var plan = NaivePlanner(cluster: cluster).plan()
             guard !plan.waves.isEmpty else { continue }
             Self.mutate(&plan.waves, &random)
-            verdicts.insert(plan.brokenClaims(on: cluster).isEmpty)
+            verdicts.insert(plan.violations(on: cluster).isEmpty)
         }
         #expect(verdicts == [true, false])
     }
@@ -83,11 +83,11 @@ private struct NaivePlanner {
             let wave = wave(for: node.name, after: waves, recount)
             if let wave, recount.accepts(waves + [wave]) { waves.append(wave) }
         }
-        return Plan(waves, PlanRequest(purpose: .service), MaintenancePolicy(maxOut: .count(1)))
+        return Plan(waves, PlanRequest(purpose: .maintenance), MaintenancePolicy(maxOut: .count(1)))
     }
 
     private func wave(for node: String, after waves: [Wave], _ recount: NaiveVerifier) -> Wave? {
-        var places = recount.places(after: waves)
+        var places = recount.nodeOfPod(after: waves)
         var moves: [PlannedMove] = []
         for pod in cluster.pods where places[pod.id] == node {
             let target = cluster.nodes.first { target in
@@ -108,7 +108,7 @@ private struct NaiveVerifier {
     var cluster: Cluster
     var maxOut: Int
 
-    func places(after waves: [Wave]) -> [PodID: String] {
+    func nodeOfPod(after waves: [Wave]) -> [PodID: String] {
         var places = Dictionary(uniqueKeysWithValues: cluster.pods.map { ($0.id, $0.node ?? "") })
         for move in waves.flatMap(\.moves) { places[move.pod] = move.to }
         return places
@@ -137,7 +137,7 @@ private struct NaiveVerifier {
     func accepts(_ waves: [Wave]) -> Bool {
         let nodes = waves.flatMap(\.nodes)
         guard Set(nodes).count == nodes.count, nodes.allSatisfy({ cluster.node($0) != nil }) else { return false }
-        return waves.indices.allSatisfy { accepts(waves[$0], before: places(after: Array(waves[..<$0]))) }
+        return waves.indices.allSatisfy { accepts(waves[$0], before: nodeOfPod(after: Array(waves[..<$0]))) }
     }
 
     private func accepts(_ wave: Wave, before: [PodID: String]) -> Bool {

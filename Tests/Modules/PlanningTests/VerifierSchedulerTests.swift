@@ -11,11 +11,12 @@ struct VerifierSchedulerTests {
     func `a wave is accepted just where some order of its moves passes every filter`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let scenario = RandomPlacement(&random).scenario
-        let claims = scenario.claims
+        let violations = scenario.violations
         let isOnlySpread =
-            !claims.isEmpty && claims.allSatisfy { if case .target(_, _, .spread, _) = $0 { true } else { false } }
+            !violations.isEmpty
+            && violations.allSatisfy { if case .target(_, _, .spread, _) = $0 { true } else { false } }
         let findsOrder = OneByOneScheduler(scenario).findsOrder()
-        #expect(claims.isEmpty == findsOrder || isOnlySpread, "\(claims) for \(scenario.waves[0].moves)")
+        #expect(violations.isEmpty == findsOrder || isOnlySpread, "\(violations) for \(scenario.waves[0].moves)")
     }
 
     @Test func `the random waves are of both kinds and break every rule`() {
@@ -23,9 +24,9 @@ struct VerifierSchedulerTests {
         var rules: Set<String> = []
         for seed in 0..<600 as Range<UInt64> {
             var random = SplitMix(seed: seed)
-            let claims = RandomPlacement(&random).scenario.claims
-            if claims.isEmpty { accepted += 1 }
-            for case .target(_, _, let fault, _) in claims {
+            let violations = RandomPlacement(&random).scenario.violations
+            if violations.isEmpty { accepted += 1 }
+            for case .target(_, _, let fault, _) in violations {
                 rules.insert(fault == .nodeSelector ? "nodeSelector" : fault.rule ?? "another")
             }
         }
@@ -97,7 +98,7 @@ private struct RandomPlacement {
 /// The filters of the scheduler on a cluster whose pods come one after another, in every order.
 private struct OneByOneScheduler {
     private let nodes: [String: Node]
-    private let standing: [Pod]
+    private let staying: [Pod]
     private let coming: [(pod: Pod, node: String)]
     private let drained: Set<String>
 
@@ -105,13 +106,13 @@ private struct OneByOneScheduler {
         let wave = scenario.waves[0]
         nodes = Dictionary(uniqueKeysWithValues: scenario.builder.nodes.map { ($0.name, $0) })
         drained = Set(wave.nodes)
-        standing = scenario.builder.pods.filter { pod in !wave.moves.contains { $0.pod == pod.id } }
+        staying = scenario.builder.pods.filter { pod in !wave.moves.contains { $0.pod == pod.id } }
         coming = wave.moves.compactMap { move in
             scenario.builder.pods.first { $0.id == move.pod }.map { ($0, move.to) }
         }
     }
 
-    func findsOrder() -> Bool { findsOrder(standing, Array(coming.indices)) }
+    func findsOrder() -> Bool { findsOrder(staying, Array(coming.indices)) }
 
     private func findsOrder(_ placed: [Pod], _ rest: [Int]) -> Bool {
         if rest.isEmpty { return true }
@@ -125,7 +126,7 @@ private struct OneByOneScheduler {
 
     private func passes(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
         pod.nodeSelector.allSatisfy { node.labels[$0.key] == $0.value } && passesPorts(pod, node, placed)
-            && passesRepulsion(pod, node, placed) && passesAttraction(pod, node, placed)
+            && passesAntiAffinity(pod, node, placed) && passesAffinity(pod, node, placed)
             && pod.topologySpread.allSatisfy { passes($0, pod, node, placed) }
     }
 
@@ -138,7 +139,7 @@ private struct OneByOneScheduler {
         return nodes[other.node ?? ""]?.labels[key] == value
     }
 
-    private func passesRepulsion(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
+    private func passesAntiAffinity(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
         placed.allSatisfy { other in
             !pod.podAntiAffinity.contains { $0.selects(other, namespaces: [:]) && share($0.topologyKey, other, node) }
                 && !other.podAntiAffinity.contains {
@@ -147,7 +148,7 @@ private struct OneByOneScheduler {
         }
     }
 
-    private func passesAttraction(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
+    private func passesAffinity(_ pod: Pod, _ node: Node, _ placed: [Pod]) -> Bool {
         let terms = pod.podAffinity
         if terms.isEmpty { return true }
         guard terms.allSatisfy({ node.labels[$0.topologyKey] != nil }) else { return false }

@@ -4,12 +4,12 @@ import Testing
 @testable import Planning
 
 struct VerifierSpreadTests {
-    @Test(arguments: skews + fields) func `the skew is judged in the end state`(example: PlacementCase) {
+    @Test(arguments: skews + eligibleDomainCases) func `the skew is judged in the end state`(example: PlacementCase) {
         example.check()
     }
 
-    static func skewed(_ node: String, _ place: PlanViolation.TopologyDomain) -> PlanViolation {
-        refused("web-1", node, .spread(in: place, pods: 2, least: 0, maxSkew: 1))
+    static func skewed(_ node: String, _ topologyDomain: PlanViolation.TopologyDomain) -> PlanViolation {
+        refused("web-1", node, .spread(in: topologyDomain, pods: 2, least: 0, maxSkew: 1))
     }
 
     static let b = domain(zoneKey, "b")
@@ -41,7 +41,7 @@ struct VerifierSpreadTests {
         },
         moving("nor excused", ["web-1": "w-1>w-4", "db-1": "w-3", "db-2": "w-4"]) {
             $0.spread { $0.topologySpread[0].selector = selector(app: "db") }
-        }.gives(skewed("w-4", b)),
+        }.expecting(skewed("w-4", b)),
         moving("pods at rest may be skewed", ["db-1": "w-1>w-3", "web-1": "w-3", "web-2": "w-3"]) { $0.spread() },
         moving("each rule by itself", ["web-1": "w-1>w-3", "web-2": "w-3"]) {
             $0.spread {
@@ -49,7 +49,7 @@ struct VerifierSpreadTests {
                 let byHost = evenly("web", over: hostKey)
                 $0.topologySpread.append(byHost)
             }
-        }.gives(skewed("w-3", domain(hostKey, "w-3"))),
+        }.expecting(skewed("w-3", domain(hostKey, "w-3"))),
     ]
 
     /// `web-1` leaves zone a, where `web-8` stays, for zone b, where `web-2` is; nobody is in zone c, which is `w-5`.
@@ -62,7 +62,7 @@ struct VerifierSpreadTests {
         return isLegal
             ? moving(name, pods, change: change)
             : moving(name, pods, change: change)
-                .gives(skewed("w-4", b))
+                .expecting(skewed("w-4", b))
     }
 
     /// One `web` is on each of the five nodes, spread by host.
@@ -81,17 +81,17 @@ struct VerifierSpreadTests {
         }
     }
 
-    static let fields: [PlacementCase] = [
+    static let eligibleDomainCases: [PlacementCase] = [
         moving("fewer domains than wanted", ["web-1": "w-1>w-2", "web-2": "w-2", "web-3": "w-3", "web-4": "w-5"]) {
             $0.spread { $0.topologySpread[0].minDomains = 4 }
-        }.gives(skewed("w-2", domain(zoneKey, "a"))),
+        }.expecting(skewed("w-2", domain(zoneKey, "a"))),
         moving("as many domains as wanted", ["web-1": "w-1>w-2", "web-2": "w-2", "web-3": "w-3", "web-4": "w-5"]) {
             $0.spread { $0.topologySpread[0].minDomains = 3 }
         },
         moving("the target lacks the key", ["web-1": "w-1>w-4"]) {
             $0.spread()
             $0[node: "w-4"].labels[zoneKey] = nil
-        }.gives(refused("web-1", "w-4", .spreadKey(zoneKey))),
+        }.expecting(refused("web-1", "w-4", .spreadKey(zoneKey))),
         moving("a node without one of the keys does not count", ["web-1": "w-1>w-4", "web-2": "w-3", "web-3": "w-5"]) {
             $0.spread { $0.topologySpread.append(TopologySpread(maxSkew: 9, topologyKey: "rack", selector: nil)) }
             // Zone b has `w-4` alone and nobody there: `web-2` on `w-3` is not seen.

@@ -111,11 +111,11 @@ struct VerifierHostPortTests {
         for kind in ["ReplicaSet", "DaemonSet", "Node"] {
             scenario["db-1"].owner?.kind = kind
             scenario["db-1"].isMirror = kind == "Node"
-            #expect(scenario.claims == (isBroken ? [expected] : []))
-            #expect(scenario.refutation == scenario.claims)
+            #expect(scenario.violations == (isBroken ? [expected] : []))
+            #expect(scenario.liveViolations == scenario.violations)
         }
         scenario["db-1"].phase = .succeeded
-        #expect(scenario.claims == [], "a finished pod binds nothing")
+        #expect(scenario.violations == [], "a finished pod binds nothing")
     }
 
     @Test func `two pods that come together bind no port twice either`() {
@@ -125,6 +125,6 @@ struct VerifierHostPortTests {
         moving("together", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"]) {
             for pod in ["web-1", "web-2"] { $0[pod].hostPorts = [HostPort(port: 80)] }
         }
-        .gives(taken("web-1", by: "web-2"), taken("web-2", by: "web-1")).check()
+        .expecting(taken("web-1", by: "web-2"), taken("web-2", by: "web-1")).check()
     }
 }

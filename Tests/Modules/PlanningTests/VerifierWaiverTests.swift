@@ -24,10 +24,10 @@ struct VerifierWaiverTests {
             )
         }
 
-        func claims(_ rule: Finding.Rule?, _ subject: String, expires: Int64 = 2000) -> [PlanViolation] {
+        func violations(_ rule: Finding.Rule?, _ subject: String, expires: Int64 = 2000) -> [PlanViolation] {
             var scenario = rule.map { waived($0, subject, expires: expires) } ?? PlacementScenario()
             build(&scenario)
-            return scenario.claims
+            return scenario.violations
         }
     }
 
@@ -47,30 +47,33 @@ struct VerifierWaiverTests {
         if isShared { scenario.add("backup-1", on: "w-4") { $0.claims = ["one"] } }
         scenario.builder.addBudget("web", app: "web", .maxUnavailable(.count(1)))
         scenario.drain(["w-1"], ["web-1": "w-1", "web-2": "w-3"], rounds: 2)
-        let beside = PlanViolation.move(shop("web-1"), .waitsBeside(shop("web-2")), wave: 1)
-        #expect(scenario.claims == (isShared ? [beside] : []))
+        let conflictingWait = PlanViolation.move(shop("web-1"), .waitsDuringEviction(shop("web-2")), wave: 1)
+        #expect(scenario.violations == (isShared ? [conflictingWait] : []))
     }
 
     @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(
         example: WaiverCase
     ) {
-        #expect(example.claims(nil, "").contains(example.without))
+        #expect(example.violations(nil, "").contains(example.without))
         for rule in example.rules {
             for subject in example.subjects {
-                #expect(example.claims(rule, subject) == [], "\(rule) \(subject)")
-                #expect(example.claims(rule, subject, expires: 1001) == [], "\(rule) \(subject)")
-                #expect(example.claims(rule, subject, expires: 1000).contains(example.without), "\(rule) \(subject)")
+                #expect(example.violations(rule, subject) == [], "\(rule) \(subject)")
+                #expect(example.violations(rule, subject, expires: 1001) == [], "\(rule) \(subject)")
+                #expect(
+                    example.violations(rule, subject, expires: 1000).contains(example.without),
+                    "\(rule) \(subject)"
+                )
             }
-            #expect(example.claims(rule, "shop/other").contains(example.without))
+            #expect(example.violations(rule, "shop/other").contains(example.without))
         }
         for rule in Finding.Rule.allCases where !example.rules.contains(rule) {
             for subject in example.subjects {
-                #expect(example.claims(rule, subject).contains(example.without), "\(rule) \(subject)")
+                #expect(example.violations(rule, subject).contains(example.without), "\(rule) \(subject)")
             }
         }
     }
 
-    static let limits: [Finding.Rule] = [.impossibleBudget, .spentBudget, .unhealthyPods, .uncountedBudget]
+    static let limits: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
     static let cases: [WaiverCase] = [
         WaiverCase("a budget of none", limits, ["shop/web"], overspent("shop/web", 1, of: 0)) {
@@ -97,9 +100,9 @@ struct VerifierWaiverTests {
         },
         WaiverCase(
             "a pod that waits for its own node while another of its budget leaves",
-            [.pinnedPod, .noRoom, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort],
+            [.pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort],
             ["shop/web-1"],
-            .move(web, .waitsBeside(shop("web-2")), wave: 1)
+            .move(web, .waitsDuringEviction(shop("web-2")), wave: 1)
         ) {
             $0.add("web-1", on: "w-1") { $0.nodeSelector = [hostKey: "w-1"] }
             $0.add("web-2", on: "w-2")
@@ -112,9 +115,9 @@ struct VerifierWaiverTests {
         },
         WaiverCase(
             "somebody's cordon",
-            [.foreignCordon, .foreignWork],
+            [.externalCordon, .externalMaintenance],
             ["w-1"],
-            .node("w-1", .foreignCordon(by: nil), wave: 1)
+            .node("w-1", .externalCordon(by: nil), wave: 1)
         ) {
             $0[node: "w-1"].unschedulable = true
             $0.drain(["w-1"], [:])
@@ -159,23 +162,23 @@ struct VerifierWaivedMoveTests {
             $0.builder.budgets[0].rule = .maxUnavailable(.count(0))
         },
         moving("no more than one at a time", ["web-1": "w-1>w-3", "web-2": "w-2>w-3"]) {
-            $0.policy.waivers = [Waiver(.spentBudget, "shop/web")]
+            $0.policy.waivers = [Waiver(.exhaustedBudget, "shop/web")]
             $0.builder.addBudget("web", app: "web", .maxUnavailable(.count(0)))
-        }.gives(overspent("shop/web", 2, of: 1)),
+        }.expecting(overspent("shop/web", 2, of: 1)),
         moving("a pod that no run can move", ["web-1": "w-1>w-3"]) {
             $0.policy.waivers = ["shop/web-1", "w-1"].map { Waiver(.evictionForbidden, $0) }
-            $0["web-1"].caveats = [caveat]
-        }.gives(.move(web, .unproven(caveat), wave: 1)),
+            $0["web-1"].evictionRisks = [caveat]
+        }.expecting(.move(web, .unproven(caveat), wave: 1)),
         moving("nobody waits for a node that is replaced", ["web-1": "w-1>w-1"]) {
             $0.policy.waivers = [Waiver(.pinnedPod, "shop/web-1")]
             $0.campaign.purpose = .replace(node: "w-1", with: nil)
-        }.gives(refused("web-1", "w-1", .inWave)),
+        }.expecting(refused("web-1", "w-1", .inWave)),
         moving("a pod that waits holds its node's room after the wave", ["big-1": "w-1>w-1", "web-1": "w-5"]) {
-            $0.policy.waivers = [Waiver(.noRoom, "shop/big-1")]
+            $0.policy.waivers = [Waiver(.noCapacity, "shop/big-1")]
             $0[node: "w-1"].allocatable.cpu = 1000
             ($0["big-1"].requests.cpu, $0["web-1"].requests.cpu) = (800, 300)
             $0.drain(["w-5"], ["web-1": "w-1"])
-        }.gives(.room("w-1", .init(resource: "cpu", wanted: 300, free: 200), wave: 2)),
+        }.expecting(.capacity("w-1", .init(resource: "cpu", requested: 300, free: 200), wave: 2)),
         moving(
             "a pod that waits is nobody's fellow, but keeps those away whom it repels",
             ["db-1": "w-1>w-1", "web-1": "w-1>w-2", "api-1": "w-3>w-2"]
@@ -184,8 +187,8 @@ struct VerifierWaivedMoveTests {
             $0["db-1"].podAntiAffinity = [term("api")]
             $0["web-1"].podAffinity = [term("db")]
         }
-        .gives(refused("api-1", "w-2", .foreignAntiAffinity(of: shop("db-1"), in: domain(zoneKey, "a"))))
-        .gives(refused("web-1", "w-2", .affinity(in: domain(zoneKey, "a")))),
+        .expecting(refused("api-1", "w-2", .existingAntiAffinity(of: shop("db-1"), in: domain(zoneKey, "a"))))
+        .expecting(refused("web-1", "w-2", .affinity(in: domain(zoneKey, "a")))),
     ]
 
     @Test func `a bare pod that has ended holds nothing`() {
@@ -199,9 +202,11 @@ struct VerifierWaivedMoveTests {
         scenario.add("web-1", on: "w-5") { $0.requests.cpu = 1000 }
         scenario.drain(["w-1"], ["bare-1": "w-1"])
         scenario.drain(["w-5"], ["web-1": "w-1"])
-        #expect(scenario.claims == [])
+        #expect(scenario.violations == [])
         scenario.waves.removeFirst()
-        #expect(scenario.claims.contains(.room("w-1", .init(resource: "cpu", wanted: 1000, free: 0), wave: 2)))
+        #expect(
+            scenario.violations.contains(.capacity("w-1", .init(resource: "cpu", requested: 1000, free: 0), wave: 2))
+        )
     }
 
     @Test func `a pod that waits is not counted where others are spread`() {
@@ -210,7 +215,7 @@ struct VerifierWaivedMoveTests {
             scenario.add(pod, on: node) { $0.topologySpread = [evenly("web", over: zoneKey)] }
         }
         scenario.drain(["w-1", "w-3"], ["web-1": "w-1", "web-2": "w-4"])
-        #expect(scenario.claims == [])
+        #expect(scenario.violations == [])
         scenario.waves[0].moves[1].to = "w-2"
         let late = PlanViolation.DestinationNodeViolation.spread(
             in: domain(zoneKey, "a"),
@@ -218,7 +223,7 @@ struct VerifierWaivedMoveTests {
             least: 0,
             maxSkew: 1
         )
-        #expect(scenario.claims == [refused("web-1", "w-1", late)], "it could not come back")
+        #expect(scenario.violations == [refused("web-1", "w-1", late)], "it could not come back")
         scenario.waves[0].moves[1].to = "w-5"
         let fault = PlanViolation.DestinationNodeViolation.spread(
             in: domain(zoneKey, "c"),
@@ -226,7 +231,7 @@ struct VerifierWaivedMoveTests {
             least: 0,
             maxSkew: 1
         )
-        #expect(scenario.claims == [refused("web-2", "w-5", fault)])
+        #expect(scenario.violations == [refused("web-2", "w-5", fault)])
     }
 
     @Test func `the moment of a check decides, and without one no waiver counts`() {
@@ -235,13 +240,13 @@ struct VerifierWaivedMoveTests {
         scenario.drain(["w-1"], [:])
         let verifier = scenario.verifier
         let refused = [PlanViolation.node("w-1", .notReady, wave: 1)]
-        #expect(verifier.brokenClaims(of: scenario.plan) == [])
-        #expect(verifier.brokenClaims(of: scenario.plan, at: Instant(milliseconds: 2000)) == refused)
+        #expect(verifier.violations(of: scenario.plan) == [])
+        #expect(verifier.violations(of: scenario.plan, at: Instant(milliseconds: 2000)) == refused)
         let wave = scenario.waves[0]
-        #expect(verifier.brokenClaims(of: wave, settled: []) == refused)
-        #expect(verifier.brokenClaims(of: wave, settled: [], at: Instant(milliseconds: 1)) == [])
-        #expect(verifier.refutation(of: ["w-1"], rounds: 1, placements: []) == refused)
-        #expect(verifier.refutation(of: ["w-1"], rounds: 1, placements: nil, at: Instant(milliseconds: 1999)) == [])
+        #expect(verifier.violations(of: wave, settled: []) == refused)
+        #expect(verifier.violations(of: wave, settled: [], at: Instant(milliseconds: 1)) == [])
+        #expect(verifier.liveViolations(of: ["w-1"], rounds: 1, placements: []) == refused)
+        #expect(verifier.liveViolations(of: ["w-1"], rounds: 1, placements: nil, at: Instant(milliseconds: 1999)) == [])
     }
 }
 

@@ -39,7 +39,7 @@ import Testing
 
     @Test func `the policy's own limits and the skew cannot be waived`() {
         let never: [Finding.Rule] = [
-            .versionSkew, .controlPlaneFirst, .missingNode, .missingKind, .oddObject, .alreadyThere,
+            .versionSkew, .controlPlaneFirst, .missingNode, .missingKind, .inconsistentObject, .alreadyAtVersion,
             .budgetDeadlock,
         ]
         #expect(never.allSatisfy { !$0.isWaivable })

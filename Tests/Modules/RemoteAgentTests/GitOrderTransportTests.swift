@@ -28,12 +28,12 @@ struct GitOrderTransportTests {
     }
 
     @Test func `a repository that is too big is not fetched to its end, and leaves nothing behind`() async throws {
-        try await Self.with("echo order > 1.order; head -c 3000000 /dev/urandom > big") { folder, courier in
-            var courier = courier
-            courier.largest = 1 << 20
-            await #expect(throws: (any Error).self) { try await courier.orders() }
+        try await Self.with("echo order > 1.order; head -c 3000000 /dev/urandom > big") { folder, transport in
+            var transport = transport
+            transport.maxFileBytes = 1 << 20
+            await #expect(throws: (any Error).self) { try await transport.orders() }
             try FileManager.default.removeItem(atPath: "\(folder)/box")
-            await #expect(throws: (any Error).self) { try await courier.orders() }
+            await #expect(throws: (any Error).self) { try await transport.orders() }
             let left = try FileManager.default.subpathsOfDirectory(atPath: "\(folder)/own")
             #expect(!left.contains { $0.contains("tmp_") }, "\(left)")
         }
@@ -41,8 +41,8 @@ struct GitOrderTransportTests {
 
     @Test func `locks of a Git that was killed hold nobody up`() async throws {
         let locks = "mkdir -p ../own/refs/heads; touch ../own/config.lock ../own/refs/heads/orders.lock"
-        try await Self.with("echo order > 1.order; \(locks)") { _, courier async throws in
-            #expect(try await courier.orders().map(\.name) == ["1.order"])
+        try await Self.with("echo order > 1.order; \(locks)") { _, transport async throws in
+            #expect(try await transport.orders().map(\.name) == ["1.order"])
         }
     }
 
@@ -82,8 +82,8 @@ struct GitOrderTransportTests {
             ) { socat in
                 for try await line in socat.standardError.strings() where line.contains("listening on") { break }
                 let url = "http://\(written)@127.0.0.1:\(port)/box.git"
-                let courier = GitOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
-                #expect(try await courier.orders().isEmpty)
+                let transport = GitOrderTransport(url: url, branch: "orders", reports: nil, folder: "\(folder)/own")
+                #expect(try await transport.orders().isEmpty)
                 try socat.send(signal: .terminate)
             }
             let seen = try String(contentsOfFile: "\(folder)/seen", encoding: .utf8)

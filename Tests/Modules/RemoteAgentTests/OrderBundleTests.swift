@@ -21,7 +21,7 @@ struct OrderBundleTests {
             let (bundle, files) = try Self.bundle(in: folder)
             #expect(try bundle.orderText() == Data("order".utf8))
             try bundle.unpack(files.map { ($0, "\(folder)/out/\($0.path)") })
-            #expect(files.allSatisfy { $0.lies(at: "\(folder)/out/\($0.path)") })
+            #expect(files.allSatisfy { $0.matchesFile(at: "\(folder)/out/\($0.path)") })
         }
     }
 
@@ -29,14 +29,14 @@ struct OrderBundleTests {
         try await inFolder { folder in
             let (bundle, files) = try Self.bundle(in: folder)
             let whole = try Data(contentsOf: URL(fileURLWithPath: bundle.path))
-            for place in stride(from: 0, to: whole.count, by: 7) {
+            for offset in stride(from: 0, to: whole.count, by: 7) {
                 var changed = whole
-                changed[place] ^= 0x40
-                for data in [changed, whole[..<place]] {
+                changed[offset] ^= 0x40
+                for data in [changed, whole[..<offset]] {
                     try data.write(to: URL(fileURLWithPath: bundle.path))
                     try? bundle.unpack(files.map { ($0, "\(folder)/out/\($0.path)") })
                     for file in files where FileManager.default.fileExists(atPath: "\(folder)/out/\(file.path)") {
-                        #expect(file.lies(at: "\(folder)/out/\(file.path)"), "\(place)")
+                        #expect(file.matchesFile(at: "\(folder)/out/\(file.path)"), "\(offset)")
                     }
                     try? FileManager.default.removeItem(atPath: "\(folder)/out")
                 }
@@ -47,13 +47,13 @@ struct OrderBundleTests {
     @Test func `an order names no file outside of its folder`() throws {
         let digest = String(repeating: "a", count: 64)
         let good = ["/srv/packages.tar", "tools/a..b"].map { AgentOrderAttachment(path: $0, sha256: digest, bytes: 1) }
-        #expect(good.allSatisfy { $0.isSane })
+        #expect(good.allSatisfy { $0.isValid })
         let odd = [
             AgentOrderAttachment(path: "../../etc/passwd", sha256: digest, bytes: 1),
             AgentOrderAttachment(path: "", sha256: digest, bytes: 1),
             AgentOrderAttachment(path: "a", sha256: "../a", bytes: 1),
             AgentOrderAttachment(path: "a", sha256: digest, bytes: -1),
         ]
-        #expect(!odd.contains { $0.isSane })
+        #expect(!odd.contains { $0.isValid })
     }
 }

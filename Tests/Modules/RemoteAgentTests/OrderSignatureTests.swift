@@ -20,10 +20,10 @@ struct OrderSignatureTests {
         "two names for one key": ("kim,lee KIM\n", false),
     ]
 
-    private static func keygen(_ words: String...) async throws -> String {
+    private static func keygen(_ arguments: String...) async throws -> String {
         let made = try await Subprocess.run(
             .name("ssh-keygen"),
-            arguments: Arguments(words),
+            arguments: Arguments(arguments),
             output: .string(limit: 4096)
         )
         try #require(made.terminationStatus.isSuccess)
@@ -32,9 +32,11 @@ struct OrderSignatureTests {
 
     @Test func `people who sign by one pattern are told why they count as one`() {
         #expect(
-            AgentOrderSignatures.doubt(about: ["*@vendor.example"]).contains("*@vendor.example counts as one person")
+            AgentOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).contains(
+                "*@vendor.example counts as one person"
+            )
         )
-        #expect(AgentOrderSignatures.doubt(about: ["kim@vendor.example"]).isEmpty)
+        #expect(AgentOrderSignatures.patternSignerHint(about: ["kim@vendor.example"]).isEmpty)
     }
 
     @Test func `a signature counts here if it counts for ssh-keygen`() async throws {
@@ -59,7 +61,7 @@ struct OrderSignatureTests {
             )
             // People see whose key it was, by the name that ssh-keygen gives it.
             let fingerprint = try await Self.keygen("-l", "-f", "\(folder)/kim.pub").split(separator: " ")[1]
-            #expect(AgentOrderSignatures.strangers(of: changed).contains(fingerprint))
+            #expect(AgentOrderSignatures.unknownSignersHint(of: changed).contains(fingerprint))
 
             let file = "\(folder)/signers"
             for (name, allowed) in Self.files {

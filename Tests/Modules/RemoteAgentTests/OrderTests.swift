@@ -13,11 +13,11 @@ struct OrderTests {
     }
 
     private static func site(_ now: Instant = now, last: Int = 4, latest: Instant = now) -> Order.ValidationContext {
-        Order.ValidationContext(lastSerial: last, cluster: "c1", now: now, latest: latest)
+        Order.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
     }
 
     @Test func `an order is followed once, in its time, and on its own cluster`() throws {
-        try Self.order().check(Self.site())
+        try Self.order().validate(Self.site())
         let refused: [(Order, Order.ValidationContext, String)] = [
             (Self.order(serial: 4), Self.site(), "was used already"),
             (Self.order(serial: 3), Self.site(), "was used already"),
@@ -27,7 +27,7 @@ struct OrderTests {
             (Self.order(), Self.site(latest: Self.now + .seconds(3600)), "set it right"),
         ]
         for (order, site, reason) in refused {
-            let refusal = #expect(throws: AgentOrderRejectedError.self) { try order.check(site) }
+            let refusal = #expect(throws: AgentOrderRejectedError.self) { try order.validate(site) }
             #expect(refusal?.description.contains(reason) == true, "\(reason): \(refusal?.description ?? "")")
         }
     }
@@ -37,9 +37,9 @@ struct OrderTests {
         action: Order.Action
     ) throws {
         var order = Order(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
-        try order.check(Self.site(latest: Self.now + .seconds(3600)))
+        try order.validate(Self.site(latest: Self.now + .seconds(3600)))
         order.cluster = "c2"
-        #expect(throws: AgentOrderRejectedError.self) { try order.check(Self.site()) }
+        #expect(throws: AgentOrderRejectedError.self) { try order.validate(Self.site()) }
     }
 
     private static func signed(_ serial: Int, _ action: Order.Action) throws -> (Order, SignedDocument) {
@@ -50,18 +50,18 @@ struct OrderTests {
     @Test func `an order that only stops is followed once, and never against newer work`() throws {
         var record = try AgentState.read(from: "/nowhere/agent.json")
         for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
-            record.take(order, text)
+            record.markAccepted(order, text)
         }
         func awaited(_ action: Order.Action, standing: Int? = 3) throws -> [Int] {
             try (1...8).filter { serial in
                 let (order, text) = try Self.signed(serial, action)
-                return record.awaits(stop: order, text, standing: standing)
+                return record.isPending(stop: order, text, standing: standing)
             }
         }
         #expect(try awaited(.revoke) == [3, 4, 5, 6, 7, 8] && awaited(.revoke, standing: nil) == [8])
         #expect(try awaited(.pause) == [5, 6, 7, 8])
         let (order, text) = try Self.signed(6, .pause)
-        record.take(order, text)
+        record.markAccepted(order, text)
         #expect(try awaited(.pause) == [5, 7, 8] && awaited(.abort) == [5, 6, 7, 8])
         #expect(record.serial == 7)
     }
@@ -71,32 +71,34 @@ struct OrderTests {
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: file) }
         var older = AgentState()
-        (older.serial, older.taken) = (4, text.digest)
+        (older.serial, older.lastOrderDigest) = (4, text.digest)
         try older.write(to: file.path)
         let record = try AgentState.read(from: file.path)
         let (earlier, other) = (try Self.signed(3, .pause), try Self.signed(4, .pause))
-        #expect(!record.awaits(stop: last, text, standing: nil))
-        #expect(!record.awaits(stop: earlier.0, earlier.1, standing: nil))
-        #expect(record.awaits(stop: other.0, other.1, standing: nil))
+        #expect(!record.isPending(stop: last, text, standing: nil))
+        #expect(!record.isPending(stop: earlier.0, earlier.1, standing: nil))
+        #expect(record.isPending(stop: other.0, other.1, standing: nil))
     }
 
     @Test func `a standing order says how long it holds, and with an end is refused by older agents`() throws {
         var (order, _) = try Self.signed(5, .maintain)
-        #expect(order.validity == "valid until it is revoked, if the site takes it before \(Self.end)")
+        #expect(order.validityText == "valid until it is revoked, if the site takes it before \(Self.end)")
         let until = Self.now + .seconds(30)
-        order.end(at: until)
-        #expect(order.validity == "valid until \(until), if the site takes it before \(until)")
+        order.setExpiry(at: until)
+        #expect(order.validityText == "valid until \(until), if the site takes it before \(until)")
         #expect(order.apiVersion != "evenkeel/v1")
-        try order.check(Self.site())
+        try order.validate(Self.site())
     }
 
     @Test func `signatures stand below the text, and nothing else may`() throws {
         var text = try SignedDocument(Self.order())
         for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
-        let again = try SignedDocument(file: text.file)
+        let again = try SignedDocument(fileContents: text.fileContents)
         #expect(again == text && again.signatures.count == 2)
         #expect(try again.read(Order.self) == Self.order())
-        #expect(throws: AgentOrderRejectedError.self) { try SignedDocument(file: text.file + Data("more".utf8)) }
+        #expect(throws: AgentOrderRejectedError.self) {
+            try SignedDocument(fileContents: text.fileContents + Data("more".utf8))
+        }
         #expect(throws: AgentOrderRejectedError.self) { try SignedDocument(payload: Data("{".utf8)).read(Order.self) }
     }
 }

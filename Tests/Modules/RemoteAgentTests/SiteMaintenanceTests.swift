@@ -32,7 +32,7 @@ struct SiteMaintenanceTests {
             identity: "i",
             serial: 3
         )
-        (report.standing, report.maintenance) = (3, MaintenanceStatusReport(record))
+        (report.standingOrderSerial, report.maintenance) = (3, MaintenanceStatusReport(record))
         return report
     }
 
@@ -52,7 +52,7 @@ struct SiteMaintenanceTests {
 
     private static func open(isPaused: Bool) -> SiteReport {
         var window = MaintenanceRecord.OpenWindow(closing: now)
-        (window.trouble, window.isPaused) = ("w-7", isPaused)
+        (window.problem, window.isPaused) = ("w-7", isPaused)
         return report { $0.open = ["x1": window] }
     }
 
@@ -74,13 +74,16 @@ struct SiteMaintenanceTests {
         (open(isPaused: true), "waits", "x1: its window is open, but w-7"),
         (report { $0.notices = [notice, notice] }, "needs you", "notices that no hook has taken yet: 2"),
         (changed { $0.maintenance?.failure = "w-7" }, "needs you", "its maintenance cannot start: w-7"),
-        (changed { $0.clusterTrouble = "w-7" }, "needs you", "it cannot reach its cluster: w-7"),
-        (changed { $0.certificateEnds = now + .seconds(29 * 86_400) }, "needs you", "certificate ends in 29 days"),
-        (changed { $0.certificateEnds = now + .seconds(-60) }, "needs you", "its client certificate has ended"),
-        (changed { $0.certificateEnds = now + .seconds(30 * 86_400) }, "good", "it maintains itself by order 3"),
-        (changed { $0.standingUntil = lastWeek }, "good", "its standing order 3 has ended at \(lastWeek)"),
-        (changed { $0.standingUntil = now + .seconds(1) }, "good", "by order 3 until \(now + .seconds(1))"),
-        (changed { $0.revocation = .init(standing: 1, by: 2) }, "good", "its standing order 1 was revoked by order 2"),
+        (changed { $0.clusterError = "w-7" }, "needs you", "it cannot reach its cluster: w-7"),
+        (changed { $0.certificateExpiry = now + .seconds(29 * 86_400) }, "needs you", "certificate ends in 29 days"),
+        (changed { $0.certificateExpiry = now + .seconds(-60) }, "needs you", "its client certificate has ended"),
+        (changed { $0.certificateExpiry = now + .seconds(30 * 86_400) }, "good", "it maintains itself by order 3"),
+        (changed { $0.standingOrderExpiry = lastWeek }, "good", "its standing order 3 has ended at \(lastWeek)"),
+        (changed { $0.standingOrderExpiry = now + .seconds(1) }, "good", "by order 3 until \(now + .seconds(1))"),
+        (
+            changed { $0.revocation = .init(standingOrderSerial: 1, revokeOrderSerial: 2) }, "good",
+            "its standing order 1 was revoked by order 2"
+        ),
     ]
 
     @Test(arguments: cases)
@@ -103,18 +106,18 @@ struct SiteMaintenanceTests {
     @Test func `only the reason of a trouble can take a name from the site`() throws {
         let report = Self.report([(.skipped, 0)]) { record in
             record.notices = [Self.notice]
-            record.served = ["x1": ["w-7"]]
+            record.maintainedNodes = ["x1": ["w-7"]]
         }
-        #expect(!String(decoding: try SignedDocument(report).file, as: UTF8.self).contains("w-7"))
+        #expect(!String(decoding: try SignedDocument(report).fileContents, as: UTF8.self).contains("w-7"))
     }
 
     @Test func `the failure of an entry that was revoked needs nobody`() {
         let report = Self.report([(.failed, 0)]) { $0.accountedUntil = [:] }
-        #expect(SiteStatus([report], now: Self.now)?.troubles == [])
+        #expect(SiteStatus([report], now: Self.now)?.problems == [])
     }
 
     @Test func `the days until the certificate ends count from now`() {
-        let report = Self.changed { $0.certificateEnds = Self.now + .seconds(100 * 86_400) }
+        let report = Self.changed { $0.certificateExpiry = Self.now + .seconds(100 * 86_400) }
         #expect(SiteStatus([report], now: Self.now + .seconds(60))?.certificateDaysLeft == 99)
     }
 }

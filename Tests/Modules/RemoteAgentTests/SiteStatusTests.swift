@@ -26,19 +26,19 @@ struct SiteStatusTests {
     /// One of each kind: silent, refusing, waiting, below its objective, and well.
     private static var reports: [SiteReport] {
         var refused = report("refusing", 1, ago: 300)
-        refused.refusals = [.init(order: "8.order", reason: "has expired")]
+        refused.failures = [.init(order: "8.order", reason: "has expired")]
         var waiting = report("waiting", 4)
         waiting.unsigned = [.init(order: "9.order", reason: "1 of 2 people have signed it")]
         waiting.run = .init(run: "run-2", state: "running", reason: "waits for a person", nodesDone: 1, nodesTotal: 4)
         var before = report("waiting", 3, ago: 300)
         before.run = .init(run: "run-1", state: "finished", reason: nil, nodesDone: 4, nodesTotal: 4)
         var below = report("below", 1)
-        below.service = .init(
+        below.availability = .init(
             at: now,
             availability: 0.9991,
             objectives: [
-                .init(target: 0.999, availability: 0.9999, kept: true),
-                .init(target: 0.9995, availability: 0.999, kept: false),
+                .init(target: 0.999, availability: 0.9999, isMet: true),
+                .init(target: 0.9995, availability: 0.999, isMet: false),
             ]
         )
         return [report("silent", 1, ago: 9000), refused, report("refusing", 2), before, waiting, below]
@@ -47,7 +47,7 @@ struct SiteStatusTests {
     private static let entries = SiteStatus.all(reports, now: now)
 
     @Test func `a refused order is shown until a later one is taken`() throws {
-        func troubles(_ reports: [SiteReport]) -> [String]? { SiteStatus(reports, now: Self.now)?.troubles }
+        func troubles(_ reports: [SiteReport]) -> [String]? { SiteStatus(reports, now: Self.now)?.problems }
         let refusing = Self.reports.filter { $0.site == "refusing" }
         #expect(troubles(refusing) == ["8.order: has expired"])
         #expect(troubles(refusing + [Self.report("refusing", 3, serial: 9)]) == [])
@@ -69,7 +69,7 @@ struct SiteStatusTests {
         report.run?.nodesCordoned = cordoned
         let isTrouble = state == "aborted" && cordoned > 0
         #expect(
-            SiteStatus([report], now: Self.now)?.troubles
+            SiteStatus([report], now: Self.now)?.problems
                 == (isTrouble ? ["run-1 has left 2 nodes cordoned"] : [])
         )
     }
@@ -79,7 +79,7 @@ struct SiteStatusTests {
         var report = Self.report("ecs", 1, ago: 300)
         report.notes = ["no snapshot"]
         let entry = try #require(SiteStatus([report, Self.report("ecs", 2)], now: Self.now))
-        #expect(entry.notes == ["no snapshot"] && entry.troubles.isEmpty && entry.waiting.isEmpty)
+        #expect(entry.notes == ["no snapshot"] && entry.problems.isEmpty && entry.waiting.isEmpty)
         let text = SitesTableRenderer([entry], now: Self.now).text(width: 200, color: false)
         #expect(text.contains("ecs: no snapshot") && text.contains("good") && !text.contains("needs you"), "\(text)")
         #expect(SitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
@@ -89,7 +89,7 @@ struct SiteStatusTests {
         let entry = try #require(Self.entries.first { $0.site == "waiting" })
         #expect(entry.waiting == ["9.order: 1 of 2 people have signed it", "run-2: waits for a person"])
         #expect(entry.runs.map(\.run) == ["run-2", "run-1"])
-        #expect(entry.troubles.isEmpty)
+        #expect(entry.problems.isEmpty)
     }
 
     @Test func `sites that need a person come first, in the table and on the page, in English and Korean`() throws {
@@ -126,7 +126,7 @@ struct SiteStatusTests {
 
     @Test func `the page needs nothing else, and takes no markup from a report`() throws {
         var odd = Self.report("<script>alert(1)</script>", 1)
-        odd.refusals = [.init(order: "\"><img src=x>", reason: "&")]
+        odd.failures = [.init(order: "\"><img src=x>", reason: "&")]
         let page = SitesHTMLRenderer(SiteStatus.all([odd], now: Self.now), now: Self.now).text
         #expect(!page.contains("<script") && !page.contains("<img") && !page.contains("://"))
     }

@@ -15,7 +15,7 @@ struct UserOutputFileTests {
     }
 
     @Test func `a device is written to and never replaced`() throws {
-        #expect(UserOutputFile("/dev/null").place == nil)
+        #expect(UserOutputFile("/dev/null").resolvedPath == nil)
         try UserOutputFile("/dev/null").write(Data("gone".utf8))
     }
 }

@@ -8,7 +8,7 @@ struct DrainForecastTests {
     struct EvictionReasonCase: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var allowed = 0
-        var keeper: DisruptionBudget.ManagingOperator?
+        var managingOperator: DisruptionBudget.ManagingOperator?
         var isReady = true
         var reason: String
     }
@@ -17,7 +17,10 @@ struct DrainForecastTests {
         EvictionReasonCase(testDescription: "room", allowed: 1, reason: "within budget db/pg, which allows 1 now"),
         EvictionReasonCase(
             testDescription: "an operator's budget",
-            keeper: DisruptionBudget.ManagingOperator(name: "CloudNativePG", deed: "lets another instance take over"),
+            managingOperator: DisruptionBudget.ManagingOperator(
+                name: "CloudNativePG",
+                actionText: "lets another instance take over"
+            ),
             reason: "budget db/pg belongs to CloudNativePG, which lets another instance take over"
         ),
         EvictionReasonCase(
@@ -40,7 +43,7 @@ struct DrainForecastTests {
             selector: LabelSelector(matchLabels: ["app": "pg"]),
             rule: .minAvailable(.count(1)),
             status: .init(disruptionsAllowed: example.allowed, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1),
-            keeper: example.keeper
+            managingOperator: example.managingOperator
         )
         let text = Self.text([pod], [budget], movingTo: ["w-2"])
         #expect(text.contains(example.reason), "\(text)")
@@ -48,18 +51,22 @@ struct DrainForecastTests {
     }
 
     /// - Parameter places: where the first pods go from w-1, in as many rounds.
-    private static func text(_ pods: [Pod], _ budgets: [DisruptionBudget] = [], movingTo places: [String]) -> String {
+    private static func text(
+        _ pods: [Pod],
+        _ budgets: [DisruptionBudget] = [],
+        movingTo targetNodes: [String]
+    ) -> String {
         let nodes = ["w-1", "w-2"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
-        let moves = zip(pods, places).map { PlannedMove(pod: $0.id, from: "w-1", to: $1) }
-        let plan = Plan([Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)], of: .handDrain)
+        let moves = zip(pods, targetNodes).map { PlannedMove(pod: $0.id, from: "w-1", to: $1) }
+        let plan = Plan([Wave(number: 1, rounds: moves.count, nodes: ["w-1"], moves: moves)], of: .manualDrain)
         return DrainForecast(plan, for: "w-1", in: Cluster(nodes: nodes, pods: pods, budgets: budgets)).text
     }
 
     @Test(arguments: [(["w-1", "w-1"], false), (["w-1", "w-2"], true)])
-    func `no round awaits replacements if all pods wait for the node`(places: [String], awaits: Bool) {
+    func `no round awaits replacements if all pods wait for the node`(targetNodes: [String], awaits: Bool) {
         let owner = OwnerReference(kind: "ReplicaSet", name: "web")
         let pods = [1, 2].map { Pod(id: PodID(namespace: "shop", name: "web-\($0)"), node: "w-1", owner: owner) }
-        let text = Self.text(pods, movingTo: places)
+        let text = Self.text(pods, movingTo: targetNodes)
         #expect(text.contains("2 of 2 pods would leave"), "\(text)")
         #expect(text.contains("replacements") == awaits, "\(text)")
     }

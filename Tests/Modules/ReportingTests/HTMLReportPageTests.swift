@@ -71,7 +71,7 @@ struct LargeReportPageTests {
     private static let page = HTMLReportPage.render(LargeRunFixture.report, language: .en)
 
     @Test func `every node is drawn on its way, in parts that fit a sheet each`() {
-        for service in LargeRunFixture.report.runs[0].services {
+        for service in LargeRunFixture.report.runs[0].maintenances {
             #expect(Self.page.contains("<title>\(service.node): drain"), "\(service.node)")
         }
         let heights = Self.page.matches(of: /viewBox="0 0 1000 (\d+)/).compactMap { Int($0.1) }
@@ -80,9 +80,11 @@ struct LargeReportPageTests {
     }
 
     @Test func `every workload that felt something is drawn`() {
-        let felt = LargeRunFixture.report.workloads.filter(\.figures.feltSomething)
-        #expect(felt.count == 120)
-        for workload in felt { #expect(Self.page.contains(">\(workload.workload)</text>"), "\(workload.workload)") }
+        let disrupted = LargeRunFixture.report.workloads.filter(\.figures.wasAffected)
+        #expect(disrupted.count == 120)
+        for workload in disrupted {
+            #expect(Self.page.contains(">\(workload.workload)</text>"), "\(workload.workload)")
+        }
     }
 
     @Test func `a table that is cut lists the longest`() throws {
@@ -107,7 +109,9 @@ struct ColorContrastTests {
             ("ink", "bg"), ("ink", "card"), ("soft", "bg"), ("soft", "card"), ("warn", "bg"), ("good", "goodbg"),
             ("bad", "badbg"), ("warn", "warnbg"), ("accent", "bg"), ("soft", "band"),
         ]
-        for (text, ground) in pairs { #expect(try palette.contrast(text, ground) >= 4.5, "\(text) on \(ground)") }
+        for (text, background) in pairs {
+            #expect(try palette.contrast(text, background) >= 4.5, "\(text) on \(background)")
+        }
     }
 
     @Test(arguments: palettes) func `marks can be told from their ground`(palette: ColorPalette) throws {

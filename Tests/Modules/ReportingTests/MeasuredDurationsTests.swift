@@ -29,8 +29,8 @@ struct MeasuredDurationsTests {
         let nodes = (1...5).map { node("w-\($0)", drain: 0, service: Double($0 * 100)) }
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates() == defaults)
         let measured = MeasuredDurations(nodes)
-        #expect(measured.services == 5)
-        #expect(measured.estimates().service == TimeEstimate(low: 100, high: 500))
+        #expect(measured.maintenanceCount == 5)
+        #expect(measured.estimates().maintenance == TimeEstimate(low: 100, high: 500))
         #expect(measured.estimates().round == defaults.round)
     }
 
@@ -43,26 +43,26 @@ struct MeasuredDurationsTests {
     @Test func `the slowest and the quickest tenth do not count`() {
         let nodes = (0...20).map { node("w-\($0)", drain: Double(10 + $0), service: Double(100 + $0)) }
         let estimates = MeasuredDurations(nodes).estimates()
-        #expect(estimates.service == TimeEstimate(low: 102, high: 118))
+        #expect(estimates.maintenance == TimeEstimate(low: 102, high: 118))
         #expect(estimates.round == TimeEstimate(low: 12, high: 28))
     }
 
     @Test func `a node that was measured twice has a range of its own`() {
         let nodes = [("w-1", 300.0), ("w-1", 360), ("w-2", 90)].map { node($0.0, drain: 5, service: $0.1) }
         let estimates = MeasuredDurations(nodes).estimates()
-        #expect(estimates.serviceByNode == ["w-1": TimeEstimate(low: 300, high: 360)])
-        #expect(estimates.service == defaults.service)
+        #expect(estimates.maintenanceByNode == ["w-1": TimeEstimate(low: 300, high: 360)])
+        #expect(estimates.maintenance == defaults.maintenance)
     }
 
     @Test func `all nodes tell together how much a next service may differ`() {
         let nodes = ["w-1", "w-2", "w-3"].flatMap { name in [100, 200].map { node(name, drain: 5, service: $0) } }
         let range = TimeEstimate(low: 150 * 0.5, high: 150 * 2)
-        #expect(MeasuredDurations(nodes).estimates().serviceByNode == ["w-1": range, "w-2": range, "w-3": range])
+        #expect(MeasuredDurations(nodes).estimates().maintenanceByNode == ["w-1": range, "w-2": range, "w-3": range])
     }
 
     @Test func `a node that failed, or was not serviced, measures nothing`() {
         var nodes = [node("w-1", drain: 5, service: 300), node("w-2", drain: 5, service: 0)]
         nodes[0].state = .failed
-        #expect(MeasuredDurations(nodes).services == 0)
+        #expect(MeasuredDurations(nodes).maintenanceCount == 0)
     }
 }

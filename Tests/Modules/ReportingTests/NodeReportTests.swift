@@ -4,10 +4,10 @@ import Testing
 
 struct NodeReportTests {
     @Test func `a serviced node has its parts and their sum`() throws {
-        var story = TestJournal([0.5: .admission])
-        story.service(from: 1)
-        story.add([60: .waveEnd, 61: .finished])
-        let report = story.report()
+        var journal = TestJournal([0.5: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([60: .waveEnd, 61: .finished])
+        let report = journal.report()
         let node = try #require(report.node())
         #expect(node.state == .recovered && node.times == [42, 10, 30, 2])
         #expect(node.steps.map(\.name) == ["kernel"] && node.steps.map(\.outcome) == [.done])
@@ -16,137 +16,139 @@ struct NodeReportTests {
     }
 
     @Test func `a node's time is that of its parts, and recovery comes after it`() throws {
-        var story = TestJournal([0: .admission, 1: .cordon, 2: .eviction(of: "a"), 3: .eviction(of: "a"), 11: .drain])
-        story.add([31: .step("patch"), 36: .rebooting(node: "w-1", step: 1, bootID: "b"), 96: .step("boot", 1)])
-        story.add([103: .verification, 105: .uncordon, 125: .waveEnd, 125: .finished])
-        let node = try #require(story.report().node())
+        var journal = TestJournal([0: .admission, 1: .cordon, 2: .eviction(of: "a"), 3: .eviction(of: "a"), 11: .drain])
+        journal.add([31: .step("patch"), 36: .rebooting(node: "w-1", step: 1, bootID: "b"), 96: .step("boot", 1)])
+        journal.add([103: .verification, 105: .uncordon, 125: .waveEnd, 125: .finished])
+        let node = try #require(journal.report().node())
         #expect(node.times == [104, 10, 92, 2] && node.steps.map(\.seconds) == [20, 65])
         #expect(node.reboot == 60 && node.verify == 7 && node.recovery == 20 && node.evictions == 1)
-        let parts = PeriodReport([story]).runs.first?.services.first?.spans.map(\.part)
+        let parts = PeriodReport([journal]).runs.first?.maintenances.first?.spans.map(\.part)
         #expect(parts == [.drain, .service, .reboot, .verify, .return, .recovery])
     }
 
     @Test(arguments: [
-        (0, NodePhase.waiting, [0.0, 0, 0, 0]), (1, .admitted, [0, 0, 0, 0]), (2, .draining, [98, 98, 0, 0]),
-        (3, .servicing, [98, 10, 88, 0]), (4, .servicing, [98, 10, 88, 0]), (5, .returning, [98, 10, 30, 58]),
+        (0, NodePhase.pending, [0.0, 0, 0, 0]), (1, .admitted, [0, 0, 0, 0]), (2, .draining, [98, 98, 0, 0]),
+        (3, .inMaintenance, [98, 10, 88, 0]), (4, .inMaintenance, [98, 10, 88, 0]), (5, .returning, [98, 10, 30, 58]),
         (6, .returned, [42, 10, 30, 2]),
     ]) func `what has not ended counts up to now while the run goes on`(count: Int, state: NodePhase, times: [Double]) {
-        var story = TestJournal([0.5: .admission])
-        story.service(from: 2)
-        story.events = Array(story.events.prefix(count))
-        let report = story.report(now: 100)
+        var journal = TestJournal([0.5: .admission])
+        journal.addMaintenance(from: 2)
+        journal.events = Array(journal.events.prefix(count))
+        let report = journal.report(now: 100)
         #expect(report.node()?.state == state && report.node()?.times == times)
         #expect(report.run.state == .running && report.run.endedAt == nil)
     }
 
     @Test func `after a halt nothing counts beyond it, but that the node is still out of service`() {
-        let story = TestJournal(waves: [["w-1"], ["w-2"]], [0: .admission, 10: .cordon, 20: .failure, 25: .halt])
-        let report = story.report(now: 5000)
-        #expect(report.nodes.map(\.state) == [.failed, .waiting] && report.node()?.times == [4990, 15, 0, 0])
+        let journal = TestJournal(waves: [["w-1"], ["w-2"]], [0: .admission, 10: .cordon, 20: .failure, 25: .halt])
+        let report = journal.report(now: 5000)
+        #expect(report.nodes.map(\.state) == [.failed, .pending] && report.node()?.times == [4990, 15, 0, 0])
         #expect(report.totals.failed == 1 && report.totals.duration == 25 && report.run.reason == "late")
     }
 
     /// A wave ends when nothing of it is left to do, and that is no service.
     @Test func `who was left out, failed or never began is not counted as serviced at the end of the wave`() {
-        var story = TestJournal(waves: [["w-1", "w-2", "w-3", "w-4"]], [0: .admission])
-        story.service(from: 1)
-        story.add([50: .skipped(node: "w-2", reason: "cordoned"), 51: .cordoned(node: "w-3")])
-        story.add([52: .nodeFailed(node: "w-3", phase: .servicing, reason: "exit 1"), 60: .waveEnd, 61: .finished])
-        let report = story.report()
+        var journal = TestJournal(waves: [["w-1", "w-2", "w-3", "w-4"]], [0: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([50: .skipped(node: "w-2", reason: "cordoned"), 51: .cordoned(node: "w-3")])
+        journal.add([
+            52: .nodeFailed(node: "w-3", phase: .inMaintenance, reason: "exit 1"), 60: .waveEnd, 61: .finished,
+        ])
+        let report = journal.report()
         #expect(report.nodes.map(\.state) == [.recovered, .skipped, .failed, .admitted])
         #expect(report.totals.returned == 1 && report.totals.failed == 1)
     }
 
     @Test func `a node that is taken up after a halt was out all the while`() {
-        var story = TestJournal([0: .admission, 10: .cordon, 20: .failure, 21: .halt, 100: .resumed])
-        #expect(story.report(now: 101).node()?.state == .draining)
-        story.add([110: .cordon, 120: .drain, 150: .verification, 151: .uncordon])
-        #expect(story.report().node()?.times == [141, 110, 30, 1])
+        var journal = TestJournal([0: .admission, 10: .cordon, 20: .failure, 21: .halt, 100: .resumed])
+        #expect(journal.report(now: 101).node()?.state == .draining)
+        journal.add([110: .cordon, 120: .drain, 150: .verification, 151: .uncordon])
+        #expect(journal.report().node()?.times == [141, 110, 30, 1])
     }
 
     /// The process died right after it had given the node back, and was started again the next morning.
     @Test func `time in which a node was back and nobody knew it is no time out of service`() {
-        var story = TestJournal([0: .admission, 10: .cordon, 20: .drain, 50: .verification, 30_000: .resumed])
-        story.add([30_001: .foundOpen(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
-        let node = story.report().node()
+        var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 50: .verification, 30_000: .resumed])
+        journal.add([30_001: .foundOpen(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
+        let node = journal.report().node()
         #expect(node?.times == [40, 10, 30, 0] && node?.state == .recovered && node?.recovery == 4)
     }
 
     @Test func `a node that was given back during a halt and is taken again was out twice`() {
-        var story = TestJournal([0: .admission, 10: .cordon, 20: .drain, 21: .haltAsAsked, 1000: .resumed])
-        story.add([1001: .foundOpen(node: "w-1"), 1001: .cordon, 1011: .drain, 1021: .verification, 1022: .uncordon])
-        #expect(story.report(now: 2000).node()?.times == [31, 20, 10, 1])
+        var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 21: .haltAsAsked, 1000: .resumed])
+        journal.add([1001: .foundOpen(node: "w-1"), 1001: .cordon, 1011: .drain, 1021: .verification, 1022: .uncordon])
+        #expect(journal.report(now: 2000).node()?.times == [31, 20, 10, 1])
     }
 
     @Test func `a node given back unserviced waits again, and its times add up`() {
-        var story = TestJournal([0: .admission, 10: .cordon, 15: .uncordon])
-        #expect(story.report().node()?.state == .waiting)
-        story.add([100: .admission])
-        story.service(from: 101)
-        #expect(story.report().node()?.times == [47, 15, 30, 2] && story.report().node()?.state == .returned)
+        var journal = TestJournal([0: .admission, 10: .cordon, 15: .uncordon])
+        #expect(journal.report().node()?.state == .pending)
+        journal.add([100: .admission])
+        journal.addMaintenance(from: 101)
+        #expect(journal.report().node()?.times == [47, 15, 30, 2] && journal.report().node()?.state == .returned)
     }
 
     @Test func `a failed node that is given back stays failed until the run is resumed`() {
-        var story = TestJournal([10: .cordon, 20: .failure, 30: .uncordon])
-        #expect(story.report().node()?.state == .failed)
-        story.add([40: .resumed])
-        #expect(story.report().node()?.state == .waiting && story.report().node()?.outOfService == 20)
+        var journal = TestJournal([10: .cordon, 20: .failure, 30: .uncordon])
+        #expect(journal.report().node()?.state == .failed)
+        journal.add([40: .resumed])
+        #expect(journal.report().node()?.state == .pending && journal.report().node()?.outOfService == 20)
     }
 
     @Test func `a node that a run leaves cordoned is out of service until somebody uncordons it`() {
-        var story = TestJournal([
-            10: .cordon, 20: .nodeFailed(node: "w-1", phase: .servicing, reason: "x"), 30: .aborted,
+        var journal = TestJournal([
+            10: .cordon, 20: .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "x"), 30: .aborted,
         ])
-        #expect(story.report(now: 700).node()?.outOfService == 690)
-        story.add([900: .uncordon])
-        #expect(story.report().node()?.times == [890, 20, 0, 0])
+        #expect(journal.report(now: 700).node()?.outOfService == 690)
+        journal.add([900: .uncordon])
+        #expect(journal.report().node()?.times == [890, 20, 0, 0])
     }
 
     /// At the eager pace a node is done before its wave is.
     @Test func `a node that is done stays so when its wave is admitted again after a pause`() {
-        var story = TestJournal(waves: [["w-1", "w-2"]], [0: .admission])
-        story.service(from: 1)
-        story.add([50: .recovered(node: "w-1"), 51: .interrupted, 52: .haltAsAsked, 60: .resumed, 61: .admission])
-        #expect(story.report(now: 62).nodes.map(\.state) == [.recovered, .admitted])
-        story.service("w-2", from: 70)
-        story.add([120: .waveEnd, 121: .finished])
-        let report = story.report()
+        var journal = TestJournal(waves: [["w-1", "w-2"]], [0: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([50: .recovered(node: "w-1"), 51: .interrupted, 52: .haltAsAsked, 60: .resumed, 61: .admission])
+        #expect(journal.report(now: 62).nodes.map(\.state) == [.recovered, .admitted])
+        journal.addMaintenance("w-2", from: 70)
+        journal.add([120: .waveEnd, 121: .finished])
+        let report = journal.report()
         #expect(report.nodes.map(\.state) == [.recovered, .recovered] && report.totals.returned == 2)
         #expect(report.nodes.map(\.recovery) == [7, 8])
     }
 
     @Test func `a node that comes again for a further version is out once more`() {
-        var story = TestJournal(waves: [["w-1"], ["w-1"]], [0: .admission])
-        story.service(from: 1)
-        story.add([50: .waveEnd, 51: .waveAdmitted(wave: 2, healthy: [])])
-        #expect(story.report(now: 52).nodes.map(\.state) == [.admitted])
+        var journal = TestJournal(waves: [["w-1"], ["w-1"]], [0: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([50: .waveEnd, 51: .waveAdmitted(wave: 2, healthy: [])])
+        #expect(journal.report(now: 52).nodes.map(\.state) == [.admitted])
     }
 
     @Test func `what a plan before the present one had begun recovers with its wave`() {
-        var story = TestJournal(waves: [["w-1", "w-2"], ["w-3"]], [0: .admission, 1: .interrupted, 2: .resumed])
+        var journal = TestJournal(waves: [["w-1", "w-2"], ["w-3"]], [0: .admission, 1: .interrupted, 2: .resumed])
         let rest = ["w-3", "w-2"].map { PlannedWave(rounds: 1, nodes: [$0]) }
-        story.add([3: .replanned(reason: "less room", waves: rest), 4: .admission])
-        story.service(from: 10)
-        story.add([60: .waveEnd])
-        #expect(story.report().node()?.state == .recovered && story.report().node()?.recovery == 8)
+        journal.add([3: .replanned(reason: "less room", waves: rest), 4: .admission])
+        journal.addMaintenance(from: 10)
+        journal.add([60: .waveEnd])
+        #expect(journal.report().node()?.state == .recovered && journal.report().node()?.recovery == 8)
     }
 
     @Test func `a step that was begun again shows its last outcome and all its attempts`() throws {
         let report = StepReport(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
         let failed = RunEvent.stepFinished(node: "w-1", step: 0, report: report)
         let idle = RunEvent.stepFinished(node: "w-1", step: 1, report: StepReport(name: "boot", outcome: .alreadyDone))
-        let story = TestJournal([1: failed, 2: .step("kernel"), 3: idle])
-        let steps = try #require(story.report().node()).steps
+        let journal = TestJournal([1: failed, 2: .step("kernel"), 3: idle])
+        let steps = try #require(journal.report().node()).steps
         #expect(steps.map(\.name) == ["kernel", "boot"] && steps.map(\.outcome) == [.done, .alreadyDone])
         #expect(steps.map(\.attempts) == [4, 1])
     }
 
     @Test func `the mean time out leaves nodes aside that never left`() {
-        var story = TestJournal(waves: [["w-1", "w-2"], ["w-3"]])
-        #expect(story.report().nodeMeanTimeOut == nil)
-        story.service(from: 0)
-        story.add([100: .cordoned(node: "w-2"), 120: .uncordoned(node: "w-2")])
-        #expect(story.report().nodeMeanTimeOut == 31)
+        var journal = TestJournal(waves: [["w-1", "w-2"], ["w-3"]])
+        #expect(journal.report().nodeMeanTimeOut == nil)
+        journal.addMaintenance(from: 0)
+        journal.add([100: .cordoned(node: "w-2"), 120: .uncordoned(node: "w-2")])
+        #expect(journal.report().nodeMeanTimeOut == 31)
     }
 
     @Test func `nodes stand in the plan's order with their wave`() {

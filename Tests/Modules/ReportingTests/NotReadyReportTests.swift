@@ -4,36 +4,38 @@ import Testing
 
 struct NotReadyReportTests {
     @Test func `a node that turned NotReady is in the report, and is the cause of the outage of that moment`() throws {
-        var story = TestJournal([
+        var journal = TestJournal([
             0: .admission, 20: .nodeNotReady(node: "w-9", message: "no status", inMaintenance: false),
         ])
-        story.add([31: .nodeReadyAgain(node: "w-9"), 100: .finished])
-        story.workload(.web, of: 2, [0: 2, 21: 0, 33: 2])
-        let period = try #require(story.report().nodesNotReady.first)
+        journal.add([31: .nodeReadyAgain(node: "w-9"), 100: .finished])
+        journal.workload(.web, of: 2, [0: 2, 21: 0, 33: 2])
+        let period = try #require(journal.report().nodesNotReady.first)
         #expect(period.node == "w-9" && period.seconds == 11 && period.message == "no status" && period.to != nil)
-        #expect(story.text().contains("NotReady outside their maintenance: w-9 (11 s)"))
-        #expect(story.text(width: 200).contains("w-9 was not Ready"))
+        #expect(journal.text().contains("NotReady outside their maintenance: w-9 (11 s)"))
+        #expect(journal.text(width: 200).contains("w-9 was not Ready"))
     }
 
     @Test func `a node that is still NotReady counts up to the end of the run`() {
-        let story = TestJournal([20: .nodeNotReady(node: "w-1", message: nil, inMaintenance: true), 50: .halt])
-        #expect(story.report().nodesNotReady.map(\.seconds) == [30])
-        #expect(story.text().contains("NotReady during their maintenance: w-1 (\u{2265} 30 s)"))
+        let journal = TestJournal([20: .nodeNotReady(node: "w-1", message: nil, inMaintenance: true), 50: .halt])
+        #expect(journal.report().nodesNotReady.map(\.seconds) == [30])
+        #expect(journal.text().contains("NotReady during their maintenance: w-1 (\u{2265} 30 s)"))
     }
 
     @Test func `a node on which no pod has started is named until one has`() {
-        var story = TestJournal([0: .admission, 1: .cordon, 2: .drain, 3: .probeUnavailable(node: "w-1", reason: nil)])
-        story.add([4: .verification, 5: .uncordon])
-        #expect(story.report().nodesUnproven == ["w-1"])
-        #expect(story.text().contains("not proven to run pods, as none has started there: w-1"))
-        story.add([6: .podStarted(node: "w-1", pod: nil)])
-        #expect(story.report().nodesUnproven.isEmpty)
+        var journal = TestJournal([
+            0: .admission, 1: .cordon, 2: .drain, 3: .probeUnavailable(node: "w-1", reason: nil),
+        ])
+        journal.add([4: .verification, 5: .uncordon])
+        #expect(journal.report().nodesUnproven == ["w-1"])
+        #expect(journal.text().contains("not proven to run pods, as none has started there: w-1"))
+        journal.add([6: .podStarted(node: "w-1", pod: nil)])
+        #expect(journal.report().nodesUnproven.isEmpty)
     }
 
     @Test func `a node that is cordoned again after its failure counts as failed`() {
-        var story = TestJournal([0: .admission])
-        story.service(from: 1)
-        story.add([90: .nodeFailed(node: "w-1", phase: .verifying, reason: "no pod"), 91: .cordon, 92: .halt])
-        #expect(story.report().node()?.state == .failed && story.report().totals.returned == 0)
+        var journal = TestJournal([0: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([90: .nodeFailed(node: "w-1", phase: .verifying, reason: "no pod"), 91: .cordon, 92: .halt])
+        #expect(journal.report().node()?.state == .failed && journal.report().totals.returned == 0)
     }
 }

@@ -7,21 +7,21 @@ import Testing
 /// A node is out of service from its cordon until it is uncordoned, whoever did either.
 struct OutOfServiceTimeTests {
     private let aborted = TestJournal([
-        1: .cordon, 5: .nodeFailed(node: "w-1", phase: .servicing, reason: "1"), 6: .aborted,
+        1: .cordon, 5: .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "1"), 6: .aborted,
     ])
 
     /// - Parameter open: when a watcher saw the node take pods; nil for no watcher.
-    private func node(after stories: [TestJournal], open: HealthTimeline? = nil) -> PeriodReport.Node? {
+    private func node(after journals: [TestJournal], open: HealthTimeline? = nil) -> PeriodReport.Node? {
         var watch = RecordedClusterHealth()
         if let open { (watch.spans, watch.schedulable) = ([.day], ["w-1": open]) }
-        return PeriodReport(stories, watch: watch, now: 40_000).node()
+        return PeriodReport(journals, watch: watch, now: 40_000).node()
     }
 
     @Test func `a node that an aborted run has left counts until somebody uncordons it`() {
-        var story = aborted
-        #expect(node(after: [story])?.secondsOutOfService == 39_999, "up to now")
-        story.add([66: .uncordon])
-        #expect(node(after: [story])?.secondsOutOfService == 65)
+        var journal = aborted
+        #expect(node(after: [journal])?.secondsOutOfService == 39_999, "up to now")
+        journal.add([66: .uncordon])
+        #expect(node(after: [journal])?.secondsOutOfService == 65)
     }
 
     @Test func `a watcher that sees the node open ends a cordon that nobody has written down the end of`() {
@@ -32,29 +32,29 @@ struct OutOfServiceTimeTests {
     @Test func `of a cordon that another run has found gone, only what is certain counts`() {
         var next = TestJournal()
         (next.run.id, next.run.startedAt) = ("r-2", TestJournal.at(20_000))
-        next.service(from: 20_000)
+        next.addMaintenance(from: 20_000)
         next.add([20_043: .finished])
         #expect(node(after: [aborted, next])?.secondsOutOfService == 47)
     }
 
     @Test func `a cordon by somebody else counts, and is no maintenance of Evenkeel's`() {
         let node = node(after: [], open: .steps((-9000, 1, 1), (100, 0, 1), (400, 1, 1)))
-        #expect(node?.secondsOutOfService == 300 && node?.services == 0)
+        #expect(node?.secondsOutOfService == 300 && node?.maintenanceCount == 0)
     }
 
     /// Drained within four seconds, worked on for an hour, and uncordoned.
     @Test func `a drain by hand is work, and what it takes down is planned until the node is back`() throws {
-        var story = TestJournal([
+        var journal = TestJournal([
             1: .cordon, 2: .eviction(of: "db-0"), 4: .drain, 4: .verification, 4: .retired(node: "w-1"),
         ])
-        story.add([5: .finished, 3605: .uncordon])
-        story.workload(.database, of: 1, [0: 1, 3: 0])
-        (story.run.id, story.plan.campaign) = ("drain-w-1", .handDrain)
+        journal.add([5: .finished, 3605: .uncordon])
+        journal.workload(.database, of: 1, [0: 1, 3: 0])
+        (journal.run.id, journal.plan.request) = ("drain-w-1", .manualDrain)
         let watch = RecordedClusterHealth([.database: .steps((-9000, 1, 1), (3, 0, 1), (3620, 1, 1))])
-        let report = PeriodReport([story], watch: watch, now: 40_000)
+        let report = PeriodReport([journal], watch: watch, now: 40_000)
         let node = try #require(report.node())
-        #expect(node.secondsOutOfService == 3604 && node.services == 1 && node.failed == 0)
+        #expect(node.secondsOutOfService == 3604 && node.maintenanceCount == 1 && node.failed == 0)
         #expect(report.runs.map(\.purpose) == ["drain w-1"] && report.runs.map(\.state) == [.finished])
-        #expect(report.workload(.database)?.figures.plannedAndNot == [3617, 0])
+        #expect(report.workload(.database)?.figures.plannedAndUnplannedSeconds == [3617, 0])
     }
 }

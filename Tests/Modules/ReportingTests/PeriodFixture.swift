@@ -20,21 +20,21 @@ enum PeriodFixture {
 
     /// A web server that was looked at from the run's begin on, and a Prometheus that knew the database.
     static let probes: [ProbeRecord] = {
-        var looks = ProbeResultCounts(start: TestJournal.at(0))
-        for index in 0..<2000 { looks.count(.good(.microseconds(900 + index * 3))) }
-        for _ in 0..<14 { looks.count(.failed) }
-        looks.count(.missed)
+        var results = ProbeResultCounts(start: TestJournal.at(0))
+        for index in 0..<2000 { results.count(.good(.microseconds(900 + index * 3))) }
+        for _ in 0..<14 { results.count(.failed) }
+        results.count(.missed)
         let address = "https://shop.internal/healthz"
         let web = ProbeID(workload: "shop/web", name: address, source: "http", interval: .milliseconds(500))
         let down = ProbeUpOrDownPeriod(
             start: TestJournal.at(30),
             end: TestJournal.at(37),
             isUp: false,
-            lead: .milliseconds(500)
+            sinceLastSuccess: .milliseconds(500)
         )
         let database = ProbeID(workload: "data/postgres", name: "up", source: "prometheus", interval: .seconds(15))
         return [
-            ProbeRecord(web, sources: [[.up(1, 30), down, .up(37, 400), .up(410, 1020)]], looks: looks),
+            ProbeRecord(web, sources: [[.up(1, 30), down, .up(37, 400), .up(410, 1020)]], counts: results),
             ProbeRecord(database, sources: [[.up(-3600, 7200)]]),
         ]
     }()
@@ -43,13 +43,13 @@ enum PeriodFixture {
     static let whole = report(about: .everything)
 
     static func report(about focus: ReportScope) -> PeriodReport {
-        PeriodReport([ReportGoldenTests.felt], watch: watch, about: focus, objectives: [objective])
+        PeriodReport([ReportGoldenTests.disruptiveRun], watch: watch, about: focus, objectives: [objective])
     }
 }
 
 extension PeriodReport {
     init(
-        _ stories: [TestJournal] = [],
+        _ journals: [TestJournal] = [],
         watch: RecordedClusterHealth = RecordedClusterHealth(),
         probes: [ProbeRecord] = PeriodFixture.probes,
         on period: Interval = .day,
@@ -57,7 +57,7 @@ extension PeriodReport {
         about focus: ReportScope = .everything,
         objectives: [NamedObjective] = []
     ) {
-        let runs = stories.map(\.entry)
+        let runs = journals.map(\.entry)
         self = AvailabilityHistory(
             cluster: "customer-a",
             watch: watch,
@@ -81,7 +81,7 @@ extension PeriodReport {
 
 extension PeriodReport.AvailabilityStatistics {
     /// Its seconds down.
-    var plannedAndNot: [Double] { [secondsDownPlanned, secondsDownUnplanned] }
+    var plannedAndUnplannedSeconds: [Double] { [secondsDownPlanned, secondsDownUnplanned] }
 }
 
 extension Interval {
@@ -115,15 +115,15 @@ extension RecordedClusterHealth {
 
     /// Of one that looked at these times only.
     func seen(in spans: Interval...) -> RecordedClusterHealth {
-        var watch = RecordedClusterHealth(workloads.mapValues { $0.seen(in: spans) })
-        (watch.nodes, watch.spans) = (nodes.mapValues { $0.seen(in: spans) }, spans)
+        var watch = RecordedClusterHealth(workloads.mapValues { $0.restricted(to: spans) })
+        (watch.nodes, watch.spans) = (nodes.mapValues { $0.restricted(to: spans) }, spans)
         return watch
     }
 }
 
 extension ProbeUpOrDownPeriod {
     static func up(_ start: Double, _ end: Double) -> ProbeUpOrDownPeriod {
-        ProbeUpOrDownPeriod(start: TestJournal.at(start), end: TestJournal.at(end), isUp: true, lead: .zero)
+        ProbeUpOrDownPeriod(start: TestJournal.at(start), end: TestJournal.at(end), isUp: true, sinceLastSuccess: .zero)
     }
 }
 

@@ -10,9 +10,9 @@ struct PeriodReportTests {
     @Test func `a report about one node has the node's own figures, also of a run`() throws {
         let report = PeriodFixture.report(about: .node("worker-2"))
         #expect(report.nodes.map(\.node) == ["worker-2"] && report.workloads.isEmpty && report.objectives.isEmpty)
-        #expect(report.totals.secondsDown == 30 && report.changes.services == 1)
+        #expect(report.totals.secondsDown == 30 && report.changes.maintenances == 1)
         let run = try #require(report.runs.first)
-        #expect(run.services.map(\.node) == ["worker-2"])
+        #expect(run.maintenances.map(\.node) == ["worker-2"])
         #expect(run.evictions == 0 && run.refusals == 0 && run.movesPerPod == nil)
         let first = PeriodFixture.report(about: .node("worker-1.rack-3.example.internal")).runs.first
         #expect(first?.evictions == 2 && first?.refusals == 1)
@@ -26,12 +26,20 @@ struct PeriodReportTests {
     }
 
     @Test func `a period that ends in the future ends now`() {
-        let report = PeriodReport([ReportGoldenTests.felt], watch: PeriodFixture.watch, on: .seconds(-43_200, 400_000))
+        let report = PeriodReport(
+            [ReportGoldenTests.disruptiveRun],
+            watch: PeriodFixture.watch,
+            on: .seconds(-43_200, 400_000)
+        )
         #expect(report.period.seconds == 86_400 && report.workload(.web)?.figures.secondsObserved == 79_200)
     }
 
     @Test func `a period before anything was seen has no figures`() {
-        let report = PeriodReport([ReportGoldenTests.felt], watch: PeriodFixture.watch, on: .seconds(-90_000, -80_000))
+        let report = PeriodReport(
+            [ReportGoldenTests.disruptiveRun],
+            watch: PeriodFixture.watch,
+            on: .seconds(-90_000, -80_000)
+        )
         #expect(report.workloads.isEmpty && report.nodes.isEmpty && report.runs.isEmpty)
         #expect(report.totals.availability == nil && report.totals.mttr == nil)
         #expect(report.observation.secondsUnobserved == 10_000)
@@ -100,10 +108,10 @@ struct PeriodReportTests {
     }
 
     @Test func `a budget counts from the moment on at which it was made`() {
-        var story = TestJournal([100: .finished])
-        story.workload(.web, of: 3, [0: 1])
-        story.budget(.web, over: [.web], of: 2, [50: 1, 60: 2])
-        #expect(PeriodReport([story]).workload(.web)?.figures.secondsBelowBudget == 10)
+        var journal = TestJournal([100: .finished])
+        journal.workload(.web, of: 3, [0: 1])
+        journal.budget(.web, over: [.web], of: 2, [50: 1, 60: 2])
+        #expect(PeriodReport([journal]).workload(.web)?.figures.secondsBelowBudget == 10)
     }
 
     @Test func `a workload that was never seen to recover has no time to repair, and is named`() {
@@ -122,9 +130,9 @@ struct PeriodReportTests {
         let steps = try #require(web.readiness)
         #expect(web.readinessJoined == true && steps.count < 2000 && steps.first?.healthy == 1)
         // No part without an outage among the blips, and none after them. What is drawn as down was so only at times.
-        #expect(steps.dropFirst().dropLast().allSatisfy { $0.healthy == 0 && $0.atTimes == true })
+        #expect(steps.dropFirst().dropLast().allSatisfy { $0.healthy == 0 && $0.isIntermittent == true })
         #expect(steps.last?.healthy == 1 && steps.last?.at == TestJournal.at(30_000).description)
-        #expect(steps.last?.atTimes == nil)
+        #expect(steps.last?.isIntermittent == nil)
         let page = report.page()
         #expect(page.contains("<title>At times down</title>") && !page.contains("<title>Down</title>"))
         #expect(page.contains("Pale parts have too many changes to draw"))
@@ -138,15 +146,19 @@ struct PeriodReportTests {
         (true, "1 other workload", "All other workloads stayed healthy, as far as health checks tell."),
         (false, "2 workloads", "No workload was down or below a budget."),
     ])
-    func `workloads without data are not among those that stayed healthy`(isFelt: Bool, count: String, words: String) {
+    func `workloads without data are not among those that stayed healthy`(
+        isDisrupted: Bool,
+        count: String,
+        message: String
+    ) {
         var watch = RecordedClusterHealth([
             .database: .steps((-50_000, 1, 1)).lost(at: -45_000), .web: .steps((-50_000, 3, 3)),
         ])
-        let cart: [(Double, Int, Int)] = isFelt ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
+        let cart: [(Double, Int, Int)] = isDisrupted ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
         watch.workloads[.deployment("cart")] = .steps(cart)
         let report = PeriodReport(watch: watch)
         #expect(report.table.contains("\n\(count) stayed healthy; no data of 1 workload\n"))
-        #expect(report.page().contains(words))
+        #expect(report.page().contains(message))
         #expect(report.page().contains("Workloads without data: <span translate=\"no\">1<"))
     }
 
@@ -162,16 +174,22 @@ struct ObjectiveReportTests {
     @Test func `of a promise that nobody has watched it is not said that it was kept`() throws {
         let report = PeriodReport(probes: [], on: .seconds(0, 900), now: 1000, objectives: [PeriodFixture.objective])
         let objective = try #require(report.objectives.first)
-        #expect(objective.kept == nil && objective.availability == nil)
+        #expect(objective.isMet == nil && objective.availability == nil)
     }
 
     @Test(arguments: [(0.05, nil as Bool?), (0.95, true)])
     func `a promise was kept only if most of the time was seen`(seen: Double, kept: Bool?) {
         var watch = RecordedClusterHealth([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
         watch.spans = [.seconds(0, 86_400 * seen)]
-        let promises = [PeriodFixture.objective]
-        let report = PeriodReport(watch: watch, probes: [], on: .seconds(0, 86_400), now: 86_400, objectives: promises)
-        #expect(report.objectives.map(\.kept) == [kept])
+        let objectives = [PeriodFixture.objective]
+        let report = PeriodReport(
+            watch: watch,
+            probes: [],
+            on: .seconds(0, 86_400),
+            now: 86_400,
+            objectives: objectives
+        )
+        #expect(report.objectives.map(\.isMet) == [kept])
     }
 
     @Test func `a workload allows downtime only for the time in which it was there`() throws {
@@ -181,7 +199,7 @@ struct ObjectiveReportTests {
         }
         let objective = try #require(PeriodReport(watch: watch, objectives: [PeriodFixture.objective]).objectives.first)
         let time: Double = 86_400 + 20 * 3600
-        #expect(objective.workloads.count == 21 && objective.kept == false)
+        #expect(objective.workloads.count == 21 && objective.isMet == false)
         #expect(abs(objective.counted.secondsAllowed - time * 0.0005) < 0.01)
         #expect(abs((objective.availability ?? 0) - (1 - 100 / time)) < 1e-9)
         // In the last hour only one of them was there.
@@ -195,7 +213,7 @@ struct ObjectiveReportTests {
         let hour = NamedObjective("shop", 0.999, over: 3600)
         let report = PeriodReport(watch: watch, on: .seconds(start, 43_200), objectives: [hour])
         let objective = try #require(report.objectives.first)
-        #expect(objective.from == TestJournal.at(from).description && objective.kept == kept)
+        #expect(objective.from == TestJournal.at(from).description && objective.isMet == kept)
         #expect(objective.burnRates.map(\.rate) == [0])
     }
 
@@ -205,9 +223,9 @@ struct ObjectiveReportTests {
             return ProbeRecord(id, sources: [[.up(0, 60)]])
         }
         let terms = [(0.999, 30, true), (0.99, 30, true), (0.999, 7, true), (0.999, 30, false), (0.999, 30, true)]
-        let promises = terms.map { NamedObjective("shop", $0, over: $1 * 86_400, countsPlanned: $2) }
+        let objectives = terms.map { NamedObjective("shop", $0, over: $1 * 86_400, countsPlanned: $2) }
         let text = PeriodMetricsRenderer.render(
-            PeriodReport(watch: PeriodFixture.watch, probes: probes, objectives: promises)
+            PeriodReport(watch: PeriodFixture.watch, probes: probes, objectives: objectives)
         )
         let series = text.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap {
             $0.split(separator: "} ").first
@@ -245,9 +263,9 @@ struct ReportPeriodTests {
     ])
     func `a moment may be a day, a local time or UTC`(text: String, meant: String) throws {
         let seoul = try #require(TimeZone(identifier: "Asia/Seoul"))
-        #expect(ReportPeriod.moment(text, zone: seoul)?.description == meant)
+        #expect(ReportPeriod.parseInstant(text, zone: seoul)?.description == meant)
     }
 
     @Test(arguments: ["", "yesterday", "2026-10", "2026-10-01T25:00", "2026-10-01 09:30", "2026-99-01", "2026-02-30"])
-    func `what is no moment is refused`(text: String) { #expect(ReportPeriod.moment(text, zone: .gmt) == nil) }
+    func `what is no moment is refused`(text: String) { #expect(ReportPeriod.parseInstant(text, zone: .gmt) == nil) }
 }

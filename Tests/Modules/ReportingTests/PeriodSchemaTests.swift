@@ -11,32 +11,33 @@ struct PeriodSchemaTests {
 
     @Test func `a period's JSON is what the schema says`() throws {
         #expect(
-            faults(try TestJSON(file: GoldenFile.folder().appending(path: "period.json")), schema, at: "report") == []
+            schemaErrors(try TestJSON(file: GoldenFile.folder().appending(path: "period.json")), schema, at: "report")
+                == []
         )
     }
 
     @Test func `the schema knows the control plane's probe and a crashed run`() throws {
-        var story = TestJournal()
-        story.isAtWork = false
+        var journal = TestJournal()
+        journal.isRunning = false
         let id = ProbeID(workload: "", name: "control plane", source: "api", interval: .seconds(5))
-        let report = PeriodReport([story], probes: [ProbeRecord(id, sources: [[.up(0, 60)]])], now: 60)
+        let report = PeriodReport([journal], probes: [ProbeRecord(id, sources: [[.up(0, 60)]])], now: 60)
         #expect(report.controlPlane != nil && report.runs.map(\.state) == [.crashed])
-        #expect(faults(try TestJSON(of: report), schema, at: "report") == [])
+        #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }
 
     @Test func `the schema knows the notices of steps`() throws {
-        let report = PeriodReport([StepNoticeTests.story])
+        let report = PeriodReport([StepNoticeTests.journal])
         #expect(report.runs.first?.notices?.count == 2)
-        #expect(faults(try TestJSON(of: report), schema, at: "report") == [])
+        #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }
 
     @Test func `the schema finds what is missing, unknown or of another type`() {
-        #expect(faults(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
+        #expect(schemaErrors(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
     }
 
-    private func faults(_ value: TestJSON, _ part: TestJSON, at path: String) -> [String] {
+    private func schemaErrors(_ value: TestJSON, _ part: TestJSON, at path: String) -> [String] {
         if case .string(let reference) = part["$ref"] {
-            return faults(value, schema["$defs"][String(reference.split(separator: "/").last ?? "")], at: path)
+            return schemaErrors(value, schema["$defs"][String(reference.split(separator: "/").last ?? "")], at: path)
         }
         switch value {
         case .object(let members):
@@ -45,10 +46,10 @@ struct PeriodSchemaTests {
                 + members.sorted { $0.key < $1.key }.flatMap { key, member in
                     part["properties"][key] == .null
                         ? ["\(path): unknown \(key)"]
-                        : faults(member, part["properties"][key], at: "\(path).\(key)")
+                        : schemaErrors(member, part["properties"][key], at: "\(path).\(key)")
                 }
         case .array(let elements):
-            return elements.flatMap { faults($0, part["items"], at: path + "[]") }
+            return elements.flatMap { schemaErrors($0, part["items"], at: path + "[]") }
         case .string(let text):
             let choices = part["enum"].strings
             let fits = part["type"] == .string("string") || part["const"] == value || choices.contains(text)

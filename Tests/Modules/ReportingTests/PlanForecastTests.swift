@@ -32,22 +32,22 @@ struct PlanForecastTests {
     private func forecast(_ waves: Wave...) -> PlanForecast {
         let estimates = DurationEstimates(
             round: TimeEstimate(low: 10, high: 20),
-            service: TimeEstimate(low: 100, high: 200),
+            maintenance: TimeEstimate(low: 100, high: 200),
             recovery: TimeEstimate(low: 1, high: 2),
-            serviceByNode: ["n-2": TimeEstimate(low: 300, high: 400)]
+            maintenanceByNode: ["n-2": TimeEstimate(low: 300, high: 400)]
         )
         return PlanForecast(Plan(waves), on: cluster, estimates)
     }
 
     @Test func `pods that leave one at a time take a round each, and only the last one's leaving is downtime`() {
-        let effects = forecast(wave(["n-1"], rounds: 2, limit: [.web]), wave(["n-2"], limit: [.web, solo])).effects
+        let effects = forecast(wave(["n-1"], rounds: 2, limit: [.web]), wave(["n-2"], limit: [.web, solo])).impacts
         #expect(effects[.web]?.down == none && effects[.web]?.moves == 3)
         #expect(effects[.web]?.belowDesired == TimeEstimate(low: 30, high: 60))
         #expect(effects[solo]?.down == TimeEstimate(low: 10, high: 20))
     }
 
     @Test func `pods that leave at once are down together, and one that waits for its node while that is away`() {
-        let effects = forecast(wave(["n-1", "n-2"], stay: solo)).effects
+        let effects = forecast(wave(["n-1", "n-2"], stay: solo)).impacts
         #expect(effects[.web]?.down == TimeEstimate(low: 10, high: 20))
         #expect(effects[solo]?.down == TimeEstimate(low: 310, high: 420))
     }

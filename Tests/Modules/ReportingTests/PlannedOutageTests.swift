@@ -22,24 +22,24 @@ struct PlannedOutageTests {
         for seed in 0..<UInt64(TestThoroughness.cases(300, of: 1000)) {
             var random = SplitMix(seed: seed)
             // Some node is out of service all the time.
-            var story = TestJournal([1: .cordon])
+            var journal = TestJournal([1: .cordon])
             var downtime: [WorkloadID: [Double]] = [:]
             for id in [WorkloadID.database, .web] {
-                story.workload(id, of: 1, [0: 1])
+                journal.workload(id, of: 1, [0: 1])
                 for (index, (start, length, isMoved)) in episodes(&random).enumerated() {
                     let (pod, uid) = (id == .web ? "web-5d8f7c9b4-\(index)" : "db-0", "\(id.name)-\(index)")
                     if isMoved {
                         let gone = start + Double.random(in: 0...length, using: &random)
-                        story.add([start - 0.1: .eviction(of: pod, uid: uid), gone: .end(of: pod, uid: uid)])
+                        journal.add([start - 0.1: .eviction(of: pod, uid: uid), gone: .end(of: pod, uid: uid)])
                     }
-                    story.workload(id, of: 1, [start: 0, start + length: 1])
+                    journal.workload(id, of: 1, [start: 0, start + length: 1])
                     downtime[id, default: [0, 0]][isMoved ? 0 : 1] += length
                 }
             }
-            story.events.sort { $0.at < $1.at }
-            let report = PeriodReport([story])
+            journal.events.sort { $0.at < $1.at }
+            let report = PeriodReport([journal])
             for (id, expected) in downtime {
-                let found = try #require(report.workload(id)).figures.plannedAndNot
+                let found = try #require(report.workload(id)).figures.plannedAndUnplannedSeconds
                 #expect(zip(found, expected).allSatisfy { abs($0 - $1) < 0.01 }, "seed \(seed), \(id): \(found)")
             }
         }
@@ -53,13 +53,13 @@ struct PlannedOutageTests {
         answer: RunEvent?,
         isPlanned: Bool
     ) throws {
-        var story = TestJournal([1: .cordon])
+        var journal = TestJournal([1: .cordon])
         let pod = PodID(namespace: "shop", name: "db-0")
-        story.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: TestJournal.at(10))]
-        if let answer { story.add([40: answer]) }
-        story.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
-        let workload = try #require(PeriodReport([story]).workload(.database))
-        #expect(workload.figures.plannedAndNot == (isPlanned ? [12, 7] : [0, 19]))
+        journal.evictionRequests = [EvictionRequest(node: "w-1", pod: pod, uid: "db-0", at: TestJournal.at(10))]
+        if let answer { journal.add([40: answer]) }
+        journal.workload(.database, of: 1, [0: 1, 11: 0, 23: 1, 300: 0, 307: 1])
+        let workload = try #require(PeriodReport([journal]).workload(.database))
+        #expect(workload.figures.plannedAndUnplannedSeconds == (isPlanned ? [12, 7] : [0, 19]))
         #expect(workload.outages.compactMap(\.cause?.node) == (isPlanned ? ["w-1"] : []))
     }
 
@@ -70,10 +70,10 @@ struct PlannedOutageTests {
         _ steps: (Double, Int, Int)...,
         then later: TestJournal.TimedEvents = [4: .end(of: "db-0"), 43: .uncordon, 5000: .finished]
     ) -> [Double]? {
-        var story = TestJournal([1: .cordon, 2: .eviction(of: "db-0")])
-        story.add(later)
-        let report = PeriodReport([story], watch: RecordedClusterHealth([.database: .steps(steps)]))
-        return report.workload(.database)?.figures.plannedAndNot
+        var journal = TestJournal([1: .cordon, 2: .eviction(of: "db-0")])
+        journal.add(later)
+        let report = PeriodReport([journal], watch: RecordedClusterHealth([.database: .steps(steps)]))
+        return report.workload(.database)?.figures.plannedAndUnplannedSeconds
     }
 
     @Test func `a workload that never had all its pods is moved once it has as many as before`() {
@@ -143,7 +143,7 @@ struct PlannedOutageTests {
 
     @Test func `a move of a Rollout's pod is not taken for one of the Deployment that only lends its template`() {
         let workloads = report(moving: "web-5d8f7c9b4-x2vkq", ["Rollout shop/web"]).workloads
-        #expect(workloads.first { $0.kind == "Rollout" }?.figures.plannedAndNot == [10, 0])
+        #expect(workloads.first { $0.kind == "Rollout" }?.figures.plannedAndUnplannedSeconds == [10, 0])
     }
 
     @Test(arguments: [
@@ -151,13 +151,18 @@ struct PlannedOutageTests {
     ])
     func `an outage of the API is planned only while a node of it or etcd is out`(name: String, planned: Double) {
         let pod = PodID(namespace: "kube-system", name: "\(name)-w-1")
-        var story = TestJournal([0: .measured(node: "w-1", fitness: NodeReadiness(staticPods: [pod]))])
-        story.service(from: 1)
-        story.add([50: .finished])
+        var journal = TestJournal([0: .measured(node: "w-1", fitness: NodeReadiness(staticPods: [pod]))])
+        journal.addMaintenance(from: 1)
+        journal.add([50: .finished])
         let id = ProbeID(workload: "kube-system/control-plane", name: "API", source: "api", interval: .seconds(5))
-        let down = ProbeUpOrDownPeriod(start: TestJournal.at(5), end: TestJournal.at(35), isUp: false, lead: .zero)
+        let down = ProbeUpOrDownPeriod(
+            start: TestJournal.at(5),
+            end: TestJournal.at(35),
+            isUp: false,
+            sinceLastSuccess: .zero
+        )
         let probe = ProbeRecord(id, sources: [[.up(0, 5), down, .up(35, 60)]])
-        let report = PeriodReport([story], probes: [probe], now: 60)
-        #expect(report.controlPlane?.figures.plannedAndNot == [planned, 30 - planned])
+        let report = PeriodReport([journal], probes: [probe], now: 60)
+        #expect(report.controlPlane?.figures.plannedAndUnplannedSeconds == [planned, 30 - planned])
     }
 }

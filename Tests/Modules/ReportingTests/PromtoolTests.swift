@@ -5,7 +5,7 @@ import Testing
 @testable import Reporting
 
 /// Every family of our metrics before Prometheus's own checker; with `make conformance`.
-@Suite(.enabled(if: HeadlessBrowser.isWanted, "make conformance installs Prometheus")) struct PromtoolTests {
+@Suite(.enabled(if: HeadlessBrowser.isEnabled, "make conformance installs Prometheus")) struct PromtoolTests {
     @Test func `promtool has nothing to say of the metrics`() throws {
         let process = Process()
         let (reading, writing) = (Pipe(), Pipe())

@@ -7,17 +7,17 @@ import Testing
 struct ReportGoldenTests {
     @Test func `a run that has only begun, one that goes on, and a night that nobody felt`() throws {
         try GoldenFile.expect(TestJournal().text(now: 1), is: "begun.txt")
-        var running = Self.calm
+        var running = Self.quietRun
         running.events = Array(running.events.prefix(4))
         try GoldenFile.expect(running.text(now: 33), is: "running.txt")
-        try GoldenFile.expect(Self.calm.text(), is: "calm.txt")
+        try GoldenFile.expect(Self.quietRun.text(), is: "calm.txt")
     }
 
     @Test func `a night that somebody felt, in each form`() throws {
-        try GoldenFile.expect(Self.felt.text(), is: "felt.txt")
-        try GoldenFile.expect(Self.felt.text(color: true), is: "felt-color.txt")
-        try GoldenFile.expect(Self.felt.text(width: 64), is: "felt-narrow.txt")
-        try GoldenFile.expect(json(Self.felt.report()), is: "felt.json")
+        try GoldenFile.expect(Self.disruptiveRun.text(), is: "felt.txt")
+        try GoldenFile.expect(Self.disruptiveRun.text(color: true), is: "felt-color.txt")
+        try GoldenFile.expect(Self.disruptiveRun.text(width: 64), is: "felt-narrow.txt")
+        try GoldenFile.expect(json(Self.disruptiveRun.report()), is: "felt.json")
     }
 
     @Test func `a period, in each form`() throws {
@@ -36,34 +36,34 @@ struct ReportGoldenTests {
         return String(decoding: try encoder.encode(report), as: UTF8.self) + "\n"
     }
 
-    static var calm: TestJournal {
-        var story = TestJournal(waves: [["worker-1"], ["worker-2"]], [0.2: .admission])
-        story.workload(.web, of: 3, [0: 3])
-        story.workload(.database, of: 2, [0: 2])
-        story.budget(.web, over: [.web], of: 2, [0: 3])
-        story.service("worker-1", from: 1)
-        story.add([44: .waveEnd, 44.4: .waveAdmitted(wave: 2, healthy: [])])
-        story.service("worker-2", from: 45)
-        story.add([91.6: .waveFinished(wave: 2), 91.7: .finished])
-        return story
+    static var quietRun: TestJournal {
+        var journal = TestJournal(waves: [["worker-1"], ["worker-2"]], [0.2: .admission])
+        journal.workload(.web, of: 3, [0: 3])
+        journal.workload(.database, of: 2, [0: 2])
+        journal.budget(.web, over: [.web], of: 2, [0: 3])
+        journal.addMaintenance("worker-1", from: 1)
+        journal.add([44: .waveEnd, 44.4: .waveAdmitted(wave: 2, healthy: [])])
+        journal.addMaintenance("worker-2", from: 45)
+        journal.add([91.6: .waveFinished(wave: 2), 91.7: .finished])
+        return journal
     }
 
-    static var felt: TestJournal {
+    static var disruptiveRun: TestJournal {
         let first = "worker-1.rack-3.example.internal"
-        var story = TestJournal(waves: [[first], ["worker-2", "worker-3"]], [0.2: .admission])
-        story.workload(.web, of: 3, [0: 3, 80: nil, 83: 3])
-        story.workload(.database, of: 1, [0: 1, 4: 0, 16.25: 1])
-        for name in ["mail", "cache"] { story.workload(.deployment(name, in: "team-b"), of: 2, [0: 2]) }
-        story.budget(.web, over: [.web], of: 2, [0: 3, 4: 1, 4.4: 2])
-        story.add([2: .refusal(of: "a", from: first)])
-        story.add([3: .eviction(of: "a", from: first), 3: .eviction(of: "db-0", from: first)])
-        story.service(first, from: 1)
-        story.add([44: .waveEnd, 44.4: .waveAdmitted(wave: 2, healthy: [])])
-        story.add([45: .cordoned(node: "worker-2"), 60: .drained(node: "worker-2")])
+        var journal = TestJournal(waves: [[first], ["worker-2", "worker-3"]], [0.2: .admission])
+        journal.workload(.web, of: 3, [0: 3, 80: nil, 83: 3])
+        journal.workload(.database, of: 1, [0: 1, 4: 0, 16.25: 1])
+        for name in ["mail", "cache"] { journal.workload(.deployment(name, in: "team-b"), of: 2, [0: 2]) }
+        journal.budget(.web, over: [.web], of: 2, [0: 3, 4: 1, 4.4: 2])
+        journal.add([2: .refusal(of: "a", from: first)])
+        journal.add([3: .eviction(of: "a", from: first), 3: .eviction(of: "db-0", from: first)])
+        journal.addMaintenance(first, from: 1)
+        journal.add([44: .waveEnd, 44.4: .waveAdmitted(wave: 2, healthy: [])])
+        journal.add([45: .cordoned(node: "worker-2"), 60: .drained(node: "worker-2")])
         let report = StepReport(name: "kernel", outcome: .failed, attempts: 3, failure: "exit 1")
-        story.add([190: .stepFinished(node: "worker-2", step: 0, report: report)])
-        story.add([190: .nodeFailed(node: "worker-2", phase: .servicing, reason: "step kernel failed: exit 1")])
-        story.add([191: .halted(reason: "worker-2: step kernel failed: exit 1")])
-        return story
+        journal.add([190: .stepFinished(node: "worker-2", step: 0, report: report)])
+        journal.add([190: .nodeFailed(node: "worker-2", phase: .inMaintenance, reason: "step kernel failed: exit 1")])
+        journal.add([191: .halted(reason: "worker-2: step kernel failed: exit 1")])
+        return journal
     }
 }

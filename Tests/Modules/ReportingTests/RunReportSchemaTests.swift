@@ -22,7 +22,7 @@ struct RunReportSchemaTests {
     }
 
     @Test func `the schema names exactly the keys of a notice`() throws {
-        let notices = try TestJSON(of: StepNoticeTests.story.report())["notices"]
+        let notices = try TestJSON(of: StepNoticeTests.journal.report())["notices"]
         #expect(notices != .array([]))
         #expect(Self.differences(notices, schema["properties"]["notices"], at: "notices") == [])
     }
@@ -33,7 +33,7 @@ struct RunReportSchemaTests {
     }
 
     @Test func `a report comes back from its JSON`() throws {
-        for report in [ReportGoldenTests.felt.report(), TestJournal().report()] {
+        for report in [ReportGoldenTests.disruptiveRun.report(), TestJournal().report()] {
             #expect(try JSONDecoder().decode(SingleRunReport.self, from: JSONEncoder().encode(report)) == report)
         }
         let period = PeriodFixture.whole

@@ -23,9 +23,9 @@ struct RunReportTests {
 
     @Test(arguments: endings)
     func `a run's end is that of its last stretch`(name: String, events: [RunEvent], state: SingleRunReport.Run.State) {
-        var story = TestJournal()
-        for (second, event) in events.enumerated() { story.add([Double(second + 1): event]) }
-        let report = story.report(now: 100)
+        var journal = TestJournal()
+        for (second, event) in events.enumerated() { journal.add([Double(second + 1): event]) }
+        let report = journal.report(now: 100)
         let reasons: [SingleRunReport.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
         #expect(report.run.state == state && report.run.reason == reasons[state])
         #expect(report.totals.duration == (state == .running ? 100 : Double(events.count)))
@@ -33,11 +33,11 @@ struct RunReportTests {
     }
 
     @Test func `evictions count pods and refusals count answers`() {
-        var story = TestJournal([
+        var journal = TestJournal([
             1: .refusal(of: "a"), 2: .refusal(of: "a"), 3: .eviction(of: "a"), 4: .eviction(of: "b"),
         ])
-        story.add([5: .resumed, 6: .eviction(of: "b")])
-        let report = story.report()
+        journal.add([5: .resumed, 6: .eviction(of: "b")])
+        let report = journal.report()
         #expect(report.evictions == 2 && report.totals.evictions == 2 && report.refusals == 2)
     }
 
@@ -46,13 +46,13 @@ struct RunReportTests {
     }
 
     @Test func `a run is not blamed for what was down before its first cordon`() {
-        var story = TestJournal([2: .cordon, 100: .finished])
-        story.workload(.database, of: 1, [0: 0])
-        story.workload(.web, of: 3, [0: 3, 10: 0, 14: 3])
-        let report = story.report(now: 200)
+        var journal = TestJournal([2: .cordon, 100: .finished])
+        journal.workload(.database, of: 1, [0: 0])
+        journal.workload(.web, of: 3, [0: 3, 10: 0, 14: 3])
+        let report = journal.report(now: 200)
         #expect(report.before.workloads == ["shop/db"])
         #expect(report.before.secondsDown == 100 && report.totals.secondsDown == 104)
-        let lines = story.text(now: 200, width: 120).split(separator: "\n")
+        let lines = journal.text(now: 200, width: 120).split(separator: "\n")
         #expect(lines[0].hasSuffix(" down for 4 s"), "\(lines)")
         #expect(lines.contains { $0.contains("1 workload was down before the first cordon") })
     }
@@ -61,38 +61,40 @@ struct RunReportTests {
 
     /// Of two nodes the second is skipped.
     private func skipping(because reason: SkipReason = .cordoned(by: nil)) -> TestJournal {
-        var story = TestJournal(waves: [["w-1"], ["w-2"]], [0.2: .admission])
-        story.service(from: 1)
-        story.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
-        return story
+        var journal = TestJournal(waves: [["w-1"], ["w-2"]], [0.2: .admission])
+        journal.addMaintenance(from: 1)
+        journal.add([44: .waveEnd, 45: .skipped(node: "w-2", because: reason), 46: .finished])
+        return journal
     }
 
     @Test func `a report names the nodes that the plan left out, and those that the run skipped`() {
-        var story = skipping()
-        story.plan.findings = [Finding(rule: .barePod, severity: .obstacle, node: "w-3", message: "x is bare", fix: "")]
-        #expect(story.report(now: 100).leftOut.map(\.node) == ["w-3", "w-2"])
-        let text = story.text(now: 100, width: 200)
+        var journal = skipping()
+        journal.plan.findings = [
+            Finding(rule: .barePod, severity: .obstacle, node: "w-3", message: "x is bare", fix: "")
+        ]
+        #expect(journal.report(now: 100).leftOut.map(\.node) == ["w-3", "w-2"])
+        let text = journal.text(now: 100, width: 200)
         let line = "left out: w-3 (x is bare); w-2 (was cordoned by somebody else meanwhile, and is left as it is)"
         #expect(text.hasPrefix("Maintenance finished: 1 of 3 nodes done") && text.contains(line), "\(text)")
     }
 
     @Test func `a node that a resumed run has served after all is not left out`() {
-        var story = skipping()
-        #expect(SkippedNodeEntry.all(of: story.plan, story.events).map(\.node) == ["w-2"])
-        story.add([60: .resumed])
-        story.service("w-2", from: 61)
-        #expect(SkippedNodeEntry.all(of: story.plan, story.events).isEmpty)
+        var journal = skipping()
+        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
+        journal.add([60: .resumed])
+        journal.addMaintenance("w-2", from: 61)
+        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
     }
 
-    @Test(arguments: [SkipReason.gone, SkipReason.isThere(at: Version(major: 1, minor: 36, patch: 2))])
+    @Test(arguments: [SkipReason.gone, SkipReason.alreadyAt(version: Version(major: 1, minor: 36, patch: 2))])
     func `a node that is gone, or was there already, is not missed`(reason: SkipReason) {
-        let story = skipping(because: reason)
-        #expect(SkippedNodeEntry.all(of: story.plan, story.events).isEmpty)
+        let journal = skipping(because: reason)
+        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
     }
 
     @Test func `a node whose cordon a webhook refused is left out, however the refusal ends`() {
-        let story = skipping(because: .cordonDenied("a drain is running already"))
-        #expect(SkippedNodeEntry.all(of: story.plan, story.events).map(\.node) == ["w-2"])
+        let journal = skipping(because: .cordonDenied("a drain is running already"))
+        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
     }
 
     @Test(arguments: [
@@ -101,40 +103,40 @@ struct RunReportTests {
     ])
     func `a trial and a rollback are named so, and keep their purpose for scripts`(
         kind: TrialPhase.Kind,
-        words: String
+        title: String
     ) {
-        var story = TestJournal([1: .finished])
+        var journal = TestJournal([1: .finished])
         let version = Version(major: 1, minor: 34, patch: 3)
-        story.plan.campaign.step = TrialPhase(kind, from: version, to: version)
-        #expect(story.text().hasPrefix(words))
-        #expect(PeriodReport([story]).runs.map(\.purpose) == ["service"])
+        journal.plan.request.trialPhase = TrialPhase(kind, from: version, to: version)
+        #expect(journal.text().hasPrefix(title))
+        #expect(PeriodReport([journal]).runs.map(\.purpose) == ["service"])
     }
 
     // MARK: A run whose process is gone
 
     private func crashed(_ script: TestJournal.TimedEvents) -> TestJournal {
-        var story = TestJournal(script)
-        story.isAtWork = false
-        return story
+        var journal = TestJournal(script)
+        journal.isRunning = false
+        return journal
     }
 
     @Test(arguments: [(true, 5000.0), (false, 10)])
     func `a process that was killed has seen nothing since its last entry`(isAtWork: Bool, seen: Double) {
-        var story = TestJournal([10: .admission])
-        story.workload(.web, of: 2, [0: 1])
-        story.isAtWork = isAtWork
-        #expect(PeriodReport([story], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
+        var journal = TestJournal([10: .admission])
+        journal.workload(.web, of: 2, [0: 1])
+        journal.isRunning = isAtWork
+        #expect(PeriodReport([journal], on: .seconds(0, 5000), now: 5000).observation.secondsObserved == seen)
     }
 
     @Test(arguments: [(5.0, 10.0), (14, 14)])
     func `a crashed run ends with its last entry, be it an event or a sample`(lastSample: Double, end: Double) {
-        var story = crashed([1: .cordon, 10: .drain])
-        story.workload(.web, of: 2, [lastSample: 2])
-        let report = story.report(now: 90_000)
+        var journal = crashed([1: .cordon, 10: .drain])
+        journal.workload(.web, of: 2, [lastSample: 2])
+        let report = journal.report(now: 90_000)
         #expect(report.run.state == .crashed && report.run.endedAt == TestJournal.at(end).description)
         #expect(report.totals.duration == end)
         #expect(report.node()?.outOfService == 89_999, "nobody has uncordoned it")
-        #expect(story.text(now: 90_000).hasPrefix("Maintenance crashed: 0 of 1 nodes done in \(Int(end)) s,"))
+        #expect(journal.text(now: 90_000).hasPrefix("Maintenance crashed: 0 of 1 nodes done in \(Int(end)) s,"))
     }
 
     /// The run's node was drained in second 10; a watcher has seen the rest of the day.
@@ -142,10 +144,10 @@ struct RunReportTests {
         _ workloads: [WorkloadID: HealthTimeline],
         then later: TestJournal.TimedEvents = [:]
     ) -> PeriodReport {
-        var story = crashed([1: .cordon, 2: .eviction(of: "db-0"), 10: .drain])
-        story.add(later)
+        var journal = crashed([1: .cordon, 2: .eviction(of: "db-0"), 10: .drain])
+        journal.add(later)
         let node = HealthTimeline.steps((-50_000, 1, 1), (9000, 0, 1), (9060, 1, 1))
-        return PeriodReport([story], watch: RecordedClusterHealth(workloads, nodes: ["w-1": node]))
+        return PeriodReport([journal], watch: RecordedClusterHealth(workloads, nodes: ["w-1": node]))
     }
 
     @Test func `after a crash, outages are unplanned again`() {
@@ -154,8 +156,8 @@ struct RunReportTests {
             // The pod that was moved finds no place for hours, so the workload is not whole before it fails again.
             .database: .steps((-50_000, 2, 2), (2, 0, 2), (6, 1, 2), (9000, 0, 2), (9060, 2, 2)),
         ])
-        #expect(report.workload(.agent)?.figures.plannedAndNot == [3, 60])
-        #expect(report.workload(.database)?.figures.plannedAndNot == [4, 60])
+        #expect(report.workload(.agent)?.figures.plannedAndUnplannedSeconds == [3, 60])
+        #expect(report.workload(.database)?.figures.plannedAndUnplannedSeconds == [4, 60])
         #expect(report.node()?.secondsOutOfService == 43_199 && report.node()?.figures.secondsDownUnplanned == 60)
         #expect(report.runs.map(\.state) == [.crashed] && report.runs.map(\.seconds) == [10])
     }

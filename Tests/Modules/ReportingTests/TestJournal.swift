@@ -23,7 +23,7 @@ struct TestJournal {
     var events: [RecordedEvent] = []
     var samples: [RunHealthSample] = []
     var evictionRequests: [EvictionRequest] = []
-    var isAtWork = true
+    var isRunning = true
 
     init(waves: [[String]] = [["w-1"]], _ script: TimedEvents = [:]) {
         plan = Plan(waves.enumerated().map { Wave(number: $0 + 1, rounds: 1, nodes: $1, moves: []) })
@@ -54,14 +54,14 @@ struct TestJournal {
     }
 
     /// Cordoned at `start`, drained after 10 s, serviced for 30 s, back 2 s later.
-    mutating func service(_ node: String = "w-1", from start: Double) {
+    mutating func addMaintenance(_ node: String = "w-1", from start: Double) {
         add([start: .cordoned(node: node), start + 10: .drained(node: node), start + 20: .step("kernel", on: node)])
         add([start + 40: .verified(node: node), start + 42: .uncordoned(node: node)])
     }
 
     var entry: AvailabilityHistory.RunEntry {
         var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: samples)
-        entry.isAtWork = isAtWork
+        entry.isActive = isRunning
         entry.evictionRequests = evictionRequests
         return entry
     }
@@ -75,7 +75,7 @@ struct TestJournal {
             samples: samples,
             watch: watch,
             now: now,
-            isAtWork: isAtWork
+            isActive: isRunning
         )
     }
 
@@ -140,14 +140,14 @@ extension BudgetID {
 }
 
 extension PlanRequest {
-    static let handDrain = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: true)
+    static let manualDrain = PlanRequest(purpose: .replace(node: "w-1", with: nil), awaitsUncordon: true)
 }
 
 extension Plan {
-    init(_ waves: [Wave], of campaign: PlanRequest = PlanRequest(purpose: .service)) {
+    init(_ waves: [Wave], of request: PlanRequest = PlanRequest(purpose: .maintenance)) {
         let (start, bounds) = (TestJournal.at(-60), PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0))
         self.init(
-            campaign: campaign,
+            request: request,
             policy: MaintenancePolicy(),
             createdAt: start,
             waves: waves,

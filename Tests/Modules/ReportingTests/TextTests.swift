@@ -88,6 +88,6 @@ struct TerminalTextTests {
         ("worker", 6, "worker"), ("worker", 5, "work…"), ("worker", 1, "…"), ("worker", 0, ""), ("日本語", 5, "日本…"),
         ("日本語", 4, "日…"),
     ]) func `a text is cut to a width`(text: String, width: Int, cut: String) {
-        #expect(TerminalText.cut(text, to: width) == cut)
+        #expect(TerminalText.truncated(text, to: width) == cut)
     }
 }

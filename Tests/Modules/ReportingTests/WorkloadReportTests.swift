@@ -6,7 +6,7 @@ import Testing
 
 struct WorkloadReportTests {
     /// Of a run that has seen this of the only pod of `web`.
-    private func story(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) -> TestJournal {
+    private func journal(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) -> TestJournal {
         var story = TestJournal(script)
         story.workload(.web, of: 1, health)
         return story
@@ -17,7 +17,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `down is no healthy pod though some are wanted`() throws {
-        let story = story([60: .finished], web: [0: 1, 10: 0, 14.5: 1, 30: 0, 31.5: 1])
+        let story = journal([60: .finished], web: [0: 1, 10: 0, 14.5: 1, 30: 0, 31.5: 1])
         let (report, web) = (story.report(), try web(story))
         #expect(web.secondsDown == 6 && web.outages == 2 && report.mttr == 3 && report.totals.secondsDown == 6)
         #expect(!web.hasBudget && web.secondsBelowBudget == 0 && web.budgets.isEmpty)
@@ -30,7 +30,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `an outage that has not ended counts up to the run's end, and is named`() throws {
-        let story = story([20: .halt], web: [0: 0])
+        let story = journal([20: .halt], web: [0: 0])
         #expect(try web(story).secondsDown == 20 && web(story).stillDown && story.report().mttr == nil)
         #expect(story.text().contains("\nstill down when last seen: shop/web\n"))
     }
@@ -60,7 +60,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `a budget counts for its workload while no pod of it is left`() throws {
-        var story = story([:], web: [0: 1])
+        var story = journal([:], web: [0: 1])
         for (second, healthy, wanted) in [(0.0, 1, 1), (10, 0, 1), (14, 1, 1), (50, 0, 1), (52, 0, 0)] {
             story.budget(.web, over: healthy == 0 ? [] : [.web], of: wanted, [second: healthy])
         }
@@ -78,7 +78,7 @@ struct WorkloadReportTests {
 
     /// Seconds down, seconds unobserved, and outages.
     private func sums(_ script: TestJournal.TimedEvents, web health: TestJournal.HealthyPodCounts) throws -> [Double] {
-        let web = try web(story(script, web: health))
+        let web = try web(journal(script, web: health))
         return [web.secondsDown, web.secondsUnobserved, Double(web.outages)]
     }
 
@@ -91,7 +91,7 @@ struct WorkloadReportTests {
         #expect(TestJournal([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
         // Who has started the process that goes on is written down before anything else.
-        let kim = RunEvent.takenUp(by: RunSession(who: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
+        let kim = RunEvent.takenUp(by: RunSession(user: "kim@bastion", process: 7, release: "1", plan: "", steps: []))
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }
 
@@ -104,7 +104,7 @@ struct WorkloadReportTests {
     }
 
     @Test func `what the machine saw that had the run before is not known here, and the report says so`() throws {
-        var story = story([1: .admission, 2: .cordon, 50: .resumed, 60: .finished], web: [52: 1])
+        var story = journal([1: .admission, 2: .cordon, 50: .resumed, 60: .finished], web: [52: 1])
         story.workload(.database, of: 1, [55: 1])
         #expect(try web(story).secondsUnobserved == 52)
         #expect(story.report().workload(.database)?.secondsUnobserved == 0, "it is new")

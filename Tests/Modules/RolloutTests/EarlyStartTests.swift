@@ -11,24 +11,24 @@ struct EarlyStartTests {
             change(&outline)
         }
         machine.nodes.append(Node(name: "d", allocatable: Resources(cpu: 4000, pods: 10)))
-        machine.look()
+        machine.observe()
         return machine
     }
 
     @Test func `all waves to come are asked for at once, but nobody while as many nodes are out as the limit lets`() {
         var (free, limited) = (ready(), ready { $0.maxOut = .count(1) })
-        #expect(free.admit(1).invitations == [["b", "c", "d"]])
-        #expect(limited.admit(1).invitations.isEmpty)
+        #expect(free.admit(1).earlyStartCandidates == [["b", "c", "d"]])
+        #expect(limited.admit(1).earlyStartCandidates.isEmpty)
     }
 
     @Test func `machines that have been slow before are asked for first, the slowest at the head`() {
         let seconds = ["a": 60, "b": 60, "c": 300, "d": 600, "e": 60, "f": 60]
-        var machine = ready { $0.expected.serviceByNode = seconds.mapValues { .seconds($0) } }
-        #expect(machine.admit(1).invitations == [["d", "c", "b"]])
+        var machine = ready { $0.expected.maintenanceByNode = seconds.mapValues { .seconds($0) } }
+        #expect(machine.admit(1).earlyStartCandidates == [["d", "c", "b"]])
     }
 
     @Test func `nobody starts any more once a workload has missed a pod for longer than a wave may take to recover`() {
-        var machine = ready { $0.deadlines.recover = .seconds(600) }
+        var machine = ready { $0.timeouts.recover = .seconds(600) }
         machine.admit(1)
         machine.pods[1].ready = false
         // The default budget lets no second pod of the workload go.
@@ -41,8 +41,8 @@ struct EarlyStartTests {
         var machine = ready { $0.defaultBudget = nil }
         machine.workloads[0].isOrdered = true
         machine.pods = [.named("web-0", on: "b", ready: false), .named("web-1", on: "c")]
-        machine.look()
-        #expect(machine.admit(1).invitations == [["b", "d"]])
+        machine.observe()
+        #expect(machine.admit(1).earlyStartCandidates == [["b", "d"]])
         machine.pods[0].ready = true
         #expect(machine.askAgain(after: 10) == [["b", "c", "d"]])
     }
@@ -52,29 +52,29 @@ struct EarlyStartTests {
             $0.pods[0].node = "a"
         }
         machine.pods[0] = .named("p", on: "d", ready: false)
-        machine.look()
+        machine.observe()
         let back = machine.record(.drained(node: "a"), .patched(), .verified(node: "a"), .uncordoned(node: "a"))
         #expect(!back.contains(.record(.recovered(node: "a"))))
         machine.pods[0].ready = true
-        #expect(machine.look(after: .seconds(2)).contains(.record(.recovered(node: "a"))))
+        #expect(machine.observe(after: .seconds(2)).contains(.record(.recovered(node: "a"))))
     }
 
     @Test func `a run halts if a workload breaks elsewhere once all its nodes have recovered`() {
         var machine = ready { $0.waves = [$0.waves[0]] }
         machine.admit(1)
         machine.pods[1].ready = false
-        machine.look()
-        #expect(machine.record(.served()).contains(.record(.recovered(node: "a"))))
+        machine.observe()
+        #expect(machine.record(.maintained()).contains(.record(.recovered(node: "a"))))
         #expect(machine.record(.recovered(node: "a")).isEmpty)
         let reason = "after wave 1 Deployment shop/web has only 1 of 2 pods healthy"
-        #expect(machine.look(after: .seconds(901)) == [.halt(reason)])
+        #expect(machine.observe(after: .seconds(901)) == [.halt(reason)])
     }
 
     @Test func `a node is not asked for whose pods' budget is promised to one that is being emptied`() {
         var machine = ready()
         machine.pods = .web(on: "b", "c")
-        machine.look()
-        #expect(machine.admit(1).invitations == [["b", "c", "d"]])
+        machine.observe()
+        #expect(machine.admit(1).earlyStartCandidates == [["b", "c", "d"]])
         machine.record(.joined(node: "b", healthy: []))
         #expect(machine.askAgain(after: 10) == [["d"]])
     }
@@ -83,7 +83,7 @@ struct EarlyStartTests {
 extension StateMachineHarness {
     /// None of them could start, and so much later there is another look.
     fileprivate mutating func askAgain(after seconds: Int) -> [[String]] {
-        handle(.uninvited)
-        return look(after: .seconds(seconds)).invitations
+        handle(.noEarlyStart)
+        return observe(after: .seconds(seconds)).earlyStartCandidates
     }
 }

@@ -21,19 +21,19 @@ struct EvictionBudgetTests {
     @Test func `past a waived budget one pod is deleted, and the next only once its replacement is there`() {
         var machine = stuck([.agreed(.impossibleBudget, "shop/web")])
         let waiver = "impossible-budget of shop/web is waived: agreed"
-        machine.rollout.take(.recorded(.cordoned(node: "a")), at: machine.now)
+        machine.stateMachine.receive(.recorded(.cordoned(node: "a")), at: machine.now)
         // Every request gets a no, until a minute later, when the operators had their time.
-        var effects = machine.look()
+        var effects = machine.observe()
         while case .evict(_, _, let pod)? = effects.first {
             effects = machine.record(.refused(pod, until: machine.now + .seconds(5)))
         }
-        #expect(machine.look(after: .seconds(60)) == [.delete(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)])
+        #expect(machine.observe(after: .seconds(60)) == [.delete(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)])
         #expect(machine.record(.deletionAdmitted(node: "a", pod: .shop("p"), uid: "p", waiver: waiver)).isEmpty)
         machine.pods.removeFirst()
-        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.observe() == [.record(.gone("p"))])
         #expect(machine.record(.gone("p")).isEmpty)
         machine.pods.append(.named("r", on: "b"))
-        #expect(machine.look() == [.delete(node: "a", pod: .shop("q"), uid: "q", waiver: waiver)])
+        #expect(machine.observe() == [.delete(node: "a", pod: .shop("q"), uid: "q", waiver: waiver)])
     }
 
     @Test(arguments: [
@@ -45,12 +45,13 @@ struct EvictionBudgetTests {
     }
 
     @Test(arguments: [(0, true, 0), (1, true, 1), (2, true, 1), (1, false, 0)])
-    func `no pod is asked for before its controller has counted it as spare`(free: Int, isCurrent: Bool, asked: Int) {
+    func `no pod is asked for before its controller has counted it as spare`(free: Int, isCurrent: Bool, evictions: Int)
+    {
         var counted = budget("web", of: ["app": "web"], keeping: 1)
         counted.status = .init(disruptionsAllowed: free, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2)
         counted.status?.isCurrent = isCurrent
         var machine = StateMachineHarness(pods: .web(on: "a", "a")).begun { $0.budgets = [counted] }
-        #expect(machine.record(.cordoned(node: "a")).count == asked)
+        #expect(machine.record(.cordoned(node: "a")).count == evictions)
     }
 
     // MARK: Operators
@@ -69,35 +70,38 @@ struct EvictionBudgetTests {
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
         machine.pods[1] = .named("r", on: "b")
-        machine.look()
+        machine.observe()
         #expect(machine.record(.gone("p")) == [.eviction(of: "db-0")])
         #expect(machine.record(.refused("db-0", until: machine.now + .seconds(5))).isEmpty)
-        #expect(machine.look(after: .seconds(4)).isEmpty)
-        #expect(machine.look(after: .seconds(1)) == [.eviction(of: "db-0")])
+        #expect(machine.observe(after: .seconds(4)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "db-0")])
     }
 
     @Test func `a waived pod is asked for first, and deleted once its operator had a minute`() {
         var machine = guarded(waivers: [.agreed(.impossibleBudget, "shop/db")])
         machine.pods.remove(at: 1)
-        machine.look()
+        machine.observe()
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "db-0")])
         #expect(machine.record(.refused("db-0", until: machine.now + .seconds(5))).isEmpty)
-        #expect(machine.look(after: .seconds(59)) == [.eviction(of: "db-0")])
+        #expect(machine.observe(after: .seconds(59)) == [.eviction(of: "db-0")])
         #expect(machine.record(.refused("db-0", until: machine.now + .seconds(1))).isEmpty)
         let why = "impossible-budget of shop/db is waived: agreed"
-        #expect(machine.look(after: .seconds(1)) == [.delete(node: "a", pod: .shop("db-0"), uid: "db-0", waiver: why)])
+        #expect(
+            machine.observe(after: .seconds(1)) == [.delete(node: "a", pod: .shop("db-0"), uid: "db-0", waiver: why)]
+        )
     }
 
     // MARK: The policy's limits
 
     @Test func `no more pods leave at once than the policy lets`() {
         let pods: [Pod] = ["p", "q", "r", "s"].map { .named($0, on: "a") }
-        var machine = StateMachineHarness(pods: pods) { ($0.defaultBudget, $0.podsAtOnce) = (nil, 2) }.begun()
+        var machine = StateMachineHarness(pods: pods) { ($0.defaultBudget, $0.maxConcurrentEvictions) = (nil, 2) }
+            .begun()
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p"), .eviction(of: "q")])
         #expect(machine.record(.evicted("p")).isEmpty)
-        machine.rollout.take(.dropped(.eviction(of: "p")), at: machine.now)
+        machine.stateMachine.receive(.dropped(.eviction(of: "p")), at: machine.now)
         machine.pods.removeFirst()
-        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.observe() == [.record(.gone("p"))])
         #expect(machine.record(.gone("p")) == [.eviction(of: "r")])
     }
 
@@ -106,17 +110,17 @@ struct EvictionBudgetTests {
         #expect(machine.record(.cordoned(node: "a")).count == 1)
     }
 
-    @Test(arguments: [[], [Waiver.agreed(.spentBudget, "shop/web")]])
+    @Test(arguments: [[], [Waiver.agreed(.exhaustedBudget, "shop/web")]])
     func `beside a broken pod one leaves at a time, the next once as many are healthy as before`(waivers: [Waiver]) {
         let pods: [Pod] = .web(on: "a", "a") + [.named("broken", on: "b", ready: false)]
         var machine = StateMachineHarness(pods: pods) { $0.waivers = waivers }.begun { $0.workloads[0].replicas = 3 }
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         #expect(machine.record(.evicted("p")).isEmpty)
         machine.pods[0] = .named("next", on: "c", ready: false)
-        machine.look()
+        machine.observe()
         #expect(machine.record(.gone("p")).isEmpty)
         machine.pods[0].ready = true
-        #expect(machine.look() == [.eviction(of: "q")])
+        #expect(machine.observe() == [.eviction(of: "q")])
     }
 
     /// Members of a StatefulSet may need a majority, and the last healthy pod of a Deployment is all that serves.
@@ -128,7 +132,7 @@ struct EvictionBudgetTests {
         )
         for index in 0..<3 { machine.pods[index].workload = id }
         machine.workloads = [Workload(id: id, replicas: 3)]
-        machine.look()
+        machine.observe()
         #expect(machine.record(.admitted(healthy, of: id), .cordoned(node: "a")).isEmpty)
     }
 
@@ -142,45 +146,45 @@ struct EvictionBudgetTests {
 
     // MARK: Two workloads of one pod each behind one Service
 
-    private let partners: [WorkloadID] = [.shop("StatefulSet", "x"), .shop("StatefulSet", "y")]
+    private let serviceGroup: [WorkloadID] = [.shop("StatefulSet", "x"), .shop("StatefulSet", "y")]
 
     /// - Parameter homes: where the pods run; nil where one has no place.
-    @discardableResult private func look(at homes: [String?], _ machine: inout StateMachineHarness) -> [RunEffect] {
-        machine.pods = zip(partners, homes).map { .named("\($0.name)-0", on: $1, of: $0) }
-        machine.workloads = partners.map { Workload(id: $0, replicas: 1) }
-        for workload in partners { machine.partners[workload] = partners }
-        return machine.look()
+    @discardableResult private func observe(at homes: [String?], _ machine: inout StateMachineHarness) -> [RunEffect] {
+        machine.pods = zip(serviceGroup, homes).map { .named("\($0.name)-0", on: $1, of: $0) }
+        machine.workloads = serviceGroup.map { Workload(id: $0, replicas: 1) }
+        for workload in serviceGroup { machine.serviceGroups[workload] = serviceGroup }
+        return machine.observe()
     }
 
     /// - Parameter waiting: how many pods of `x` have no other place than their node.
     private func admission(waiting: Int? = nil) -> RunEvent {
-        let healthy = zip(partners, [waiting, nil]).map { WorkloadHealth(workload: $0, healthy: 1, waiting: $1) }
+        let healthy = zip(serviceGroup, [waiting, nil]).map { WorkloadHealth(workload: $0, healthy: 1, waiting: $1) }
         return .waveAdmitted(wave: 1, healthy: healthy)
     }
 
     @Test func `the second partner leaves once the first is back`() {
         var machine = StateMachineHarness([["a", "b"]])
         let next = RunEffect.eviction(of: "y-0", from: "b")
-        look(at: ["a", "b"], &machine)
+        observe(at: ["a", "b"], &machine)
         #expect(machine.record(admission(), .cordoned(node: "a"), .cordoned(node: "b")) == [.eviction(of: "x-0")])
         machine.record(.evicted("x-0"))
-        let early = look(at: [nil, "b"], &machine) + machine.record(.gone("x-0"))
-        let late = look(at: ["c", "b"], &machine)
+        let early = observe(at: [nil, "b"], &machine) + machine.record(.gone("x-0"))
+        let late = observe(at: ["c", "b"], &machine)
         #expect(!early.contains(next) && late.contains(next))
     }
 
     @Test(arguments: [1, nil]) func `on one node nobody stays for a partner that waits for that node`(waiting: Int?) {
         var machine = StateMachineHarness()
-        look(at: ["a", "a"], &machine)
+        observe(at: ["a", "a"], &machine)
         #expect(machine.record(admission(waiting: waiting), .cordoned(node: "a")) == [.eviction(of: "x-0")])
         machine.record(.evicted("x-0"))
-        look(at: [nil, "a"], &machine)
+        observe(at: [nil, "a"], &machine)
         #expect(machine.record(.gone("x-0")) == (waiting == nil ? [] : [.eviction(of: "y-0")]))
     }
 
     @Test func `a node is not asked for while the partner of its pod has still to leave its own`() {
         var machine = StateMachineHarness([["a"], ["b"], ["c"]]) { $0.pace = .eager }
-        look(at: ["a", "b"], &machine)
-        #expect(machine.record(admission()).invitations == [["c"]])
+        observe(at: ["a", "b"], &machine)
+        #expect(machine.record(admission()).earlyStartCandidates == [["c"]])
     }
 }

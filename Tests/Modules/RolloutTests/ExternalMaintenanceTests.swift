@@ -8,7 +8,7 @@ struct ExternalMaintenanceTests {
     @Test func `a node that a colleague has cordoned waits for the others, and is skipped in the end`() {
         var machine = StateMachineHarness([["a"], ["b"]], steps: [])
         machine.nodes[0].unschedulable = true
-        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.prove(wave: 1)])
         machine.record(.replanned(reason: "a is cordoned", waves: ["b", "a"].map { .init(rounds: 1, nodes: [$0]) }))
         machine.admit(1)
         machine.record(.emptied("b") + [.verified(node: "b"), .uncordoned(node: "b")])
@@ -20,18 +20,22 @@ struct ExternalMaintenanceTests {
     @Test func `a node that somebody needs for a time is held until then by the clock, also after that was set back`() {
         let end = StateMachineHarness.start + .seconds(60 - 600)
         var early = StateMachineHarness { $0 = $0.ahead(by: .seconds(600)) }
-        early.nodes[0].foreignWork = ExternalMaintenance(by: "Kim", sign: MaintenanceHold.annotation, stage: .holding)
-        early.nodes[0].foreignWork?.until = end
+        early.nodes[0].externalMaintenance = ExternalMaintenance(
+            by: "Kim",
+            marker: MaintenanceHold.annotation,
+            state: .holding
+        )
+        early.nodes[0].externalMaintenance?.until = end
         var late = early
-        #expect(early.look(after: .seconds(59)) == [.record(.skipped(node: "a", because: .held(until: end)))])
-        #expect(late.look(after: .seconds(60)) == [.prove(wave: 1)])
+        #expect(early.observe(after: .seconds(59)) == [.record(.skipped(node: "a", because: .held(until: end)))])
+        #expect(late.observe(after: .seconds(60)) == [.prove(wave: 1)])
     }
 
     /// What comes of a first wave that has had no proof for its whole time.
     private func unproven(_ machine: StateMachineHarness) -> (waves: [PlannedWave], reason: String, halts: Bool) {
         var machine = machine
-        machine.look()
-        #expect(machine.look(after: .seconds(901)).isEmpty, "its proof is still being made")
+        machine.observe()
+        #expect(machine.observe(after: .seconds(901)).isEmpty, "its proof is still being made")
         return switch machine.handle(.unproven(wave: 1, reason: "web is spent")).first {
         case .record(.replanned(let reason, let waves))?: (waves, reason, false)
         case .record(.halted(let reason, _))?: ([], reason, true)

@@ -7,27 +7,27 @@ struct LastWaveTests {
     private let reason = "wave 2 is done, and the run was to end there"
 
     @Test func `it ends once that wave is over, and a later run goes on with the next`() {
-        var machine = StateMachineHarness(waves) { $0.lastWave = 2 }.begun(.served() + [.waveFinished(wave: 1)])
+        var machine = StateMachineHarness(waves) { $0.lastWave = 2 }.begun(.maintained() + [.waveFinished(wave: 1)])
         #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: reason, code: .lastWave))])
         machine.record(.halted(reason: reason, code: .lastWave))
-        #expect(machine.rollout.isDoneForNow && machine.rollout.cordonedNodes.isEmpty)
-        var next = StateMachineHarness(waves).begun(.served() + [.waveFinished(wave: 1)])
+        #expect(machine.stateMachine.isDoneForNow && machine.stateMachine.cordonedNodes.isEmpty)
+        var next = StateMachineHarness(waves).begun(.maintained() + [.waveFinished(wave: 1)])
         next.play(wave: 2, on: "b")
         #expect(next.record(.halted(reason: reason, code: .lastWave), .resumed) == [.prove(wave: 3)])
-        #expect(!next.rollout.isDoneForNow)
+        #expect(!next.stateMachine.isDoneForNow)
     }
 
     @Test func `no node of a later wave starts beside the others`() {
         var machine = StateMachineHarness(waves) { ($0.lastWave, $0.pace) = (2, .eager) }
-        machine.look()
-        #expect(machine.admit(1).invitations == [["b"]])
+        machine.observe()
+        #expect(machine.admit(1).earlyStartCandidates == [["b"]])
     }
 
     @Test func `a node that failed on the way is named, and the run is not done`() {
         var machine = StateMachineHarness(waves) { ($0.lastWave, $0.maxFailures) = (2, 2) }.begun(.emptied())
-        machine.record(.failed(.servicing, "exit status 1"), .waveFinished(wave: 1))
+        machine.record(.failed(.inMaintenance, "exit status 1"), .waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("\(reason), but a: exit status 1")])
         machine.record(.halted(reason: "\(reason), but a: exit status 1"))
-        #expect(!machine.rollout.isDoneForNow)
+        #expect(!machine.stateMachine.isDoneForNow)
     }
 }

@@ -16,7 +16,7 @@ struct NodeDrainTests {
             outline = outline.ahead(by: lead)
         }.begun([.cordoned(node: "a"), .evicted("p")], change)
         machine.pods[0] = .named("r", on: "c") { $0.readySince = StateMachineHarness.start + (.zero - lead) }
-        machine.look()
+        machine.observe()
         machine.record(.gone("p"))
         return machine
     }
@@ -25,47 +25,47 @@ struct NodeDrainTests {
     @Test(arguments: [Duration.zero, .seconds(600)])
     func `a node that leaves for good is drained once its pods run elsewhere for as long as they ask`(lead: Duration) {
         var machine = emptied(ahead: lead) { $0.workloads[0].minReadySeconds = 30 }
-        #expect(machine.look(after: .seconds(29)).isEmpty)
-        #expect(machine.look(after: .seconds(1)) == [.record(.drained(node: "a"))])
+        #expect(machine.observe(after: .seconds(29)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.record(.drained(node: "a"))])
     }
 
     @Test func `a machine keeps no volume that nothing on it uses`() {
         var machine = emptied { $0.nodes[0].attachedVolumes = 1 }
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         machine.nodes[0].attachedVolumes = 0
-        #expect(machine.look() == [.record(.drained(node: "a"))])
+        #expect(machine.observe() == [.record(.drained(node: "a"))])
     }
 
     @Test func `pods that wait for their own node do not keep it from being served`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
-        machine.look()
+        machine.observe()
         machine.admit(1, waiting: 1)
         machine.record(.cordoned(node: "a"), .evicted("p"))
         machine.pods[0] = .named("r", on: nil)
-        machine.look()
+        machine.observe()
         #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
-        machine.record(.served())
-        #expect(machine.look().isEmpty, "the wave is not over before they run again")
+        machine.record(.maintained())
+        #expect(machine.observe().isEmpty, "the wave is not over before they run again")
         machine.pods[0] = .named("r", on: "a")
-        #expect(machine.look() == [.record(.waveFinished(wave: 1))])
+        #expect(machine.observe() == [.record(.waveFinished(wave: 1))])
     }
 
     @Test func `a node goes back where its budget waits for a pod that has no other place`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
         machine.record(.refused("p", until: machine.now + .seconds(3600)))
         machine.pods[1] = .named("q", on: nil)
-        #expect(machine.look().isEmpty)
-        #expect(machine.look(after: .seconds(59)).isEmpty, "others may still make room")
-        #expect(machine.look(after: .seconds(1)) == [.uncordon(node: "a")])
+        #expect(machine.observe().isEmpty)
+        #expect(machine.observe(after: .seconds(59)).isEmpty, "others may still make room")
+        #expect(machine.observe(after: .seconds(1)) == [.uncordon(node: "a")])
     }
 
     @Test func `a pod that does not end in its own time is named before the node's time is over`() {
-        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.deadlines.pod = .seconds(300) }.begun()
+        var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.timeouts.pod = .seconds(300) }.begun()
         machine.record(.cordoned(node: "a"), .evicted("p"))
         machine.pods[0].terminating = true
-        #expect(machine.look(after: .seconds(300)).isEmpty)
+        #expect(machine.observe(after: .seconds(300)).isEmpty)
         let reason = "shop/p is still there 5 min after it was told to go"
-        #expect(machine.look(after: .seconds(1)) == [.record(.failed(.draining, reason))])
+        #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.draining, reason))])
     }
 
     @Test(arguments: [("Job", [], true), ("Job", ["data"], false), ("StatefulSet", [], false)])
@@ -77,9 +77,9 @@ struct NodeDrainTests {
         let pod = Pod.named("p", on: "a", of: .shop(kind, "web-1")) { $0.claims = claims }
         var machine = StateMachineHarness(pods: [pod]).begun([.cordoned(node: "a"), .evicted("p")])
         machine.pods[0].terminating = true
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         (machine.pods[0].phase, machine.pods[0].ready) = (.failed, false)
-        #expect(machine.look() == (isGone ? [.record(.gone("p"))] : []))
+        #expect(machine.observe() == (isGone ? [.record(.gone("p"))] : []))
         if isGone { #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))]) }
     }
 
@@ -112,7 +112,7 @@ struct NodeDrainTests {
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
         machine.pods[0] = tolerant("p2")
-        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.observe() == [.record(.gone("p"))])
         #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
     }
 
@@ -123,21 +123,21 @@ struct NodeDrainTests {
         machine.admit(1)
         machine.record(.cordoned(node: "a"), .evicted("web-p"), .gone("web-p"))
         machine.record(events + [.resumed])
-        machine.look(after: .seconds(60))
+        machine.observe(after: .seconds(60))
         return machine
     }
 
     @Test(arguments: [true, false])
     func `a pod that came back to its cordoned node is not evicted again after a resume`(isReady: Bool) {
         let machine = resumed(tolerant("web-new", ready: isReady, age: isReady ? -20 : nil))
-        #expect(machine.rollout.podsToLeave("a") == 1, "the one that was always there still has to leave")
+        #expect(machine.stateMachine.podsToLeave("a") == 1, "the one that was always there still has to leave")
     }
 
     @Test func `a pod that came once its node had been given back is evicted as any other`() {
         var machine = resumed(tolerant("web-new", age: -20), .uncordoned(node: "a"))
         machine.admit(1)
         machine.record(.cordoned(node: "a"))
-        #expect(machine.rollout.podsToLeave("a") == 2)
+        #expect(machine.stateMachine.podsToLeave("a") == 2)
     }
 
     @Test func `a pod goes down with its node when its budget lets it, and then no other one goes`() {
@@ -148,11 +148,11 @@ struct NodeDrainTests {
         .begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")]) { $0.workloads[0].replicas = 3 }
         let last = RunEffect.eviction(of: "r", from: "b")
         machine.pods[0] = tolerant("p2")
-        #expect(machine.look().contains(.eviction(of: "q", from: "b")))
+        #expect(machine.observe().contains(.eviction(of: "q", from: "b")))
         #expect(machine.record(.gone("p")).isEmpty, "another one is on its way")
         machine.record(.evicted("q", from: "b"))
         machine.pods[1] = .named("q2", on: "c")
-        #expect(machine.look().contains(.record(.drained(node: "a"))))
+        #expect(machine.observe().contains(.record(.drained(node: "a"))))
         #expect(!machine.record(.gone("q", from: "b")).contains(last))
         // The cluster still shows it healthy.
         #expect(!machine.record(.drained(node: "a")).contains(last))

@@ -6,9 +6,9 @@ struct NodePreparationTests {
     /// It has asked for the preparation of all nodes.
     private func machine(_ waves: [[String]] = [["a"], ["b"]], leader: String? = nil) -> StateMachineHarness {
         var machine = StateMachineHarness(waves, pods: .web(on: "b", "c")) {
-            ($0.prepares, $0.leader) = (Set(waves.joined()), leader)
+            ($0.nodesToPrepare, $0.leader) = (Set(waves.joined()), leader)
         }
-        #expect(machine.look() == waves.joined().map { RunEffect.prepare(node: $0) })
+        #expect(machine.observe() == waves.joined().map { RunEffect.prepare(node: $0) })
         return machine
     }
 
@@ -30,22 +30,22 @@ struct NodePreparationTests {
 
     @Test func `a node that cannot be prepared does not hold the others up`() {
         var machine = machine()
-        #expect(machine.record(.failed(.waiting, "disk is full"), prepared("b")) == [.record(.waveFinished(wave: 1))])
+        #expect(machine.record(.failed(.pending, "disk is full"), prepared("b")) == [.record(.waveFinished(wave: 1))])
         machine.record(.waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: disk is full")])
     }
 
     @Test func `nothing goes on without the node that the others follow`() {
         var (failing, skipping) = (machine(leader: "a"), machine(leader: "a"))
-        #expect(failing.record(prepared("b"), .failed(.waiting, "disk is full")) == [.halt("a: disk is full")])
+        #expect(failing.record(prepared("b"), .failed(.pending, "disk is full")) == [.halt("a: disk is full")])
         let skip = RunEvent.skipped(node: "a", because: .cordoned(by: nil))
-        let words = "a, which the other nodes follow, was cordoned by somebody else meanwhile, and is left as it is"
-        #expect(skipping.record(prepared("a"), prepared("b"), skip) == [.halt(words)])
+        let reason = "a, which the other nodes follow, was cordoned by somebody else meanwhile, and is left as it is"
+        #expect(skipping.record(prepared("a"), prepared("b"), skip) == [.halt(reason)])
     }
 
     @Test func `a resumed run prepares only what is not prepared`() {
         var machine = machine()
-        machine.record(prepared("a"), .nodeFailed(node: "b", phase: .waiting, reason: "disk is full"))
+        machine.record(prepared("a"), .nodeFailed(node: "b", phase: .pending, reason: "disk is full"))
         #expect(machine.record(.halted(reason: "x"), .resumed) == [.prepare(node: "b")])
     }
 }

@@ -18,55 +18,55 @@ struct NodeReturnTests {
         var machine = withAgent
         let fitness = NodeReadiness(agents: [network], devices: ["nvidia.com/gpu": 2])
         machine.nodes[0].allocatable.extended = ["nvidia.com/gpu": 2]
-        machine.look()
+        machine.observe()
         let measured = RunEvent.measured(node: "a", fitness: fitness)
         #expect(machine.admit(1) == [.record(measured), .cordon(node: "a")])
         machine.record([measured] + .emptied())
         (machine.pods[2].ready, machine.nodes[0].allocatable.extended) = (false, [:])
-        machine.look()
+        machine.observe()
         #expect(machine.record(.patched()).isEmpty)
         machine.pods[2].ready = true
-        #expect(machine.look().isEmpty, "its devices are missing")
+        #expect(machine.observe().isEmpty, "its devices are missing")
         machine.nodes[0].allocatable.extended = ["nvidia.com/gpu": 2]
         machine.nodes[0].taints = [Taint(key: "node.cilium.io/agent-not-ready", effect: .noSchedule)]
-        #expect(machine.look().isEmpty, "whoever prepares it has not said that it is ready")
+        #expect(machine.observe().isEmpty, "whoever prepares it has not said that it is ready")
         machine.nodes[0].taints = []
-        #expect(machine.look() == [verified])
+        #expect(machine.observe() == [verified])
     }
 
     @Test func `a limit on a node's pods is no device that has to be ready again`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c"))
         (machine.nodes[0].allocatable.extended, machine.nodes[0].limits) = (["ENI": 2], ["ENI"])
-        machine.look()
+        machine.observe()
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
 
     @Test func `a node that had nothing ready before is still not back while its taints say so`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun()
         machine.nodes[0].taints = [Taint(key: "readiness.k8s.io/acme.com/network", effect: .noSchedule)]
-        machine.look()
-        #expect(machine.record(.serviced).isEmpty)
+        machine.observe()
+        #expect(machine.record(.afterFirstStep).isEmpty)
         machine.nodes[0].taints = []
-        #expect(machine.look() == [verified])
+        #expect(machine.observe() == [verified])
     }
 
     @Test func `what a returned node lacks is named when its time is over`() {
         var machine = withAgent.begun([.measured(node: "a", fitness: NodeReadiness(agents: [network]))])
-        machine.record(.serviced)
+        machine.record(.afterFirstStep)
         machine.pods[2].ready = false
-        let first = machine.look(after: .seconds(3600)).first
+        let first = machine.observe(after: .seconds(3600)).first
         let reason = if case .record(.nodeFailed(_, _, let reason))? = first { reason } else { "it is taken for back" }
         #expect(reason.hasSuffix("DaemonSet kube-system/network has no Ready pod there"))
     }
 
     @Test(arguments: [1, 2]) func `a node that is lost after its return fails, and only once`(maxFailures: Int) {
-        var machine = StateMachineHarness([["a", "b"]]) { $0.maxFailures = maxFailures }.begun(.served("a"))
+        var machine = StateMachineHarness([["a", "b"]]) { $0.maxFailures = maxFailures }.begun(.maintained("a"))
         machine.nodes[0].ready = false
         let reason = "was back in service, and has not been Ready for 1 min"
         let failure = RunEvent.failed(.returned, reason)
-        machine.look()
-        #expect(machine.rollout.wait()?.reason == "a was back in service, and is not Ready now")
-        #expect(machine.look(after: .seconds(60)).contains(.record(failure)))
+        machine.observe()
+        #expect(machine.stateMachine.wait()?.reason == "a was back in service, and is not Ready now")
+        #expect(machine.observe(after: .seconds(60)).contains(.record(failure)))
         #expect(!machine.record(failure).contains(.record(failure)))
     }
 
@@ -79,9 +79,9 @@ struct NodeReturnTests {
         }
         var heard = silent
         heard.nodes[0].bootID = "new"
-        #expect(heard.look(after: .seconds(30)).contains(verified))
-        #expect(!silent.look(after: .seconds(30)).contains(verified))
+        #expect(heard.observe(after: .seconds(30)).contains(verified))
+        #expect(!silent.observe(after: .seconds(30)).contains(verified))
         let reason = "its kubelet has not reported since the reboot, 10 min ago"
-        #expect(silent.look(after: .seconds(600)).contains(.record(.failed(.verifying, reason))))
+        #expect(silent.observe(after: .seconds(600)).contains(.record(.failed(.verifying, reason))))
     }
 }

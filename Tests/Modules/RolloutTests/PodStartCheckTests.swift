@@ -28,7 +28,7 @@ struct PodStartCheckTests {
     private func unproven(pods: [Pod] = .web(on: "b", "c"), waiting: Int? = nil) -> StateMachineHarness {
         var machine = maintained(pods: pods)
         machine.replay([Self.noProbe, .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)])
-        machine.look(after: .seconds(60))
+        machine.observe(after: .seconds(60))
         let health = WorkloadHealth(workload: StateMachineHarness.web, healthy: 2, waiting: waiting)
         machine.replay([.waveAdmitted(wave: 2, healthy: [health]), .cordoned(node: "b")])
         return machine
@@ -46,31 +46,31 @@ struct PodStartCheckTests {
 
     @Test func `a node is verified only after its probe pod has started`() {
         var machine = maintained()
-        #expect(machine.look() == [.probe(node: "a")])
-        #expect(machine.look(after: .seconds(5)).isEmpty)
+        #expect(machine.observe() == [.probe(node: "a")])
+        #expect(machine.observe(after: .seconds(5)).isEmpty)
         #expect(machine.record(.podStarted(node: "a", pod: nil)) == [.record(.verified(node: "a"))])
     }
 
     @Test func `a node whose probe pod does not start fails with the cause, and stays cordoned`() {
         var machine = maintained()
-        machine.look()
+        machine.observe()
         machine.handle(.probeWaits(node: "a", reason: "no bridge plugin"))
         let reason = "no pod has started there 10 min after its service: no bridge plugin"
-        #expect(machine.look(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
+        #expect(machine.observe(after: .seconds(601)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
-        #expect(!machine.rollout.wantsProbe(on: "a"))
+        #expect(!machine.stateMachine.wantsProbe(on: "a"))
         #expect(machine.handle(.dropped(.probe(node: "a"))) == [.halt("a: \(reason)")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test func `no other node is invited while a probe pod is slow`() {
         var machine = maintained { $0.pace = .eager }
-        machine.handle(.uninvited)
-        #expect(machine.look(after: .seconds(5)).invitations == [["b"]])
+        machine.handle(.noEarlyStart)
+        #expect(machine.observe(after: .seconds(5)).earlyStartCandidates == [["b"]])
         machine.handle(.probeWaits(node: "a", reason: "no bridge plugin"))
-        machine.handle(.uninvited)
-        #expect(machine.look(after: .seconds(31)).invitations.isEmpty)
-        #expect(machine.rollout.wait()?.reason == "a has to start a pod first")
+        machine.handle(.noEarlyStart)
+        #expect(machine.observe(after: .seconds(31)).earlyStartCandidates.isEmpty)
+        #expect(machine.stateMachine.wait()?.reason == "a has to start a pod first")
     }
 
     @Test func `an abort uncordons a maintained node only after its probe pod has started`() {
@@ -81,14 +81,14 @@ struct PodStartCheckTests {
 
     @Test(arguments: [true, false])
     func `a broken node returns after an undo only if the step has one, and a pod starts`(hasUndo: Bool) {
-        var machine = maintained { ($0.undoesFailures, $0.undoable) = (true, hasUndo ? ["a": [0]] : [:]) }
+        var machine = maintained { ($0.undoesFailures, $0.undoableSteps) = (true, hasUndo ? ["a": [0]] : [:]) }
         let effects = machine.record(.failed(.verifying, "no pod"))
         #expect(effects == [hasUndo ? .undo(node: "a", step: 0) : .halt("a: no pod")])
         guard hasUndo else { return }
         let undone = RunEvent.undone(node: "a", step: 0, report: StepReport(name: "undo", outcome: .done))
         #expect(machine.record(undone) == [.probe(node: "a")])
         #expect(machine.record(.left(node: "a", reason: "no pod starts there")) == [.halt("a: no pod")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test func `a node with the taint unreachable stays cordoned`() {
@@ -97,16 +97,16 @@ struct PodStartCheckTests {
         }
         #expect(machine.record(.patched()).isEmpty)
         machine.nodes[0].taints = []
-        #expect(machine.look() == [.record(.verified(node: "a"))])
+        #expect(machine.observe() == [.record(.verified(node: "a"))])
     }
 
     // MARK: Without a probe pod
 
     @Test func `a Ready from before the step counts only when a dead kubelet would have been noticed`() {
-        var machine = maintained { $0.deadlines.nodeReady = .seconds(20) }
+        var machine = maintained { $0.timeouts.nodeReady = .seconds(20) }
         #expect(machine.record(Self.noProbe).isEmpty)
-        #expect(machine.look(after: .seconds(59)).isEmpty)
-        #expect(machine.look(after: .seconds(1)) == [.record(.verified(node: "a"))])
+        #expect(machine.observe(after: .seconds(59)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.record(.verified(node: "a"))])
     }
 
     @Test(arguments: [("containerd://1.7.24", true), ("containerd://Unknown", false)])
@@ -118,24 +118,24 @@ struct PodStartCheckTests {
         machine.record(Self.noProbe)
         machine.nodes[0].heartbeat = machine.now + .seconds(3)
         machine.nodes[0].containerRuntime = runtime
-        #expect(machine.look(after: .seconds(3)) == (isVerified ? [.record(.verified(node: "a"))] : []))
+        #expect(machine.observe(after: .seconds(3)) == (isVerified ? [.record(.verified(node: "a"))] : []))
     }
 
     @Test func `the next node gets its step only when the first pod has its network`() {
         var machine = withHangingPod()
-        #expect(machine.look().isEmpty)
-        #expect(machine.rollout.wait(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.observe().isEmpty)
+        #expect(machine.stateMachine.wait(of: "b")?.reason == "shop/new has to start on a first")
         machine.pods[0].isPendingWithAddress = true
         let started = RunEvent.podStarted(node: "a", pod: .shop("new"))
-        #expect(machine.look() == [.record(started)])
+        #expect(machine.observe() == [.record(started)])
         #expect(machine.record(started) == [.step(0, on: "b")])
     }
 
     @Test func `the next node waits for a replacement that has no node yet, but not for ever`() {
         var machine = withHangingPod()
         machine.pods.removeFirst()
-        #expect(machine.look().isEmpty)
-        #expect(machine.look(after: .seconds(30)) == [.step(0, on: "b")])
+        #expect(machine.observe().isEmpty)
+        #expect(machine.observe(after: .seconds(30)) == [.step(0, on: "b")])
     }
 
     /// Just after its uncordon, `a` still has the taint `unschedulable`. So the proof finds no other node for the pod.
@@ -145,11 +145,11 @@ struct PodStartCheckTests {
         machine.nodes[0].taints = [Taint(key: Taint.unschedulableKey, effect: .noSchedule)]
         machine.pods = [machine.pods[1]] + (isCreated ? [.named("new", on: nil)] : [])
         machine.replay([.evicted("p", from: "b"), .gone("p", from: "b"), .drained(node: "b")])
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         machine.nodes[0].taints = []
         machine.pods = [machine.pods[0], Self.hanging]
-        #expect(machine.look(after: .seconds(1)).isEmpty)
-        #expect(machine.rollout.wait(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.observe(after: .seconds(1)).isEmpty)
+        #expect(machine.stateMachine.wait(of: "b")?.reason == "shop/new has to start on a first")
     }
 
     @Test func `the next node does not wait for a replacement that cannot run on the returned node`() {
@@ -157,7 +157,7 @@ struct PodStartCheckTests {
         var machine = unproven(pods: [pinned, .named("q", on: "c")], waiting: 1)
         machine.pods.removeFirst()
         machine.replay([.evicted("p", from: "b"), .gone("p", from: "b"), .drained(node: "b")])
-        #expect(machine.look() == [.step(0, on: "b")])
+        #expect(machine.observe() == [.step(0, on: "b")])
     }
 
     @Test(arguments: [true, false])
@@ -167,22 +167,22 @@ struct PodStartCheckTests {
         machine.nodes[0].taints = [Taint(key: Taint.unschedulableKey, effect: .noSchedule)]
         let health = WorkloadHealth(workload: StateMachineHarness.web, healthy: 2)
         machine.replay([.waveAdmitted(wave: 2, healthy: [health]), .cordoned(node: "b")])
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         if losesTaint { machine.nodes[0].taints = [] }
-        #expect(machine.look(after: .seconds(losesTaint ? 1 : 30)) == [.eviction(of: "p", from: "b")])
+        #expect(machine.observe(after: .seconds(losesTaint ? 1 : 30)) == [.eviction(of: "p", from: "b")])
     }
 
     @Test func `a pod in the host network proves nothing`() {
         var machine = withHangingPod()
         machine.pods.append(.named("agent", on: "a", of: Self.solo) { $0.isInHostNetwork = true })
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
     }
 
     @Test func `a node whose first pod hangs is cordoned again, loses that pod, and is checked first on resume`() throws
     {
         var machine = withHangingPod()
-        machine.look()
-        let failure = try #require(machine.look(after: .seconds(600)).first)
+        machine.observe()
+        let failure = try #require(machine.observe(after: .seconds(600)).first)
         guard case .record(let event) = failure, case .nodeFailed("a", .verifying, let reason) = event else {
             Issue.record("not a failure of the node: \(failure)")
             return
@@ -191,23 +191,23 @@ struct PodStartCheckTests {
         #expect(machine.record(event) == [.uncordon(node: "b"), .cordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "b"), .cordoned(node: "a")) == [.eviction(of: "new")])
         #expect(machine.record(.evicted("new")) == [.halt("a: \(reason)")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
         machine.replay([.halted(reason: reason), .resumed])
-        #expect(machine.look() == [.probe(node: "a")])
+        #expect(machine.observe() == [.probe(node: "a")])
     }
 
     @Test func `the last healthy pod of a workload stays while another pod tests the returned node`() {
         var machine = unproven(pods: .web(on: "b", "c") + [.named("only", on: "b", of: Self.solo)])
-        #expect(machine.look() == [.eviction(of: "p", from: "b")])
+        #expect(machine.observe() == [.eviction(of: "p", from: "b")])
         machine.pods[0] = Self.hanging
         machine.replay([.evicted("p", from: "b"), .gone("p", from: "b")])
-        #expect(machine.look(after: .seconds(100)).isEmpty)
+        #expect(machine.observe(after: .seconds(100)).isEmpty)
         #expect(machine.record(.podStarted(node: "a", pod: .shop("new"))) == [.eviction(of: "only", from: "b")])
     }
 
     @Test func `the last healthy pod leaves if no other pod can test the returned node`() {
         var machine = unproven(pods: .web(on: "c", "c") + [.named("only", on: "b", of: Self.solo)])
-        #expect(machine.look() == [.eviction(of: "only", from: "b")])
+        #expect(machine.observe() == [.eviction(of: "only", from: "b")])
     }
 
     // MARK: NotReady in a later wave
@@ -215,7 +215,7 @@ struct PodStartCheckTests {
     /// `a` was maintained in the first wave and is NotReady now, while `b` is about to be drained.
     private func lostInLaterWave() -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")).begun(
-            .served() + [.waveFinished(wave: 1)]
+            .maintained() + [.waveFinished(wave: 1)]
         )
         machine.admit(2)
         (machine.nodes[0].ready, machine.nodes[0].notReadyMessage) = (false, "container runtime is down")
@@ -225,25 +225,25 @@ struct PodStartCheckTests {
 
     @Test func `a maintained node that turns NotReady stops evictions until it is Ready again`() {
         var machine = lostInLaterWave()
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         machine.nodes[0].ready = true
-        #expect(machine.look(after: .seconds(10)) == [.eviction(of: "p", from: "b")])
+        #expect(machine.observe(after: .seconds(10)) == [.eviction(of: "p", from: "b")])
     }
 
     @Test func `a maintained node that stays NotReady fails with its message, and is not maintained again`() {
         var machine = lostInLaterWave()
-        machine.look()
+        machine.observe()
         let reason = "was back in service, and has not been Ready for 1 min: container runtime is down"
-        #expect(machine.look(after: .seconds(60)) == [.record(.failed(.returned, reason))])
+        #expect(machine.observe(after: .seconds(60)) == [.record(.failed(.returned, reason))])
         #expect(machine.record(.failed(.returned, reason)) == [.uncordon(node: "b")])
         machine.replay([.uncordoned(node: "b"), .halted(reason: reason), .resumed])
-        #expect(machine.rollout.outline.waves.map(\.nodes) == [["a"], ["b"]])
-        #expect(machine.rollout.nodes["a"]?.phase == .recovered)
+        #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a"], ["b"]])
+        #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }
 
     @Test func `a NotReady node that a person has cordoned does not stop the run`() {
         var machine = lostInLaterWave()
         machine.nodes[0].unschedulable = true
-        #expect(machine.look() == [.eviction(of: "p", from: "b")])
+        #expect(machine.observe() == [.eviction(of: "p", from: "b")])
     }
 }

@@ -11,15 +11,15 @@ struct PoweredOffNodeTests {
         machine.record(.declaredOff(node: "a", proof: "by the word of ops"))
         machine = machine.begun()
         #expect(machine.record(.cordoned(node: "a")) == [.evacuate(node: "a")])
-        #expect(machine.rollout.isEvacuating("a"))
+        #expect(machine.stateMachine.isEvacuating("a"))
         return machine
     }
 
     @Test func `its pods are not asked to leave but removed without it, and it has no service`() {
         var machine = evacuating()
-        #expect(machine.look(after: .seconds(1)).isEmpty, "that is under way")
+        #expect(machine.observe(after: .seconds(1)).isEmpty, "that is under way")
         machine.pods.removeFirst()
-        #expect(machine.look().isEmpty, "also once the pods are gone, but the volumes are not")
+        #expect(machine.observe().isEmpty, "also once the pods are gone, but the volumes are not")
         #expect(machine.record(.evacuated(node: "a")) == [.record(.verified(node: "a"))])
         #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
     }
@@ -27,17 +27,17 @@ struct PoweredOffNodeTests {
     @Test func `one that reports again is drained like any other`() {
         var machine = evacuating()
         (machine.nodes[0].ready, machine.pods[0].ready) = (true, true)
-        #expect(machine.look() == [.eviction(of: "p")])
-        #expect(!machine.rollout.isEvacuating("a"))
+        #expect(machine.observe() == [.eviction(of: "p")])
+        #expect(!machine.stateMachine.isEvacuating("a"))
         machine.record(.evicted("p"))
         machine.nodes[0].ready = false
-        #expect(machine.look().isEmpty, "it may only have lost its network, while its pods still write")
+        #expect(machine.observe().isEmpty, "it may only have lost its network, while its pods still write")
     }
 
     @Test func `a run that is told to stop lets go of it first, and knows later that it is off`() {
         var machine = evacuating()
         #expect(machine.record(.interrupted).isEmpty)
-        #expect(!machine.rollout.isEvacuating("a"))
+        #expect(!machine.stateMachine.isEvacuating("a"))
         #expect(machine.handle(.dropped(.evacuate(node: "a"))) == [.uncordon(node: "a")])
         machine.record(.uncordoned(node: "a"), .halted(reason: "interrupted"), .resumed)
         machine.admit(1)

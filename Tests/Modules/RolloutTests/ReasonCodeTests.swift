@@ -7,7 +7,7 @@ struct ReasonCodeTests {
     private func isTriedAgain(after skip: RunEvent) -> Bool {
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([skip, .halted(reason: "interrupted"), .resumed])
-        return machine.rollout.nodes["a"]?.phase == .waiting
+        return machine.stateMachine.nodes["a"]?.phase == .pending
     }
 
     @Test(arguments: ["a drain is running already", "is at v1.34.3 already", "is no longer in the cluster"])
@@ -28,7 +28,7 @@ struct ReasonCodeTests {
         let json = #"{"skipped":{"node":"a","reason":"\#(reason)"}}"#
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([try JSONDecoder().decode(RunEvent.self, from: Data(json.utf8))])
-        #expect(machine.rollout.nodes["a"]?.skipCode == code)
+        #expect(machine.stateMachine.nodes["a"]?.skipCode == code)
     }
 
     @Test(arguments: [
@@ -43,20 +43,20 @@ struct ReasonCodeTests {
     ) {
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([.halted(reason: reason, code: code)])
-        #expect(machine.rollout.isDoneForNow == isPlanned)
+        #expect(machine.stateMachine.isDoneForNow == isPlanned)
     }
 
     @Test func `a failure whose text is that of an interruption is no request to stop`() {
         var failed = StateMachineHarness([["a"], ["b"]])
         failed.replay([.drifted(reason: "interrupted"), .interrupted])
-        #expect(!failed.rollout.stopsOnRequest)
+        #expect(!failed.stateMachine.stopsOnRequest)
         var paused = StateMachineHarness([["a"], ["b"]])
         paused.replay([.interrupted, .drifted(reason: "a is gone")])
-        #expect(paused.rollout.stopsOnRequest)
+        #expect(paused.stateMachine.stopsOnRequest)
         paused.replay([.halted(reason: "interrupted", code: nil)])
-        #expect(paused.rollout.haltCode == .interrupted)
+        #expect(paused.stateMachine.haltCode == .interrupted)
         paused.replay([.resumed])
-        #expect(!paused.rollout.stopsOnRequest)
+        #expect(!paused.stateMachine.stopsOnRequest)
     }
 
     @Test func `the journal stores the codes by these names`() throws {

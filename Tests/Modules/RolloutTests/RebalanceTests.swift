@@ -10,30 +10,30 @@ struct RebalanceTests {
     /// All pods stood on `a` when the only wave was over, and the first of them is asked to leave.
     private func moving() throws -> StateMachineHarness {
         var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)) { $0.rebalances = true }.begun(
-            .served("c")
+            .maintained("c")
         )
         #expect(machine.record(.waveFinished(wave: 1)) == [.rebalance(mayMove: true)])
-        let choice = try #require(machine.rollout.nextRelocation(mayMove: true))
+        let choice = try #require(machine.stateMachine.nextRelocation(mayMove: true))
         #expect(machine.record(choice) == [.eviction(of: "1")])
         return machine
     }
 
     /// Nil where another pod is to move.
     private func sum(_ machine: StateMachineHarness) -> RebalanceSummary? {
-        if case .rebalanced(let sum)? = machine.rollout.nextRelocation(mayMove: true) { sum } else { nil }
+        if case .rebalanced(let sum)? = machine.stateMachine.nextRelocation(mayMove: true) { sum } else { nil }
     }
 
     @Test func `one pod is evicted, its successor awaited, and then the next one chosen`() throws {
         var machine = try moving()
         #expect(machine.record(.evicted("1")).isEmpty)
         machine.pods[0] = .named("3", on: "b", ready: false)
-        #expect(machine.look().isEmpty)
+        #expect(machine.observe().isEmpty)
         machine.pods[0].ready = true
         let moved = RunEvent.relocated(pod: .shop("1"), hasLeft: true)
-        #expect(machine.look() == [.record(moved)])
+        #expect(machine.observe() == [.record(moved)])
         #expect(machine.record(moved) == [.rebalance(mayMove: true)])
         let sum = try #require(self.sum(machine))
-        #expect(sum.pods == 1 && sum.before == NodeUtilizationRange(most: 75, least: 0))
+        #expect(sum.pods == 1 && sum.before == NodeUtilizationRange(highest: 75, lowest: 0))
         #expect(machine.record(.rebalanced(sum)) == .end)
     }
 
@@ -41,7 +41,7 @@ struct RebalanceTests {
         var (refused, back) = (try moving(), try moving())
         refused.record(.refused("1", until: StateMachineHarness.start + .seconds(5)))
         back.pods[0] = heavy("3")
-        #expect(back.look() == [.record(.relocated(pod: .shop("1"), hasLeft: false))])
+        #expect(back.observe() == [.record(.relocated(pod: .shop("1"), hasLeft: false))])
         back.record(.relocated(pod: .shop("1"), hasLeft: false))
         #expect(sum(refused)?.pods == 0 && sum(back)?.pods == 0)
     }
@@ -52,24 +52,24 @@ struct RebalanceTests {
         #expect(machine.record(.evicted("1")) == [.haltOnRequest])
         machine.record(.halted(reason: "interrupted"))
         machine.pods[0] = .named("3", on: "b", ready: false)
-        machine.look()
+        machine.observe()
         #expect(machine.record(.resumed).isEmpty)
         machine.pods[0].ready = true
-        #expect(machine.look() == [.record(.relocated(pod: .shop("1"), hasLeft: true))])
+        #expect(machine.observe() == [.record(.relocated(pod: .shop("1"), hasLeft: true))])
     }
 
     @Test func `a workload that does not get whole again halts the run`() throws {
         var machine = try moving()
         machine.record(.evicted("1"))
         machine.pods[0] = .named("3", on: nil)
-        #expect(machine.look().isEmpty)
-        let first = machine.look(after: .seconds(3600)).first
+        #expect(machine.observe().isEmpty)
+        let first = machine.observe(after: .seconds(3600)).first
         let reason = if case .record(.halted(let reason, _))? = first { reason } else { "it waits for ever" }
         #expect(reason.contains("Deployment shop/web is not whole again"))
     }
 
     @Test func `nothing moves where nobody asked for it`() {
-        var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)).begun(.served("c"))
+        var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)).begun(.maintained("c"))
         #expect(machine.record(.waveFinished(wave: 1)) == .end)
     }
 }

@@ -12,14 +12,14 @@ struct RunPolicyTests {
         StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")) {
             ($0.waves[0].isCanary, $0.soak) = (isCanary, .seconds(60))
         }
-        .begun(.served())
+        .begun(.maintained())
     }
 
     @Test func `no wave is proven before the canary has been watched for its soak time, and only a canary is`() {
         var (canary, other) = (soaking(), soaking(isCanary: false))
         canary.record(.waveFinished(wave: 1))
-        #expect(canary.look(after: .seconds(59)).isEmpty)
-        #expect(canary.look(after: .seconds(1)) == [.prove(wave: 2)])
+        #expect(canary.observe(after: .seconds(59)).isEmpty)
+        #expect(canary.observe(after: .seconds(1)) == [.prove(wave: 2)])
         #expect(other.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
     }
 
@@ -27,18 +27,18 @@ struct RunPolicyTests {
         var machine = soaking()
         machine.record(.waveFinished(wave: 1))
         machine.pods.removeLast()
-        #expect(machine.look(after: .seconds(70)).isEmpty)
+        #expect(machine.observe(after: .seconds(70)).isEmpty)
         let reason = "the canary wave did not hold: Deployment shop/web has only 1 of 2 pods healthy"
-        #expect(machine.look(after: .seconds(901)) == [.halt(reason)])
+        #expect(machine.observe(after: .seconds(901)) == [.halt(reason)])
     }
 
     @Test func `a canary node that is not Ready holds the next wave back until it is`() {
         var machine = soaking()
         machine.record(.waveFinished(wave: 1))
         machine.nodes[0].ready = false
-        #expect(machine.look(after: .seconds(70)).isEmpty)
+        #expect(machine.observe(after: .seconds(70)).isEmpty)
         machine.nodes[0].ready = true
-        #expect(machine.look(after: .seconds(1)) == [.prove(wave: 2)])
+        #expect(machine.observe(after: .seconds(1)) == [.prove(wave: 2)])
     }
 
     private static let newCanary = [
@@ -47,7 +47,7 @@ struct RunPolicyTests {
 
     @Test(arguments: [
         [RunEvent.skipped(node: "a", because: .unreachable("no answer"))], [.skipped(node: "a", because: .notNeeded)],
-        [.failed(.waiting, "no disk space")],
+        [.failed(.pending, "no disk space")],
     ])
     func `a canary that was not maintained is replaced before a wider wave starts`(events: [RunEvent]) {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) {
@@ -56,17 +56,17 @@ struct RunPolicyTests {
         machine.replay(events + [.waveFinished(wave: 1)])
         let reason = "the canary lacks 1 maintained node, so b goes first"
         let replanned = RunEvent.replanned(reason: reason, waves: Self.newCanary)
-        #expect(machine.look() == [.record(replanned)])
+        #expect(machine.observe() == [.record(replanned)])
         #expect(machine.record(replanned) == [.prove(wave: 2)])
         #expect(machine.play(wave: 2, on: "b").allSatisfy { $0 != .prove(wave: 3) })
-        #expect(machine.look(after: .seconds(60)) == [.prove(wave: 3)])
+        #expect(machine.observe(after: .seconds(60)) == [.prove(wave: 3)])
     }
 
     @Test func `a canary that a new plan has dropped comes back`() {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) { $0.waves[0].isCanary = true }
         machine.replay([.replanned(reason: "less room", waves: [PlannedWave(rounds: 1, nodes: ["b", "c"])])])
         let reason = "the canary lacks 1 maintained node, so b goes first"
-        #expect(machine.look() == [.record(.replanned(reason: reason, waves: Self.newCanary))])
+        #expect(machine.observe() == [.record(.replanned(reason: reason, waves: Self.newCanary))])
     }
 
     // MARK: Several versions
@@ -74,9 +74,9 @@ struct RunPolicyTests {
     @Test func `a node that comes again for a further version is cordoned and served again`() {
         var machine = StateMachineHarness([["a"], ["a"]], pods: .web(on: "b", "c")) {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
-        }.begun(.served())
+        }.begun(.maintained())
         #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
-        #expect(machine.rollout.waveToProve?.nodes == ["a"])
+        #expect(machine.stateMachine.waveToProve?.nodes == ["a"])
         #expect(machine.admit(2) == [.cordon(node: "a")])
         #expect(machine.record(.emptied()) == [.step(0)])
     }
@@ -87,7 +87,7 @@ struct RunPolicyTests {
         }.begun(.emptied()) { $0.nodes[0].kubeletVersion = Version("v1.28.3") }
         #expect(machine.record(.patched()).isEmpty)
         machine.nodes[0].kubeletVersion = Version("v1.29.9")
-        #expect(machine.look() == [.record(.verified(node: "a"))])
+        #expect(machine.observe() == [.record(.verified(node: "a"))])
     }
 
     @Test func `a node is skipped, and verified, only once its API server has the version too`() {
@@ -96,13 +96,13 @@ struct RunPolicyTests {
         machine.nodes[0].kubeletVersion = target
         var other = machine
         other.servers = ["a": target]
-        #expect(other.look() == [.record(.skipped(node: "a", because: .isThere(at: target)))])
+        #expect(other.observe() == [.record(.skipped(node: "a", because: .alreadyAt(version: target)))])
         machine.servers = ["a": Version(major: 1, minor: 35, patch: 2)]
-        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.prove(wave: 1)])
         machine.admit(1)
-        #expect(machine.record(.serviced).isEmpty)
+        #expect(machine.record(.afterFirstStep).isEmpty)
         machine.servers = ["a": target]
-        #expect(machine.look() == [.record(.verified(node: "a"))])
+        #expect(machine.observe() == [.record(.verified(node: "a"))])
     }
 
     // MARK: Replacement
@@ -114,7 +114,7 @@ struct RunPolicyTests {
         #expect(machine.record(.drained(node: "a")) == [.record(.verified(node: "a"))])
         #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
         #expect(machine.record(.retired(node: "a")) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     // MARK: Jobs
@@ -122,12 +122,12 @@ struct RunPolicyTests {
     @Test(arguments: [("Job", "a"), ("Workflow", "b")])
     func `pods of Jobs and steps of workflows are waited for, others leave at once`(kind: String, home: String) {
         var job = Pod.named("job", on: "a", of: .shop(kind, "web-1"))
-        if kind == "Workflow" { job.endsByItself = true }
+        if kind == "Workflow" { job.runsToCompletion = true }
         var machine = StateMachineHarness(pods: [job] + .web(on: home, "b")) { $0.jobs = .wait(upTo: .seconds(300)) }
             .begun()
         #expect(machine.record(.cordoned(node: "a")) == (home == "a" ? [.eviction(of: "p")] : []))
-        #expect(machine.rollout.wordsOfWork(on: "a") == "a: waits until shop/job has ended, for 5 min at most")
-        #expect(machine.look(after: .seconds(299)).isEmpty)
-        #expect(machine.look(after: .seconds(1)) == [.eviction(of: "job")])
+        #expect(machine.stateMachine.jobWaitMessage(on: "a") == "a: waits until shop/job has ended, for 5 min at most")
+        #expect(machine.observe(after: .seconds(299)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "job")])
     }
 }

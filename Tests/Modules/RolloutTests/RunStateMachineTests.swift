@@ -8,13 +8,13 @@ struct RunStateMachineTests {
     @Test func `nothing is done before the cluster was seen, and a wave begins with its proof and nothing else`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         #expect(machine.handle(.tick).isEmpty)
-        #expect(machine.look() == [.prove(wave: 1)])
-        #expect(machine.look().isEmpty, "the proof is under way")
+        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.observe().isEmpty, "the proof is under way")
     }
 
     @Test func `a proof that does not hold is asked for again only after a pause`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
-        machine.look()
+        machine.observe()
         #expect(machine.handle(.unproven(wave: 1)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(1)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(2)) == [.prove(wave: 1)])
@@ -25,12 +25,12 @@ struct RunStateMachineTests {
         let window = MaintenanceWindow(days: Set(0...6), start: 0, end: 120, zone: .utc)
         var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = WindowSchedule([window]) }
         machine.pods[0].gracePeriod = 604_800
-        #expect(machine.look() == [.prove(wave: 1)])
+        #expect(machine.observe() == [.prove(wave: 1)])
     }
 
     @Test func `no pod leaves before every node of the wave is cordoned`() {
         var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "c"))
-        machine.look()
+        machine.observe()
         #expect(Set(machine.admit(1)) == [.cordon(node: "a"), .cordon(node: "b")])
         #expect(machine.record(.cordoned(node: "a")).isEmpty)
         #expect(machine.record(.cordoned(node: "b")).contains(.eviction(of: "p")))
@@ -47,7 +47,7 @@ struct RunStateMachineTests {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         machine.showsCordons = false
         machine.pods.removeFirst()
-        #expect(machine.look() == [.record(.gone("p"))])
+        #expect(machine.observe() == [.record(.gone("p"))])
         #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))])
     }
 
@@ -55,19 +55,19 @@ struct RunStateMachineTests {
         var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.emptied())
         let report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
         machine.record(.stepFinished(node: "a", step: 0, report: report))
-        #expect(machine.record(.failed(.servicing, "exit status 3")) == [.halt("a: exit status 3")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.record(.failed(.inMaintenance, "exit status 3")) == [.halt("a: exit status 3")])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test func `an interrupted run gives back the nodes whose service has not begun`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
-        #expect(machine.rollout.cordonedNodes.isEmpty)
+        #expect(machine.stateMachine.cordonedNodes.isEmpty)
     }
 
     @Test func `a run ends when its last wave is whole again`() {
-        var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.serviced)
+        var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.afterFirstStep)
         #expect(machine.record(.verified(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == .end)
@@ -91,43 +91,43 @@ struct RunStateMachineTests {
     )
 
     @Test func `replaying a journal never repeats a step that is done`() {
-        var machine = replayed([["a"]], .serviced + [.resumed])
+        var machine = replayed([["a"]], .afterFirstStep + [.resumed])
         machine.showsCordons = false
-        #expect(machine.look() == [.record(.verified(node: "a"))])
+        #expect(machine.observe() == [.record(.verified(node: "a"))])
     }
 
     @Test func `a run interrupted in mid-wave proves and serves the nodes that it had given back`() {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
-        #expect(machine.look() == [.prove(wave: 1)])
-        #expect(machine.rollout.waveToProve?.nodes == ["b"])
+        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.stateMachine.waveToProve?.nodes == ["b"])
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
     @Test func `a node that was begun with goes on while the others of its wave wait for their proof`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed])
-        #expect(machine.look() == [.prove(wave: 1), .step(0)])
+        #expect(machine.observe() == [.prove(wave: 1), .step(0)])
     }
 
     @Test func `a new plan for the rest keeps the node that was begun with`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed, newPlan])
-        #expect(machine.rollout.outline.waves.map(\.nodes) == [["a", "c"], ["b"]])
-        #expect(machine.look().contains(.step(0)))
+        #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a", "c"], ["b"]])
+        #expect(machine.observe().contains(.step(0)))
     }
 
     /// At the eager pace `a` is done before its wave is, and the run was paused then.
     @Test func `a new plan for the rest serves no node again that is done`() {
-        var machine = replayed([["a", "b"], ["c"]], .served())
+        var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
-        #expect(machine.rollout.waveToProve?.nodes == ["c"])
-        #expect(machine.rollout.nodes["a"]?.phase == .recovered)
+        #expect(machine.stateMachine.waveToProve?.nodes == ["c"])
+        #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }
 
     @Test func `a node that somebody gives back after the run keeps its state`() {
         var machine = replayed([["a", "b"]], .emptied("a") + .emptied("b"))
-        machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .servicing, reason: "exit status 3")])
+        machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .inMaintenance, reason: "exit status 3")])
         machine.replay([.finished, .uncordoned(node: "a"), .uncordoned(node: "b")])
-        #expect(machine.rollout.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
-        #expect(machine.rollout.cordonedNodes.isEmpty)
+        #expect(machine.stateMachine.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
+        #expect(machine.stateMachine.cordonedNodes.isEmpty)
     }
 }

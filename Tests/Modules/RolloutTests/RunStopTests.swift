@@ -4,33 +4,33 @@ import Testing
 
 /// What becomes of nodes whose service has ended or begun when a run stops.
 struct RunStopTests {
-    private let knock = RunEffect.knock(gate: "driver", place: .node("a"))
+    private let gateCheck = RunEffect.checkGate(gate: "driver", place: .node("a"))
     private let closed = RunEvent.gateClosed(gate: "driver", place: .node("a"), reason: "no driver")
 
     /// Node `a` is served, and its gate has not opened yet.
-    private func served(_ last: RunEvent...) -> StateMachineHarness {
-        StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.serviced + last)
+    private func maintained(_ last: RunEvent...) -> StateMachineHarness {
+        StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
     }
 
     @Test func `a run that is told to stop gives no node back before its gate has opened`() {
-        var machine = served(.interrupted)
-        #expect(machine.record(.verified(node: "a")) == [knock])
+        var machine = maintained(.interrupted)
+        #expect(machine.record(.verified(node: "a")) == [gateCheck])
         #expect(machine.record(closed) == [.haltOnRequest])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test func `a run that is hurried leaves such a node for later`() {
-        var machine = served(.interrupted, .hurried)
+        var machine = maintained(.interrupted, .hurried)
         #expect(machine.record(.verified(node: "a")) == [.haltOnRequest])
     }
 
     @Test func `an abort asks the gate again, and leaves the node out where it stays closed`() {
-        var machine = served(.verified(node: "a"), closed, .halted(reason: "no driver"))
-        #expect(machine.record(.aborting(by: "kim")) == [knock])
+        var machine = maintained(.verified(node: "a"), closed, .halted(reason: "no driver"))
+        #expect(machine.record(.aborting(by: "kim")) == [gateCheck])
         var open = machine
         #expect(open.record(.gateOpened(gate: "driver", place: .node("a"))) == [.uncordon(node: "a")])
         #expect(machine.record(closed) == [.record(.aborted)])
-        #expect(machine.rollout.nodes["a"]?.remark?.contains("no driver") == true)
+        #expect(machine.stateMachine.nodes["a"]?.remark?.contains("no driver") == true)
     }
 
     @Test func `a node that could not be given back before its service still gets it`() {
@@ -58,7 +58,7 @@ struct RunStopTests {
     }
 
     @Test func `a run that is resumed is not given up any more`() {
-        var machine = StateMachineHarness([["a"], ["b"]]).begun(.served())
+        var machine = StateMachineHarness([["a"], ["b"]]).begun(.maintained())
         machine.record(.waveFinished(wave: 1), .aborting(by: "kim"), .halted(reason: "a is not back"), .resumed)
         #expect(machine.record(.interrupted) == [.haltOnRequest])
     }
@@ -68,15 +68,15 @@ struct RunStopTests {
         var machine = StateMachineHarness([nodes]) {
             ($0.maxOut, $0.drainAhead, $0.pace, $0.maxFailures) = (.count(1), .count(2), .eager, 2)
         }.begun(nodes.map(RunEvent.cordoned) + nodes.map(RunEvent.drained))
-        let services = machine.record(.resumed) + machine.look()
+        let services = machine.record(.resumed) + machine.observe()
         #expect(services == [.step(0)])
-        #expect(machine.record(.failed(.servicing, "exit status 1")) == [.step(0, on: "b")], "it holds no place")
+        #expect(machine.record(.failed(.inMaintenance, "exit status 1")) == [.step(0, on: "b")], "it holds no place")
     }
 
     /// Why an abort leaves node `a` cordoned, which has the first of its two steps behind it when these events come.
     private func reasonToLeave(after events: [RunEvent]) -> String? {
         var machine = StateMachineHarness(steps: ["patch", "restart"]).begun()
-        machine.replay(.serviced + events)
+        machine.replay(.afterFirstStep + events)
         for case .record(.left(_, let reason)) in machine.record(.aborting(by: "kim")) { return reason }
         return nil
     }

@@ -9,12 +9,12 @@ struct StateMachineHarness {
     static let start = Instant(milliseconds: 1_000_000)
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
 
-    var rollout: RunStateMachine
+    var stateMachine: RunStateMachine
     var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
     var pods: [Pod]
     var budgets: [DisruptionBudget] = []
     var workloads = [Workload(id: web, replicas: 2)]
-    var partners: [WorkloadID: [WorkloadID]] = [:]
+    var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
     /// What API servers are at, by node, as far as their pods tell.
     var servers: [String: Version] = [:]
     /// False where the cluster does not show yet what the run has cordoned.
@@ -32,7 +32,7 @@ struct StateMachineHarness {
             steps: Dictionary(uniqueKeysWithValues: Set(waves.joined()).map { ($0, steps) })
         )
         change(&outline)
-        (rollout, self.pods) = (RunStateMachine(outline), pods)
+        (stateMachine, self.pods) = (RunStateMachine(outline), pods)
     }
 
     /// With its first wave admitted, and these events behind it.
@@ -44,7 +44,7 @@ struct StateMachineHarness {
     ) -> StateMachineHarness {
         var machine = self
         change(&machine)
-        machine.look()
+        machine.observe()
         machine.admit(1)
         machine.record(events)
         return machine
@@ -55,19 +55,19 @@ struct StateMachineHarness {
         after duration: Duration = .zero
     ) -> [RunEffect] {
         now = now + duration
-        return rollout.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
+        return stateMachine.handle(input, at: now).filter { if case .wake = $0 { false } else { true } }
     }
 
     /// Tells the machine of the cluster as it is, `after` more time.
-    @discardableResult mutating func look(after duration: Duration = .zero) -> [RunEffect] {
+    @discardableResult mutating func observe(after duration: Duration = .zero) -> [RunEffect] {
         var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: workloads, budgets: budgets)
-        (cluster.serverBehaviours, cluster.partners) = (servers, partners)
+        (cluster.effectiveServerVersions, cluster.serviceGroups) = (servers, serviceGroups)
         return handle(.observed(cluster), after: duration)
     }
 
     /// As the run has left it.
     private func cordoned(_ node: Node) -> Node {
-        guard showsCordons, rollout.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
+        guard showsCordons, stateMachine.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
         var node = node
         (node.unschedulable, node.cordonOwner) = (true, "run-1")
         return node
@@ -81,7 +81,7 @@ struct StateMachineHarness {
     @discardableResult mutating func record(_ events: RunEvent...) -> [RunEffect] { record(events) }
 
     /// As a new process reads its journal: nothing is decided on the way.
-    mutating func replay(_ events: [RunEvent]) { for event in events { rollout.apply(event, at: now) } }
+    mutating func replay(_ events: [RunEvent]) { for event in events { stateMachine.apply(event, at: now) } }
 
     /// - Parameter waiting: how many pods have no other place than their node.
     @discardableResult mutating func admit(_ wave: Int, waiting: Int? = nil) -> [RunEffect] {
@@ -92,7 +92,7 @@ struct StateMachineHarness {
     /// Admits a wave of one node without pods, and takes it to its end.
     @discardableResult mutating func play(wave: Int, on node: String) -> [RunEffect] {
         admit(wave)
-        return record(.served(node) + [.waveFinished(wave: wave)])
+        return record(.maintained(node) + [.waveFinished(wave: wave)])
     }
 }
 
@@ -164,10 +164,10 @@ extension [RunEvent] {
     static func emptied(_ node: String = "a") -> [RunEvent] { [.cordoned(node: node), .drained(node: node)] }
 
     /// Up to the end of its first step.
-    static let serviced: [RunEvent] = [.cordoned(node: "a"), .drained(node: "a"), .patched()]
+    static let afterFirstStep: [RunEvent] = [.cordoned(node: "a"), .drained(node: "a"), .patched()]
 
     /// From its cordon to its return.
-    static func served(_ node: String = "a") -> [RunEvent] {
+    static func maintained(_ node: String = "a") -> [RunEvent] {
         emptied(node) + [.patched(node), .verified(node: node), .uncordoned(node: node)]
     }
 }
@@ -188,5 +188,7 @@ extension [RunEffect] {
     static let end: [RunEffect] = [.record(.finished), .conclude(.finished)]
 
     /// The nodes of each invitation.
-    var invitations: [[String]] { compactMap { if case .invite(let nodes, _) = $0 { nodes } else { nil } } }
+    var earlyStartCandidates: [[String]] {
+        compactMap { if case .proveEarlyStart(let nodes, _) = $0 { nodes } else { nil } }
+    }
 }

@@ -12,7 +12,7 @@ struct SteeringTaintTests {
 
     @Test func `nodes to come are written down and marked before the first proof, and unmarked before their wave`() {
         var machine = StateMachineHarness(waves) { $0.steers = true }
-        #expect(machine.look() == [.record(written)])
+        #expect(machine.observe() == [.record(written)])
         #expect(machine.record(written) == [marking])
         #expect(machine.handle(.tick).isEmpty, "the marks are being set")
         #expect(machine.record(marked("b", "c")) == [.prove(wave: 1)])
@@ -20,12 +20,12 @@ struct SteeringTaintTests {
         #expect(machine.record(marked("c")) == [.prove(wave: 2)])
         #expect(machine.play(wave: 2, on: "b") == [.steer(nodes: [], mark: [], unmark: ["c"])])
         machine.admit(3)
-        #expect(machine.record(.served("c") + [marked(), .waveFinished(wave: 3)]) == .end)
+        #expect(machine.record(.maintained("c") + [marked(), .waveFinished(wave: 3)]) == .end)
     }
 
     @Test func `a halt waits until the marks are gone`() {
         var machine = StateMachineHarness(waves) { $0.steers = true }
-        machine.look()
+        machine.observe()
         machine.record(written, marked("b", "c"), .admitted(0), .interrupted, .cordoned(node: "a"))
         #expect(machine.record(.uncordoned(node: "a")) == [.steer(nodes: [], mark: [], unmark: ["b", "c"])])
         #expect(machine.record(marked()) == [.haltOnRequest])
@@ -35,15 +35,15 @@ struct SteeringTaintTests {
     func `a run that was killed amid marking sets the marks again, and knows all of them`(isConfirmed: Bool) {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         machine.replay(isConfirmed ? [written, marked("b", "c"), .resumed] : [written, .resumed])
-        #expect(machine.look() == [marking])
+        #expect(machine.observe() == [marking])
         machine.record(marked("b", "c"), .interrupted)
-        #expect(machine.rollout.marks == ["b", "c"])
+        #expect(machine.stateMachine.taintedNodes == ["b", "c"])
     }
 
     @Test func `who does not steer marks nothing`() {
         var machine = StateMachineHarness(waves)
-        #expect(machine.look() == [.prove(wave: 1)])
-        #expect(machine.rollout.marks.isEmpty)
+        #expect(machine.observe() == [.prove(wave: 1)])
+        #expect(machine.stateMachine.taintedNodes.isEmpty)
     }
 
     @Test func `nodes that have their turn anew in a later hop are not marked for it`() {

@@ -3,13 +3,13 @@ import Testing
 
 /// What a report says of a step that failed.
 struct StepReportTests {
-    private func trouble(_ output: String) -> String {
-        StepReport(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").trouble
+    private func failureMessage(_ output: String) -> String {
+        StepReport(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
     }
 
     @Test func `a failed step is told by its last line`() {
-        #expect(trouble("copying\nno space left\n \n") == "step “upgrade”: exit status 1: no space left")
-        #expect(trouble("") == "step “upgrade”: exit status 1")
+        #expect(failureMessage("copying\nno space left\n \n") == "step “upgrade”: exit status 1: no space left")
+        #expect(failureMessage("") == "step “upgrade”: exit status 1")
     }
 
     /// As kubeadm writes it.
@@ -22,7 +22,9 @@ struct StepReportTests {
             error: error execution phase preflight: preflight checks failed
             \(hint)
             """
-        #expect(trouble(preflight).hasSuffix(": [ERROR CoreDNSUnsupportedPlugins]: there are unsupported plugins"))
-        #expect(trouble("error: timed out\n\(hint)") == "step “upgrade”: exit status 1: error: timed out")
+        #expect(
+            failureMessage(preflight).hasSuffix(": [ERROR CoreDNSUnsupportedPlugins]: there are unsupported plugins")
+        )
+        #expect(failureMessage("error: timed out\n\(hint)") == "step “upgrade”: exit status 1: error: timed out")
     }
 }

@@ -3,7 +3,7 @@ import Testing
 
 /// What becomes of a node whose step has failed, where the step can be taken back.
 struct StepUndoTests {
-    private let failure = RunEvent.failed(.servicing, "exit status 3")
+    private let failure = RunEvent.failed(.inMaintenance, "exit status 3")
     private let undoing = RunEvent.undoing(node: "a", step: 0)
 
     /// Its only step has failed, and the node is about to.
@@ -11,7 +11,7 @@ struct StepUndoTests {
         var report = StepReport(name: "patch", outcome: .failed, failure: "exit status 3")
         if isUndone { report.isUndone = true }
         var machine = StateMachineHarness(pods: .web(on: "b", "c")) {
-            ($0.undoesFailures, $0.undoable) = (undoesFailures, ["a": [0]])
+            ($0.undoesFailures, $0.undoableSteps) = (undoesFailures, ["a": [0]])
         }
         .begun(.emptied())
         machine.replay([.stepFinished(node: "a", step: 0, report: report)])
@@ -31,22 +31,22 @@ struct StepUndoTests {
         var machine = failing(isUndone: false)
         #expect(machine.record(failure) == [.undo(node: "a", step: 0)])
         #expect(machine.record(undone(0, .failed), .left(node: "a", reason: "no")) == [.halt("a: exit status 3")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test func `a node whose service has failed goes back only where the policy says so, or by an abort`() {
         var machine = failing(isUndone: true, undoesFailures: false)
         #expect(machine.record(failure) == [.halt("a: exit status 3")])
-        #expect(machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.cordonedNodes == ["a"])
         #expect(machine.record(.aborting(by: "kim")) == [.uncordon(node: "a")])
     }
 
     /// The second of two steps has failed, both can be taken back, and these events came before the process died.
-    private func resumed(after events: RunEvent..., failing phase: NodePhase = .servicing) -> StateMachineHarness {
+    private func resumed(after events: RunEvent..., failing phase: NodePhase = .inMaintenance) -> StateMachineHarness {
         var machine = StateMachineHarness(steps: ["patch", "restart"], pods: .web(on: "b", "c")) {
-            ($0.undoesFailures, $0.undoable) = (true, ["a": [0, 1]])
+            ($0.undoesFailures, $0.undoableSteps) = (true, ["a": [0, 1]])
         }.begun()
-        let restart = StepReport(name: "restart", outcome: phase == .servicing ? .failed : .done)
+        let restart = StepReport(name: "restart", outcome: phase == .inMaintenance ? .failed : .done)
         machine.replay(.emptied() + [.patched(), .stepFinished(node: "a", step: 1, report: restart)])
         machine.replay([.failed(phase, "it does not start")] + events + [.resumed])
         return machine
@@ -54,17 +54,17 @@ struct StepUndoTests {
 
     @Test func `a step is done again if the process died while it was taken back, or if that failed`() {
         var killed = resumed(after: undone(1), undoing)
-        #expect(killed.look() == [.step(0)])
+        #expect(killed.observe() == [.step(0)])
         var failed = resumed(after: undone(1), undoing, undone(0, .failed), .left(node: "a", reason: "no"))
-        #expect(failed.look() == [.step(0)])
+        #expect(failed.observe() == [.step(0)])
         var untouched = resumed(after: undone(1))
-        #expect(untouched.look() == [.step(1)], "nobody began with step 0")
+        #expect(untouched.observe() == [.step(1)], "nobody began with step 0")
     }
 
     @Test func `a node that was not fit after its service gets the steps again that were taken back since`() {
         var machine = resumed(after: .undoing(node: "a", step: 1), failing: .verifying)
-        #expect(machine.look() == [.step(1)])
-        #expect(resumed(failing: .verifying).rollout.nodes["a"]?.phase == .verifying, "no step was taken back")
+        #expect(machine.observe() == [.step(1)])
+        #expect(resumed(failing: .verifying).stateMachine.nodes["a"]?.phase == .verifying, "no step was taken back")
     }
 
     @Test func `an abort takes a step back once more if the one before died on the way`() {

@@ -25,7 +25,7 @@ struct UnattendedRunTests {
     @Test(arguments: [true, false])
     func `it finishes its node after the closing, and halts where another run waits`(isUnattended: Bool) {
         var machine = machine { $0.isUnattended = isUnattended }.begun(.emptied())
-        machine.look(after: Self.hour)
+        machine.observe(after: Self.hour)
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
         let reason = "wave 2 waits for the maintenance window that opens at \(Self.nextWindow)"
         let effects = machine.record(.uncordoned(node: "a"), .waveFinished(wave: 1))
@@ -34,18 +34,18 @@ struct UnattendedRunTests {
 
     @Test func `with the policy to pause it halts after the present step, and keeps its node`() {
         var machine = machine(steps: ["patch", "reboot"]) { $0.onWindowClose = .pause }.begun(.emptied())
-        machine.handle(.began(node: "a"))
-        #expect(machine.look(after: Self.hour).isEmpty)
+        machine.handle(.stepStarted(node: "a"))
+        #expect(machine.observe(after: Self.hour).isEmpty)
         let reason = "the maintenance window has closed: what is left of wave 1 waits until \(Self.nextWindow)"
         #expect(machine.record(.patched()) == waits(reason))
         machine.record(.halted(reason: reason, code: .awaitsWindow))
-        #expect(machine.rollout.awaitsWindow && machine.rollout.cordonedNodes == ["a"])
+        #expect(machine.stateMachine.awaitsWindow && machine.stateMachine.cordonedNodes == ["a"])
     }
 
     @Test(arguments: [600, 7200])
     func `it watches a canary only if that ends before the closing`(seconds: Int) {
         var machine = machine { ($0.waves[0].isCanary, $0.soak) = (true, .seconds(seconds)) }
-        machine.look()
+        machine.observe()
         let effects = machine.play(wave: 1, on: "a")
         let watches = RunEvent.held(reason: "the canary is watched for 10 min before the others start")
         let halts = waits("wave 2 waits for the canary until Thu 1970-01-01 02:16 UTC")
@@ -54,9 +54,11 @@ struct UnattendedRunTests {
 
     @Test(arguments: NextWaveStartPolicy.allCases)
     func `a run that starts no wave only finishes the node that is out`(pace: NextWaveStartPolicy) {
-        var machine = machine { ($0.startsNoWave, $0.pace, $0.maxOut, $0.prepares) = (true, pace, .count(2), ["b"]) }
+        var machine = machine {
+            ($0.startsNoWave, $0.pace, $0.maxOut, $0.nodesToPrepare) = (true, pace, .count(2), ["b"])
+        }
         machine.replay([.admitted(0)] + .emptied() + [.resumed])
-        #expect(machine.look() == [.step(0)])
+        #expect(machine.observe() == [.step(0)])
         let rest: [RunEvent] = [.patched(), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
         #expect(machine.record(rest) == waits("wave 2 does not start now"))
     }
@@ -64,19 +66,19 @@ struct UnattendedRunTests {
     @Test func `a run that starts no wave gives back a node on which nothing has begun`() {
         var machine = machine { $0.startsNoWave = true }
         machine.replay([.admitted(0), .resumed])
-        #expect(machine.look() == [.uncordon(node: "a")])
+        #expect(machine.observe() == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == waits("wave 1 does not start now"))
     }
 
     @Test func `it finishes although a node could not be prepared`() {
-        var machine = machine { $0.prepares = ["a", "b"] }
-        machine.look()
-        machine.record(.failed(.waiting, "its mirror is away"), .prepared(node: "b", steps: []), .waveFinished(wave: 1))
+        var machine = machine { $0.nodesToPrepare = ["a", "b"] }
+        machine.observe()
+        machine.record(.failed(.pending, "its mirror is away"), .prepared(node: "b", steps: []), .waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == .end)
     }
 
     @Test func `it does not finish after a node has failed in its steps`() {
-        var machine = machine { $0.maxFailures = 2 }.begun(.serviced + [.failed(.verifying, "not Ready")])
+        var machine = machine { $0.maxFailures = 2 }.begun(.afterFirstStep + [.failed(.verifying, "not Ready")])
         machine.record(.waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: not Ready")])
     }

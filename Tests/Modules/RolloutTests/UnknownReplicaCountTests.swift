@@ -14,19 +14,19 @@ struct UnknownReplicaCountTests {
     /// One pod on each of three nodes, which leave one after another; the first wave is admitted.
     private func machine() -> StateMachineHarness {
         var machine = StateMachineHarness([["a"], ["b"]], pods: ["p", "q", "r"].map { pod($0) })
-        machine.look()
+        machine.observe()
         machine.record(.admitted(3, of: kafka))
         return machine
     }
 
     /// Whether a proof would find that the node may leave.
     private func mayLeave(_ node: String, _ machine: StateMachineHarness) throws -> Bool {
-        let cluster = try #require(machine.rollout.view).picture
-        let campaign = PlanRequest(purpose: .service, nodeNames: [node])
+        let cluster = try #require(machine.stateMachine.cluster).snapshot
+        let campaign = PlanRequest(purpose: .maintenance, nodeNames: [node])
         let planner = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(),
-            campaign: campaign,
+            request: campaign,
             createdAt: StateMachineHarness.start
         )
         return planner.plan().waves.count == 1
@@ -37,13 +37,13 @@ struct UnknownReplicaCountTests {
         #expect(try mayLeave("b", machine))
         machine.record(.cordoned(node: "a"), .evicted("p"))
         machine.pods.removeFirst()
-        machine.look()
+        machine.observe()
         machine.record(.gone("p"))
         #expect(try !mayLeave("b", machine))
         #expect(machine.record(.drained(node: "a"), .patched(), .verified(node: "a"), .uncordoned(node: "a")).isEmpty)
-        #expect(machine.look(after: .seconds(120)).isEmpty)
+        #expect(machine.observe(after: .seconds(120)).isEmpty)
         machine.pods.append(pod("p", uid: "next"))
-        #expect(machine.look() == [.record(.waveFinished(wave: 1))])
+        #expect(machine.observe() == [.record(.waveFinished(wave: 1))])
         #expect(try mayLeave("b", machine))
     }
 
@@ -51,13 +51,13 @@ struct UnknownReplicaCountTests {
     private func halfEmptied(kind: String) -> StateMachineHarness {
         let id = WorkloadID.shop(kind, "cart")
         var machine = StateMachineHarness(pods: ["p", "q"].map { .named($0, on: "a", of: id) })
-        machine.look()
+        machine.observe()
         #expect(machine.record(.admitted(2, of: id), .cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
         machine.pods.removeFirst()
         // A CloneSet makes the next pod while the old one ends, the others only after that.
         if kind == "CloneSet" { machine.pods.append(.named("r", on: nil, of: id)) }
-        machine.look()
+        machine.observe()
         #expect(machine.record(.gone("p")).isEmpty)
         return machine
     }
@@ -70,16 +70,16 @@ struct UnknownReplicaCountTests {
     /// Nobody knows whether its controller ever makes a pod again.
     @Test func `an unknown controller has a minute to make a pod again before the next one leaves`() {
         var machine = halfEmptied(kind: "VitessShard")
-        #expect(machine.look(after: .seconds(59)).isEmpty)
-        #expect(machine.look(after: .seconds(1)) == [.eviction(of: "q")])
+        #expect(machine.observe(after: .seconds(59)).isEmpty)
+        #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "q")])
     }
 
     @Test(arguments: [false, true])
-    func `a pod that somebody else has taken is missed for a minute, also if nobody could look`(isBlind: Bool) {
+    func `a pod that somebody else has taken is missed for a minute, also if nobody could look`(isInWatchGap: Bool) {
         var machine = machine()
         machine.pods.removeLast()
-        machine.handle(isBlind ? .blind(since: machine.now) : .changed(.podGone(.shop("r"), uid: "r")))
-        if isBlind { machine.look() }
+        machine.handle(isInWatchGap ? .watchLost(since: machine.now) : .changed(.podGone(.shop("r"), uid: "r")))
+        if isInWatchGap { machine.observe() }
         #expect(machine.record(.cordoned(node: "a")).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(59)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(1)) == [.eviction(of: "p")])
@@ -88,11 +88,11 @@ struct UnknownReplicaCountTests {
     @Test func `pods that were replaced between two looks are not given up`() {
         var machine = machine()
         machine.pods = ["q", "r"].map { pod($0, uid: "\($0)-next") }
-        machine.look()
+        machine.observe()
         machine.handle(.tick, after: .seconds(60))
         machine.record(.evictionAdmitted(node: "b", pod: .shop("q"), uid: "q-next"))
         machine.handle(.changed(.podGone(.shop("q"), uid: "q-next")), after: .seconds(1))
-        #expect(machine.rollout.view?.expectedPods(of: kafka) == 2)
+        #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 2)
     }
 
     @Test func `a pod that comes back in time is wanted as before`() {
@@ -103,7 +103,7 @@ struct UnknownReplicaCountTests {
         machine.record(.evicted("p"))
         machine.handle(.changed(.podGone(.shop("p"), uid: "p")), after: .seconds(1))
         machine.handle(.tick, after: .seconds(114))
-        #expect(machine.rollout.view?.expectedPods(of: kafka) == 3)
+        #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 3)
     }
 
     /// One pod is missing after the rest, and nobody makes it again.
@@ -111,8 +111,8 @@ struct UnknownReplicaCountTests {
         var machine = StateMachineHarness([["a"], ["b"]], pods: [pod("q"), pod("r")])
         machine.replay([.admitted(3, of: kafka), .cordoned(node: "a"), .evicted("p"), .gone("p")])
         machine.replay([.interrupted, .uncordoned(node: "a"), .halted(reason: "interrupted")])
-        machine.rollout.apply(.resumed, at: StateMachineHarness.start + rest)
-        machine.look(after: rest)
+        machine.stateMachine.apply(.resumed, at: StateMachineHarness.start + rest)
+        machine.observe(after: rest)
         return machine
     }
 

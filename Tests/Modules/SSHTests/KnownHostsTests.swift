@@ -32,7 +32,7 @@ import Testing
             key: String = a
         ) {
             (testDescription, self.verdict) = (name, verdict)
-            ask = { KnownHosts(text: text).verdict(on: try KnownHostsTests.key(key), host: host, port: port) }
+            ask = { KnownHosts(text: text).verify(on: try KnownHostsTests.key(key), host: host, port: port) }
         }
     }
 
@@ -123,8 +123,8 @@ import Testing
     @Test func `the listed key types come once each, without markers, in the file's order`() {
         let text = "node-1.example \(Self.e)\nnode-1.example \(Self.a)\n@revoked * \(Self.b)\n*.example \(Self.c)"
         let known = KnownHosts(text: text)
-        #expect(known.server(host: "node-1.example", port: 22).keyTypes == ["ecdsa-sha2-nistp256", "ssh-ed25519"])
-        #expect(known.server(host: "elsewhere", port: 22).keyTypes == [])
+        #expect(known.keyTypes(host: "node-1.example", port: 22).keyTypes == ["ecdsa-sha2-nistp256", "ssh-ed25519"])
+        #expect(known.keyTypes(host: "elsewhere", port: 22).keyTypes == [])
     }
 
     @Test func `listed key types are offered first, RSA with its SHA-2 signatures`() {
@@ -139,8 +139,8 @@ import Testing
 /// Random and mutated files: a verdict, but no crash and no hang, and never trust in a key that is not there.
 @Suite struct KnownHostsFuzzTests {
     private static let key = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQp"
-    private static let stranger = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQq"
-    private static let words = [
+    private static let unknownKey = "AAAAC3NzaC1lZDI1NTE5AAAAIBCh3qcRzaktSvcsGIIoQ9plGpERWgn5PYcN5VlbbNQq"
+    private static let tokens = [
         "host", "[host]:22", "*", "?", "!", "!*", ",", " ", "\t", "\n", "\r\n", "#", "@revoked", "@cert-authority",
         "@x",
         "|1|", "|", "AAAA", "=", "ssh-ed25519", "ssh-rsa", key, "\0", "ü", "日本", "[", "]", ":", "22", "-1",
@@ -149,17 +149,17 @@ import Testing
     ]
 
     private func judge(_ text: String) throws -> KnownHosts.VerificationResult {
-        let stranger = try #require(SSHPublicKey(base64: Self.stranger))
+        let stranger = try #require(SSHPublicKey(base64: Self.unknownKey))
         let known = KnownHosts(text: text)
-        _ = known.verdict(on: stranger, host: String(repeating: "a", count: 200), port: 22)
-        _ = known.server(host: "", port: 0)
-        return known.verdict(on: stranger, host: "host", port: 22)
+        _ = known.verify(on: stranger, host: String(repeating: "a", count: 200), port: 22)
+        _ = known.keyTypes(host: "", port: 0)
+        return known.verify(on: stranger, host: "host", port: 22)
     }
 
     @Test(arguments: 0..<300)
     func `random text never vouches for a stranger`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed))
-        let text = (0..<generator.below(200)).map { _ in Self.words[generator.below(Self.words.count)] }
+        let text = (0..<generator.below(200)).map { _ in Self.tokens[generator.below(Self.tokens.count)] }
         #expect(try judge(text.joined()) != .trusted)
     }
 
@@ -168,16 +168,16 @@ import Testing
         var generator = SplitMix(seed: UInt64(seed) &+ 5_000)
         var bytes = Array("# hosts\nhost,other ssh-ed25519 \(Self.key)\n@revoked * ssh-ed25519 \(Self.key)\n".utf8)
         for _ in 0..<(1 + generator.below(6)) {
-            let place = generator.below(bytes.count)
+            let offset = generator.below(bytes.count)
             switch generator.below(3) {
-            case 0: bytes[place] = UInt8(generator.below(256))
-            case 1: bytes.remove(at: place)
-            default: bytes.insert(UInt8(generator.below(256)), at: place)
+            case 0: bytes[offset] = UInt8(generator.below(256))
+            case 1: bytes.remove(at: offset)
+            default: bytes.insert(UInt8(generator.below(256)), at: offset)
             }
         }
         let verdict = try judge(String(decoding: bytes, as: UTF8.self))
         // One letter may by chance become the stranger's.
-        if !String(decoding: bytes, as: UTF8.self).contains(Self.stranger) { #expect(verdict != .trusted) }
+        if !String(decoding: bytes, as: UTF8.self).contains(Self.unknownKey) { #expect(verdict != .trusted) }
     }
 
     @Test func `patterns full of stars take no time`() throws {

@@ -7,7 +7,7 @@ import Testing
 
 @Suite struct OpenSSHCompatibilityTests {
     /// OpenSSH asks the system for the home, whatever `HOME` says.
-    private static let surroundings = SSHConfigEnvironment.own(
+    private static let environment = SSHConfigEnvironment.current(
         home: getpwuid(getuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
     )
 
@@ -17,9 +17,9 @@ import Testing
             for (item, (file, expected)) in zip(cases, try await OpenSSHConfigOracle.ask(cases, in: folder)) {
                 let about = "\(item.name)\n\(item.config)\nasked for \(item.host)"
                 do {
-                    let config = try SSHConfig(file: file, Self.surroundings)
+                    let config = try SSHConfig(file: file, Self.environment)
                     let found = try config.host(item.host)
-                    if expected == nil { _ = try config.way(to: found) }
+                    if expected == nil { _ = try config.route(to: found) }
                     #expect(OpenSSHConfigOracle.ResolvedSettings(found) == expected, "\(about)")
                 } catch {
                     refused += 1
@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test func `the version is the one that the installed ssh tells`() {
-        #expect(Self.surroundings.version()?.hasPrefix("OpenSSH_") == true)
+        #expect(Self.environment.version()?.hasPrefix("OpenSSH_") == true)
     }
 
     @Test func `random configurations lead where ssh goes`() async throws {

@@ -90,7 +90,7 @@ enum OpenSSHConfigOracle {
         answer.certificateFiles = list(certificates)
         answer.knownHostsFiles = list(values["userknownhostsfile"]) + list(values["globalknownhostsfile"])
         answer.hostKeyAlias = values["hostkeyalias"]
-        answer.jumps = values["proxyjump"].flatMap { SSHJumpHost.list($0) } ?? []
+        answer.jumps = values["proxyjump"].flatMap { SSHJumpHost.parseList($0) } ?? []
         answer.command = values["proxycommand"]
         return answer
     }
@@ -107,8 +107,8 @@ extension OpenSSHConfigOracle.ResolvedSettings {
         certificateFiles = parts(found.certificateFiles)
         knownHostsFiles = parts(found.knownHostsFiles)
         switch found.proxy {
-        case .straight: break
-        case .jumps(let list): jumps = SSHJumpHost.list(list) ?? []
+        case .direct: break
+        case .jumps(let list): jumps = SSHJumpHost.parseList(list) ?? []
         case .command(let text): command = text
         }
     }

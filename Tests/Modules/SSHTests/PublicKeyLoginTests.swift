@@ -8,7 +8,7 @@ import Testing
 @testable import SSH
 
 @Suite struct PublicKeyLoginTests {
-    private static let stranger = SSHCredential.privateKeyFile(path: testData("ed25519_plain"), passphrase: nil)
+    private static let unknownKey = SSHCredential.privateKeyFile(path: testData("ed25519_plain"), passphrase: nil)
     private static let noAgent = SSHCredential.agent(socket: "/no/such/socket")
 
     @Test(arguments: ["ed25519", "ecdsa", "rsa"])
@@ -60,7 +60,7 @@ import Testing
     )
     func `servers from before SHA-2 are offered what they know`(software: String, algorithm: String) throws {
         let key = try #require(
-            SSHPublicKey(blob: SSHWireReader.field(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99))
+            SSHPublicKey(blob: SSHWireReader.encodeString(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99))
         )
         let draft = try #require(LibSSH2AuthAlgorithmWorkaround(showing: key, to: "SSH-2.0-\(software)"))
         var reader = SSHWireReader(Array(draft.key))
@@ -71,12 +71,12 @@ import Testing
     @Test func `what is refused or not there is passed over, and named where nothing gets in`() async throws {
         try await TestSSHServer.run { server in
             try await server.withAgent { agent in
-                for first in [Self.stranger, Self.noAgent, agent] {
+                for first in [Self.unknownKey, Self.noAgent, agent] {
                     try await server.expectLogin(first, server.credential)
                 }
                 try await server.addNewKeyToAgent("other")
                 let refusals: [([SSHCredential], [String])] = [
-                    ([], []), ([Self.stranger], ["publickey (\(testData("ed25519_plain")))"]),
+                    ([], []), ([Self.unknownKey], ["publickey (\(testData("ed25519_plain")))"]),
                     (
                         [agent, Self.noAgent],
                         ["publickey (agent: other)", "agent (/no/such/socket: No such file or directory)"]
@@ -111,7 +111,7 @@ import Testing
                 }
                 try await server.addToAgent(path)
                 let key = try KnownHostsTests.key(server.publicKey("user"))
-                #expect(try SSHPrivateKey.outside(path).publicKey == key)
+                #expect(try SSHPrivateKey.publicInfo(path).publicKey == key)
                 #expect(await SSHAgent.keys(server.path("agent"), on: group) == [key])
                 try await server.expectLogin(server.credential, agent)
             }
@@ -140,7 +140,7 @@ import Testing
 
         func answer(_ request: ByteBuffer, on channel: any Channel, key: [UInt8]) {
             func send(_ bytes: [UInt8]) {
-                channel.writeAndFlush(ByteBuffer(bytes: SSHWireReader.field(bytes)), promise: nil)
+                channel.writeAndFlush(ByteBuffer(bytes: SSHWireReader.encodeString(bytes)), promise: nil)
             }
             let asksForKeys = request.getInteger(at: request.readerIndex + 4, as: UInt8.self) == 11
             switch (self, asksForKeys) {
@@ -149,7 +149,10 @@ import Testing
             case (.garbage, _): send([12, 0xFF, 0xFF, 0xFF, 0xFF, 1, 2, 3])
             case (.endless, _): channel.writeAndFlush(ByteBuffer(integer: UInt32.max), promise: nil)
             case (.refusesToSign, false): send([5])
-            case (_, true): send([12, 0, 0, 0, 1] + SSHWireReader.field(key) + SSHWireReader.field(Array("key".utf8)))
+            case (_, true):
+                send(
+                    [12, 0, 0, 0, 1] + SSHWireReader.encodeString(key) + SSHWireReader.encodeString(Array("key".utf8))
+                )
             }
         }
     }
@@ -175,9 +178,13 @@ import Testing
 }
 
 extension TestSSHServer {
-    fileprivate func expectLogin(_ credentials: SSHCredential..., place: SourceLocation = #_sourceLocation) async throws
-    {
-        do { try await connect(with: credentials).expectUsable() } catch { Issue.record(error, sourceLocation: place) }
+    fileprivate func expectLogin(
+        _ credentials: SSHCredential...,
+        sourceLocation: SourceLocation = #_sourceLocation
+    ) async throws {
+        do { try await connect(with: credentials).expectUsable() } catch {
+            Issue.record(error, sourceLocation: sourceLocation)
+        }
     }
 
     /// Runs `body` beside a real ssh-agent, whose socket is `agent` in the folder.

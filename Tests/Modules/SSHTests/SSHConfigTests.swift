@@ -6,7 +6,7 @@ import Testing
 @testable import SSH
 
 @Suite struct SSHConfigTests {
-    private func surroundings(
+    private func environment(
         _ files: [String: String],
         _ variables: [String: String] = [:],
         names: [String: String] = [:]
@@ -17,20 +17,20 @@ import Testing
             variable: { variables[$0] },
             homeOf: { $0 == "kim" ? "/home/kim" : nil },
             contents: { files[$0] },
-            matches: { pattern in files.keys.filter { WildcardPattern(pattern).matches($0) }.sorted() },
-            succeeds: { $0 == "yes" },
+            glob: { pattern in files.keys.filter { WildcardPattern(pattern).matches($0) }.sorted() },
+            commandSucceeds: { $0 == "yes" },
             canonicalName: { names[$0] }
         )
     }
 
     private func config(_ text: String, names: [String: String] = [:]) throws -> SSHConfig {
-        try SSHConfig(file: "config", surroundings(["config": text], names: names))
+        try SSHConfig(file: "config", environment(["config": text], names: names))
     }
 
-    private func complaint(_ text: String, about host: String = "a") -> String? {
+    private func errorMessage(_ text: String, about host: String = "a") -> String? {
         do {
             let config = try config(text)
-            _ = try config.way(to: config.host(host))
+            _ = try config.route(to: config.host(host))
             return nil
         } catch { return "\(error)" }
     }
@@ -42,11 +42,11 @@ import Testing
             "/home/ops/.ssh/config": "User one", "/etc/ssh/ssh_config": "User two\nPort 2\nInclude more",
             "/etc/ssh/more": "HostKeyAlias x", "other": "Port 3",
         ]
-        let usual = try SSHConfig(surroundings(files)).host("a")
+        let usual = try SSHConfig(environment(files)).host("a")
         #expect(usual.user == "one" && usual.port == 2 && usual.hostKeyAlias == "x")
-        let named = try SSHConfig(file: "other", surroundings(files)).host("a")
+        let named = try SSHConfig(file: "other", environment(files)).host("a")
         #expect(named.user == "ops" && named.port == 3)
-        #expect(try SSHConfig(file: "none", surroundings(files)).host("a").port == 22)
+        #expect(try SSHConfig(file: "none", environment(files)).host("a").port == 22)
     }
 
     @Test(arguments: [(0o600, true), (0o644, true), (0o664, false), (0o646, false)])
@@ -55,19 +55,19 @@ import Testing
         try Data().write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }
         try FileManager.default.setAttributes([.posixPermissions: mode], ofItemAtPath: file.path)
-        #expect(POSIXCalls.isGuarded(file.path) == isGuarded)
+        #expect(POSIXCalls.hasSafePermissions(file.path) == isGuarded)
     }
 
     @Test func `a file that others may write to is refused, as it may name commands`() {
-        var surroundings = surroundings(["/home/ops/.ssh/config": "User one"])
-        surroundings.isGuarded = { _ in false }
+        var surroundings = environment(["/home/ops/.ssh/config": "User one"])
+        surroundings.hasSafePermissions = { _ in false }
         let error = #expect(throws: SSHConfigError.self) { try SSHConfig(surroundings) }
         #expect(error?.description.hasPrefix("/home/ops/.ssh/config: others may write to it") == true)
     }
 
     @Test func `files that include each other are told with their line`() {
         let files = ["/home/ops/.ssh/config": "Include loop", "/home/ops/.ssh/loop": "\nInclude loop"]
-        let error = #expect(throws: SSHConfigError.self) { try SSHConfig(surroundings(files)) }
+        let error = #expect(throws: SSHConfigError.self) { try SSHConfig(environment(files)) }
         #expect(error?.description.hasPrefix("/home/ops/.ssh/loop:2: Include goes deeper") == true)
     }
 
@@ -82,7 +82,7 @@ import Testing
         ("ProxyJump b", "reaches b through b: write `ProxyJump none` in a `Host b` block"),
     ])
     func `what ssh refuses is one line with its place and a fix`(text: String, clue: String) {
-        #expect(complaint(text)?.contains(clue) == true, "\(complaint(text) ?? "nothing")")
+        #expect(errorMessage(text)?.contains(clue) == true, "\(errorMessage(text) ?? "nothing")")
     }
 
     // MARK: Options
@@ -90,9 +90,11 @@ import Testing
     @Test func `what is not supported is told only for machines that it concerns`() throws {
         let config = try config("ForwardAgent yes\nHost a\n BindInterface eth0\nHost b\n BindInterface none")
         #expect(
-            try config.host("a").unsupported == ["config:3: bindinterface is not supported and has no effect here"]
+            try config.host("a").unsupportedOptions == [
+                "config:3: bindinterface is not supported and has no effect here"
+            ]
         )
-        #expect(try config.host("b").unsupported.isEmpty)
+        #expect(try config.host("b").unsupportedOptions.isEmpty)
     }
 
     @Test(arguments: [
@@ -101,7 +103,7 @@ import Testing
         ("${OTHER}.2", .socket("/other.2")), ("~kim/a", .socket("/home/kim/a")),
     ])
     func `an agent is named in several ways`(value: String, agent: ResolvedSSHHost.Agent) throws {
-        let surroundings = surroundings(["config": "IdentityAgent \(value)"], ["OTHER": "/other"])
+        let surroundings = environment(["config": "IdentityAgent \(value)"], ["OTHER": "/other"])
         #expect(try SSHConfig(file: "config", surroundings).host("a").agent == agent)
     }
 
@@ -119,7 +121,7 @@ import Testing
             "Port 7\nMatch moon full\n Port 9\n ForwardAgent yes\nMatch host b moon full\n User x\nHost *\n User y"
         let found = try config(text).host("a")
         #expect(found.port == 7 && found.user == "y")
-        #expect(complaint(text, about: "b")?.hasPrefix("config:5: Match moon is unknown") == true)
+        #expect(errorMessage(text, about: "b")?.hasPrefix("config:5: Match moon is unknown") == true)
     }
 
     @Test(arguments: [
@@ -132,7 +134,7 @@ import Testing
         ("tagged office !localnetwork 10.0.0.0/8", false),
     ])
     func `the conditions of newer versions hold as in ssh`(condition: String, holds: Bool) throws {
-        var surroundings = surroundings(["config": "Tag office\nMatch \(condition)\n User x"])
+        var surroundings = environment(["config": "Tag office\nMatch \(condition)\n User x"])
         surroundings.isInNetwork = { $0.hasPrefix("10.") }
         surroundings.version = { "OpenSSH_9.2p1 Debian-2" }
         #expect(try SSHConfig(file: "config", surroundings).host("a").user == (holds ? "x" : "ops"))
@@ -143,7 +145,7 @@ import Testing
             "config": "Include /conf/%n ${MORE}/x ${NONE}/y\nHost *\n User %u-${MORE}",
             "/conf/web": "Port 7\nIdentityFile /k/%j", "/more/x": "ProxyJump kim@b1,b2:2", "/conf/db": "User %%",
         ]
-        let config = try SSHConfig(file: "config", surroundings(files, ["MORE": "/more"]))
+        let config = try SSHConfig(file: "config", environment(files, ["MORE": "/more"]))
         let web = try config.host("web")
         #expect(web.port == 7 && web.user == "ops-/more" && web.identityFiles == ["/k/b2"])
         #expect(try config.host("db").user == "%")
@@ -180,14 +182,14 @@ import Testing
         #expect(try config.host("api").host == "api.b.example")
         #expect(try config.host("x.y.z").host == "x.y.z")
         #expect(try config.host("nowhere").user == "ops")
-        #expect(complaint("CanonicalizeFallbackLocal no\n" + text)?.contains("a: is in none of") == true)
+        #expect(errorMessage("CanonicalizeFallbackLocal no\n" + text)?.contains("a: is in none of") == true)
     }
 
     // MARK: The way
 
-    private func way(_ text: String, to name: String) throws -> [String] {
+    private func route(_ text: String, to name: String) throws -> [String] {
         let config = try config(text)
-        let way = try config.way(to: config.host(name))
+        let way = try config.route(to: config.host(name))
         return [way.command].compactMap(\.self) + way.jumps.map { "\($0.user)@\($0.host):\($0.port)" }
     }
 
@@ -201,11 +203,11 @@ import Testing
             Host f\n ProxyJump e
             Host g\n ProxyJump %r@a\n User seven
             """
-        #expect(try way(text, to: "a").isEmpty)
-        #expect(try way(text, to: "c") == ["one@10.0.0.1:22", "ops@10.0.0.2:2"])
-        #expect(try way(text, to: "d") == ["ops@x:22", "kim@10.0.0.2:3"])
-        #expect(try way(text, to: "f") == ["connect e 10.0.0.5 22 ops", "ops@10.0.0.5:22"])
-        #expect(try way(text, to: "g") == ["seven@10.0.0.1:22"])
+        #expect(try route(text, to: "a").isEmpty)
+        #expect(try route(text, to: "c") == ["one@10.0.0.1:22", "ops@10.0.0.2:2"])
+        #expect(try route(text, to: "d") == ["ops@x:22", "kim@10.0.0.2:3"])
+        #expect(try route(text, to: "f") == ["connect e 10.0.0.5 22 ops", "ops@10.0.0.5:22"])
+        #expect(try route(text, to: "g") == ["seven@10.0.0.1:22"])
     }
 
     @Test(arguments: [
@@ -218,7 +220,7 @@ import Testing
     ])
     func `a command that only forwards is a jump host, and any other is run`(command: String, way: [String]) throws {
         let text = "Host b\n HostName 10.0.0.2\n Port 2\nHost n\n User root\n ProxyCommand \(command)"
-        #expect(try self.way(text, to: "n") == way)
+        #expect(try self.route(text, to: "n") == way)
     }
 
     @Test(
@@ -238,7 +240,7 @@ import Testing
 
     // MARK: Random input
 
-    private static let words = [
+    private static let tokens = [
         "Host", "Match", "Include", "User", "Port", "IdentityFile", "ProxyJump", "host", "all", "exec", "*", "!", "?",
         "\"", "=", "#", "%", "${", "}", "$HOME", "%h", "%%", "~/", "a,b", "@", ":", "[", "]", " ", "\t", "\r", "\n",
         "\0", "ü", "日本", "22", "none", "yes", "\\", "'", "conf.d/*", "ProxyCommand", "ssh", "-W", "%h:%p", "final",
@@ -249,13 +251,13 @@ import Testing
         var generator = SplitMix(seed: UInt64(seed))
         var text = ""
         for _ in 0..<generator.below(400) {
-            text += Self.words[generator.below(Self.words.count)]
+            text += Self.tokens[generator.below(Self.tokens.count)]
             if generator.below(3) == 0 { text += " " }
         }
         for line in [text] + text.split(separator: "\n").map(String.init) {
-            let surroundings = surroundings(["config": line, "/home/ops/.ssh/conf.d/a": "User x"])
+            let surroundings = environment(["config": line, "/home/ops/.ssh/conf.d/a": "User x"])
             guard let config = try? SSHConfig(file: "config", surroundings) else { continue }
-            for name in ["a", "", "*", "ü", line] { _ = try? config.way(to: config.host(name, [.user(name)])) }
+            for name in ["a", "", "*", "ü", line] { _ = try? config.route(to: config.host(name, [.user(name)])) }
         }
     }
 }

@@ -38,13 +38,13 @@ import Testing
 
     @Test(arguments: ["", "Exceeded MaxStartups\r\n", "SSH-2.0-test\r\n"])
     func `a server that leaves is dialled again with growing pauses, unless it sent its banner`(
-        words: String
+        greeting: String
     )
         async throws
     {
-        try await ScriptedServer.run(.says(words)) { server in
-            let (clock, isLost) = (RecordingClock(), words.hasPrefix("SSH-"))
-            let retry = SSHRetryPolicy(attempts: 4, firstPause: .seconds(4), longestPause: .seconds(12), clock: clock) {
+        try await ScriptedServer.run(.sends(greeting)) { server in
+            let (clock, isLost) = (RecordingClock(), greeting.hasPrefix("SSH-"))
+            let retry = SSHRetryPolicy(maxAttempts: 4, firstPause: .seconds(4), maxPause: .seconds(12), clock: clock) {
                 0.5
             }
             await expectFailure("\(server.endpoint): ", isLost ? "connection lost" : "before its banner") {
@@ -63,8 +63,12 @@ import Testing
     @Test func `fifty connections at once outlast a server that drops logins in a burst`() async throws {
         // Random early drop begins at the third unfinished login.
         try await TestSSHServer.run(["MaxStartups 3:50:10"]) { server in
-            let patient = SSHRetryPolicy(attempts: 100, firstPause: .milliseconds(50), longestPause: .milliseconds(400))
-            let texts = try await atOnce(50) { try await server.connect(retry: patient).output(of: "echo \($0)") }
+            let retryPolicy = SSHRetryPolicy(
+                maxAttempts: 100,
+                firstPause: .milliseconds(50),
+                maxPause: .milliseconds(400)
+            )
+            let texts = try await atOnce(50) { try await server.connect(retry: retryPolicy).output(of: "echo \($0)") }
             #expect(texts == (0..<50).map { "\($0)\n" })
         }
     }
@@ -130,7 +134,7 @@ import Testing
             let path = server.path("hosts")
             func file(_ text: String) throws -> KnownHostsFile { try KnownHostsFile(server.write(text, to: "hosts")) }
 
-            await expect(unknown([], "known_hosts"), .nobody)
+            await expect(unknown([], "known_hosts"), .trustsNoHost)
             await expect(unknown(["ecdsa-sha2-nistp256"], path), .acceptNew(try file("\(name) \(KnownHostsTests.e)")))
             let revoked = KnownHostsTests.pin(own, line: 1, in: path)
             await expect(.hostKeyRevoked(server.endpoint, revoked), .acceptNew(try file("@revoked * \(own)")))
@@ -152,7 +156,7 @@ import Testing
 
             // Another connection has just found the server new, and its file had no last line end.
             let shared = try file("# comment")
-            try shared.admit(KnownHostsTests.key(KnownHostsTests.a), of: server.endpoint)
+            try shared.verify(KnownHostsTests.key(KnownHostsTests.a), of: server.endpoint)
             await expectFailure("HOST KEY CHANGED") { try await server.connect(trusting: .acceptNew(shared)) }
             #expect(try server.text("hosts") == listed)
         }

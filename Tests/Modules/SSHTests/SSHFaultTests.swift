@@ -34,7 +34,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         FaultScenario("silent", lateBanner) { try await dial(.silent, limit: soon) },
         FaultScenario("dropped at once", noBanner) { try await dial(.dropsAtOnce) },
         FaultScenario("huge banner", noHandshake) {
-            try await dial(.says(String(repeating: "welcome\r\n", count: 1_000_000)))
+            try await dial(.sends(String(repeating: "welcome\r\n", count: 1_000_000)))
         },
         FaultScenario("endless banner", noHandshake, lateBanner) { try await dial(.repeats("welcome\r\n")) },
         FaultScenario("endless line", noHandshake, lateBanner) { try await dial(.repeats("SSH-2.0-welcome ")) },
@@ -62,14 +62,14 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
     ]
 
     private static let afterLogin: [FaultScenario] = [
-        FaultScenario("reset in a command", lost) { try await inCommand { proxy, _ in proxy.suffer(.reset) } },
+        FaultScenario("reset in a command", lost) { try await inCommand { proxy, _ in proxy.inject(.reset) } },
         FaultScenario("stalled in a command", "did not end") {
-            try await inCommand(soon) { proxy, _ in proxy.suffer(.stall) }
+            try await inCommand(soon) { proxy, _ in proxy.inject(.stall) }
         },
         FaultScenario("cancelled command", cancelled) { try await inCommand { _, running in running.cancel() } },
         FaultScenario("reset in an upload", lost) { try await inUpload(.reset, .init()) },
         FaultScenario("stalled in an upload", "got no answer") {
-            try await inUpload(.stall, .init(stallLimit: .seconds(1)))
+            try await inUpload(.stall, .init(stallTimeout: .seconds(1)))
         },
         FaultScenario("cancelled upload", cancelled) {
             try await inUpload(.stall, .pausing { throw CancellationError() })
@@ -81,10 +81,10 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         },
         FaultScenario("killed server", lost) { try await restarted(newHostKey: false) },
         FaultScenario("killed jump host", lost) {
-            try await TestSSHServer.connected { way, jump in
+            try await TestSSHServer.connected { jumpServer, jump in
                 try await TestSSHServer.run { server in
                     let running = try await server.connect(through: jump).startLongCommand()
-                    try await way.kill()
+                    try await jumpServer.kill()
                     _ = try await running.value
                 }
             }
@@ -109,18 +109,18 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    private static func inHandshake(_ mishap: StallingProxy.ConnectionFault, after bytes: Int) async throws {
+    private static func inHandshake(_ fault: StallingProxy.ConnectionFault, after bytes: Int) async throws {
         try await proxied { _, proxy, endpoint in
-            proxy.suffer(mishap, after: bytes)
+            proxy.inject(fault, after: bytes)
             try await endpoint.dial(SSHTimeouts(handshake: .seconds(2)))
         }
     }
 
     /// A connection without keys takes as many bytes as one with them up to the question whether a key is welcome.
-    private static func inLogin(_ mishap: StallingProxy.ConnectionFault, limit: Duration) async throws {
+    private static func inLogin(_ fault: StallingProxy.ConnectionFault, limit: Duration) async throws {
         try await proxied { server, proxy, endpoint in
             _ = try? await server.connect(to: endpoint, with: [])
-            proxy.suffer(mishap, after: proxy.passed)
+            proxy.inject(fault, after: proxy.passed)
             try await server.connect(to: endpoint, timeouts: SSHTimeouts(authenticate: limit))
         }
     }
@@ -136,10 +136,10 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
         }
     }
 
-    private static func inUpload(_ mishap: StallingProxy.ConnectionFault, _ options: SSHTransferOptions) async throws {
+    private static func inUpload(_ fault: StallingProxy.ConnectionFault, _ options: SSHTransferOptions) async throws {
         try await proxied { server, proxy, endpoint in
             let connection = try await server.connect(to: endpoint)
-            proxy.suffer(mishap, after: 1_000_000)
+            proxy.inject(fault, after: 1_000_000)
             _ = try await connection.upload(
                 server.file(.sample(6_000_000)),
                 to: server.path("remote"),
@@ -183,7 +183,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
             defer { close(idler) }
             var greeting: UInt8 = 0
             recv(idler, &greeting, 1, 0)
-            try await server.connect(retry: SSHRetryPolicy(attempts: 3, clock: RecordingClock()))
+            try await server.connect(retry: SSHRetryPolicy(maxAttempts: 3, clock: RecordingClock()))
         }
     }
 
@@ -218,7 +218,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
                 try? await fault.happen()
                 try await wait { try SSHFaultTests.open().isSubset(of: before) }
                 let left = try SSHFaultTests.open().subtracting(before)
-                let sessions = LibSSH2Session.live.load(ordering: .relaxed)
+                let sessions = LibSSH2Session.liveCount.load(ordering: .relaxed)
                 precondition(
                     left.isEmpty && sessions == 0,
                     "\(fault.testDescription) leaves \(left), \(sessions) sessions"
@@ -237,6 +237,6 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
             else { return nil }
             return "\(name): \(target)"
         }
-        return Set(targets + (0..<LibSSH2Session.live.load(ordering: .relaxed)).map { "session \($0)" })
+        return Set(targets + (0..<LibSSH2Session.liveCount.load(ordering: .relaxed)).map { "session \($0)" })
     }
 }

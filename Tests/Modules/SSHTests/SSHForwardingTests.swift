@@ -52,11 +52,11 @@ import Testing
             await expectFailure("\(server.endpoint): no connection from there to 127.0.0.1:\(closed.port) (") {
                 try await server.connect(to: closed, through: jump)
             }
-            await expectFailure("unknown host key") { try await server.connect(trusting: .nobody, through: jump) }
+            await expectFailure("unknown host key") { try await server.connect(trusting: .trustsNoHost, through: jump) }
             try await StallingProxy.run(to: server.port) { proxy, port in
                 let (far, timeouts) = (server.endpoint(port: port), SSHTimeouts(keepalive: .milliseconds(100)))
                 let last = try await server.connect(to: far, timeouts: timeouts, through: jump)
-                proxy.suffer(.stall)
+                proxy.inject(.stall)
                 let silence = SSHError.connectionLost(far, reason: "no sign of life for \(Duration.milliseconds(300))")
                 await #expect(throws: silence) { try await last.execute("echo never") }
             }
@@ -146,8 +146,8 @@ import Testing
             // What was sent is lost with the connection, which the sender may be told by a reset.
             let received = try? await exchange(.sample(1), forwarding)
             #expect(received?.isEmpty != false)
-            let told = await failures.first { _ in true }
-            #expect(told?.contains("127.0.0.1:\(closed)") == true)
+            let reported = await failures.first { _ in true }
+            #expect(reported?.contains("127.0.0.1:\(closed)") == true)
         }
     }
 }

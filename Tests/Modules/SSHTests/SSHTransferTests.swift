@@ -79,7 +79,7 @@ import Testing
                 try await wait { seen.withLock { $0.count } > before }
             }
             // The server tells once a second, so the whole takes longer than this.
-            options.stallLimit = .milliseconds(2_900)
+            options.stallTimeout = .milliseconds(2_900)
             options.onProgress = { step in seen.withLock { $0.append(step.done) } }
             _ = try await connection.upload(server.file(.sample(400_000)), to: server.path("remote"), options: options)
             let steps = seen.withLock { $0 }

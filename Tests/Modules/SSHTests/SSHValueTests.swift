@@ -18,7 +18,7 @@ import Testing
         let path = testData("ed25519_encrypted")
         #expect(throws: SSHError.keyNeedsPassphrase(path: path)) { try SSHPrivateKey(path: path, passphrase: nil) }
         #expect(throws: SSHError.wrongPassphrase(path: path)) { try SSHPrivateKey(path: path, passphrase: "anything") }
-        let outside = try SSHPrivateKey.outside(path)
+        let outside = try SSHPrivateKey.publicInfo(path)
         #expect(outside.isEncrypted)
         #expect(outside.publicKey?.type == "ssh-ed25519")
     }
@@ -60,7 +60,7 @@ import Testing
     @Test(arguments: [(1, 100), (2, 200), (3, 400), (4, 500), (60, 500)])
     func `pauses double up to the longest`(attempt: Int, milliseconds: Int) {
         for (jitter, share) in [(0.0, 0.5), (0.5, 0.75), (1.0, 1.0)] {
-            let policy = SSHRetryPolicy(firstPause: .milliseconds(100), longestPause: .milliseconds(500)) { jitter }
+            let policy = SSHRetryPolicy(firstPause: .milliseconds(100), maxPause: .milliseconds(500)) { jitter }
             #expect(policy.pause(afterAttempt: attempt) == .milliseconds(milliseconds) * share)
         }
     }
@@ -103,7 +103,7 @@ import Testing
     static let texts: [(SSHError, [String])] = [
         (.connectionRefused(endpoint), [who, "refused", "port 2222"]),
         (.unreachable(endpoint, reason: "No route to host"), [who, "No route to host"]),
-        (.notDialled(endpoint, reason: "ended: no route"), [who, "ended: no route", "correct"]),
+        (.localSetupFailed(endpoint, reason: "ended: no route"), [who, "ended: no route", "correct"]),
         (.timedOut(endpoint, .connect, after: .seconds(3)), [who, "TCP", "3.0 seconds"]),
         (.timedOut(endpoint, .banner, after: .seconds(3)), ["banner"]), (.noBanner(endpoint), [who, "MaxStartups"]),
         (.handshakeFailed(endpoint, reason: "no common cipher"), [who, "no common cipher"]),

@@ -13,16 +13,18 @@ struct ScriptedServer: Sendable {
         var onConnect: ChannelAction = { _ in }
         var onBytes: @Sendable (any Channel, ByteBuffer) -> Void = { _, _ in }
         /// What is still to be written comes first.
-        var onEnd: ChannelAction = { $0.sayAndClose("") }
+        var onEnd: ChannelAction = { $0.sendAndClose("") }
 
         static let silent = Script()
         static let dropsAtOnce = Script(onConnect: { $0.close(promise: nil) })
         static let echoes = Script(onBytes: { $0.writeAndFlush($1, promise: nil) })
 
-        static func says(_ text: String) -> Script { Script(onConnect: { $0.sayAndClose(text) }) }
+        static func sends(_ text: String) -> Script { Script(onConnect: { $0.sendAndClose(text) }) }
 
         /// Says it again and again, as fast as it is taken.
-        static func repeats(_ text: String) -> Script { Script(onConnect: { $0.pour(ByteBuffer(string: text)) }) }
+        static func repeats(_ text: String) -> Script {
+            Script(onConnect: { $0.sendForever(ByteBuffer(string: text)) })
+        }
     }
 
     let port: Int
@@ -70,13 +72,13 @@ private final class ScriptChannelHandler: ChannelInboundHandler, Sendable {
 }
 
 extension Channel {
-    fileprivate func sayAndClose(_ text: String) {
+    fileprivate func sendAndClose(_ text: String) {
         writeAndFlush(ByteBuffer(string: text)).whenComplete { _ in self.close(promise: nil) }
     }
 
-    fileprivate func pour(_ bytes: ByteBuffer) {
+    fileprivate func sendForever(_ bytes: ByteBuffer) {
         // Not at once: a write that is done at once would lead to the next one for ever.
-        writeAndFlush(bytes).whenSuccess { self.eventLoop.execute { self.pour(bytes) } }
+        writeAndFlush(bytes).whenSuccess { self.eventLoop.execute { self.sendForever(bytes) } }
     }
 }
 
@@ -105,7 +107,7 @@ final class StallingProxy: Sendable {
     }
 
     /// - Parameter bytes: so many pass before.
-    func suffer(_ mishap: ConnectionFault, after bytes: Int = 0) {
+    func inject(_ mishap: ConnectionFault, after bytes: Int = 0) {
         state.withLock { $0.plan = (mishap, $0.passed + bytes) }
         if mishap == .reset, bytes == 0 { reset() }
     }

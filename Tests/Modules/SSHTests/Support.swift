@@ -43,8 +43,8 @@ func inFolder(_ body: (String) async throws -> Void) async throws {
     try await body(folder.path)
 }
 
-func runProgram(_ words: String...) async throws {
-    try #require(await ChildProcess("/usr/bin/env", words).end() == 0, "\(words)")
+func runProgram(_ arguments: String...) async throws {
+    try #require(await ChildProcess("/usr/bin/env", arguments).end() == 0, "\(arguments)")
 }
 
 /// The path of a file in this target's Data folder.

@@ -23,8 +23,8 @@ extension TestSSHServer {
         try await inFolder { folder in
             for type in hostKeys { try await SSHKeyPairPool.shared.write(to: "\(folder)/host_\(type)", type: type) }
             try await SSHKeyPairPool.shared.write(to: "\(folder)/user", type: userKey, passphrase: passphrase)
-            let (place, keys) = (URL(filePath: folder), hostKeys.map { "host_\($0)" })
-            try await run(in: place, hostKeys: keys, logins: "user.pub", settings: settings) { server in
+            let (folderURL, keys) = (URL(filePath: folder), hostKeys.map { "host_\($0)" })
+            try await run(in: folderURL, hostKeys: keys, logins: "user.pub", settings: settings) { server in
                 let outcome = await Result { try await body(server) }
                 let open = connections.withLock { $0.removeValue(forKey: server.port) } ?? []
                 for connection in open.reversed() { await connection.close() }
@@ -127,11 +127,11 @@ extension SSHConnection {
 
 extension SSHEndpoint {
     /// Connects without keys, and trusts nobody.
-    func dial(_ timeouts: SSHTimeouts = .init(), retry: SSHRetryPolicy = .init(attempts: 1)) async throws {
+    func dial(_ timeouts: SSHTimeouts = .init(), retry: SSHRetryPolicy = .init(maxAttempts: 1)) async throws {
         try await SSHConnection.connect(
             to: self,
             credentials: [],
-            hostKeys: .nobody,
+            hostKeys: .trustsNoHost,
             timeouts: timeouts,
             retry: retry,
             on: MultiThreadedEventLoopGroup.singleton
@@ -140,5 +140,5 @@ extension SSHEndpoint {
 }
 
 extension HostKeyPolicy {
-    static var nobody: HostKeyPolicy { .strict(KnownHosts(text: "")) }
+    static var trustsNoHost: HostKeyPolicy { .strict(KnownHosts(text: "")) }
 }

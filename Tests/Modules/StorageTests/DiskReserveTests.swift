@@ -11,7 +11,7 @@ import Testing
     @Test func `on a full disk a run's last words still fit, and the journal says that room is short`() async throws {
         try await withFullDisk { journal in
             for number in 1...500 { try await journal.record(.halted(reason: "\(number)")) }
-            #expect(journal.isShortOfRoom)
+            #expect(journal.isLowOnSpace)
             try journal.close()
             #expect(try await site.open().events().count == 500)
         }
@@ -20,10 +20,10 @@ import Testing
     @Test func `the reserve is made again once there is room`() async throws {
         try await withFullDisk { journal in
             for _ in 1...50 { try await journal.record(.resumed) }
-            #expect(journal.isShortOfRoom)
+            #expect(journal.isLowOnSpace)
             try FileManager.default.removeItem(atPath: site.folder + "/others")
             try await journal.record(.resumed)
-            #expect(!journal.isShortOfRoom)
+            #expect(!journal.isLowOnSpace)
         }
     }
 
@@ -32,7 +32,7 @@ import Testing
             let next = try site.open()
             try await next.record(.resumed)
             #expect(try await next.events() == [.resumed])
-            #expect(next.isShortOfRoom)
+            #expect(next.isLowOnSpace)
         }
     }
 
@@ -42,7 +42,7 @@ import Testing
         guard try run("/bin/mount", ["-t", "tmpfs", "-o", "size=4m", "tmpfs", site.folder]) else { return }
         defer { #expect((try? run("/bin/umount", ["-l", site.folder])) == true) }
         let journal = try await site.begun()
-        #expect(!journal.isShortOfRoom)
+        #expect(!journal.isLowOnSpace)
         if closesBefore { try journal.close() }
         try Data().write(to: URL(filePath: site.folder + "/others"))
         let file = try #require(FileHandle(forWritingAtPath: site.folder + "/others"))

@@ -51,7 +51,7 @@ struct JournalDiskFailureTests {
         try site.execute(change + " WHERE kind = 'drained'")
         for journal in [try site.read(), try site.open()] {
             let error = try await #require(throws: HistoryError.self) { try await journal.events() }
-            if case .broken(site.file, "r-1", _) = error {} else { Issue.record(error) }
+            if case .checksumMismatch(site.file, "r-1", _) = error {} else { Issue.record(error) }
         }
     }
 
@@ -65,18 +65,18 @@ struct JournalDiskFailureTests {
     /// One bit each of some hundred bytes all over the file, one at a time: refused in one line, or read as it was written.
     @Test func `a flipped bit is noticed, or does no harm`() async throws {
         try await fill()
-        let sound = try Data(contentsOf: URL(filePath: site.file))
+        let intact = try Data(contentsOf: URL(filePath: site.file))
         var refused = 0
-        for place in stride(from: 3, to: sound.count, by: max(1, sound.count / 150)) {
+        for offset in stride(from: 3, to: intact.count, by: max(1, intact.count / 150)) {
             try site.damage { bytes in
-                bytes = sound
-                bytes[place] ^= 1 << UInt8(place % 8)
+                bytes = intact
+                bytes[offset] ^= 1 << UInt8(offset % 8)
             }
             do {
                 let journal = try site.open()
                 if try await journal.runs().map(\.id) == ["r-1"] {
                     let events = try await journal.events()
-                    #expect(events == JournalExamples.events, "byte \(place)")
+                    #expect(events == JournalExamples.events, "byte \(offset)")
                 }
                 try journal.close()
             } catch let error as HistoryError {
@@ -95,9 +95,9 @@ struct JournalDiskFailureTests {
 
     @Test func `a file that was cut short is refused`() async throws {
         try await fill()
-        let sound = try Data(contentsOf: URL(filePath: site.file))
+        let intact = try Data(contentsOf: URL(filePath: site.file))
         for length in [100, 4096, 8192, 20_000] {
-            try site.damage { $0 = sound.prefix(length) }
+            try site.damage { $0 = intact.prefix(length) }
             #expect(throws: HistoryError.self, "\(length) bytes") { try site.open() }
         }
     }

@@ -18,10 +18,10 @@ enum JournalExamples {
     private static let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
     private static let budget = BudgetID(namespace: "shop", name: "all")
 
-    private static var unattendedHand: RunSession {
-        var hand = RunSession(who: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
-        hand.terms = RunStartConditions(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
-        return hand
+    private static var unattendedSession: RunSession {
+        var session = RunSession(user: "evenkeel@pod", process: 1, release: "0.1.0", plan: "abc", steps: [])
+        session.conditions = RunStartConditions(windows: ["sat 01:00-05:00 UTC"], maintenance: "os-patch", order: 3)
+        return session
     }
 
     static let events: [RunEvent] = [
@@ -45,7 +45,7 @@ enum JournalExamples {
         .finished,
         .takenUp(
             by: RunSession(
-                who: "ops@bastion",
+                user: "ops@bastion",
                 process: 7,
                 release: "0.1.0",
                 plan: "abc",
@@ -53,7 +53,7 @@ enum JournalExamples {
                 inputs: ["A": "b"]
             )
         ),
-        .takenUp(by: unattendedHand),
+        .takenUp(by: unattendedSession),
         .held(reason: "not yet"),
         .hurried,
         .aborting(by: "ops@bastion"),
@@ -82,7 +82,7 @@ enum JournalExamples {
         .perform(node: "w-1", step: 0, rebootedFrom: "b"),
         .uncordon(node: "w-1"),
         .undo(node: "w-1", step: 0),
-        .knock(gate: "errors", place: .node("w-1")),
+        .checkGate(gate: "errors", place: .node("w-1")),
         .record(.cordoned(node: "w-1")),
         .wake(at: at(9)),
         .conclude(.finished),

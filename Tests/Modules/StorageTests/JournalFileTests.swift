@@ -42,10 +42,12 @@ struct JournalFileTests {
         let journal = try await site.begun()
         let readers = [try site.read(), try site.read()]
         await #expect(throws: HistoryError.self) { try await readers[0].begin(JournalExamples.run("r-2")) }
-        await #expect(throws: HistoryError.self) { try await readers[0].observe(JournalExamples.samples, run: "r-1") }
+        await #expect(throws: HistoryError.self) {
+            try await readers[0].recordSamples(JournalExamples.samples, run: "r-1")
+        }
         for (count, event) in JournalExamples.events.enumerated() {
             try await journal.record(event)
-            try await journal.observe(JournalExamples.samples, run: "r-1")
+            try await journal.recordSamples(JournalExamples.samples, run: "r-1")
             for reader in readers {
                 #expect(try await reader.events().count == count + 1)
                 #expect(try await reader.samples(of: "r-1").count == (count + 1) * JournalExamples.samples.count)
@@ -56,7 +58,7 @@ struct JournalFileTests {
     @Test func `a second connection sees all that a process wrote which never closed the file`() async throws {
         let killed = try await site.begun([.cordoned(node: "w-1")])
         try await killed.intend(.cordon(node: "w-1"))
-        try await killed.observe(JournalExamples.samples, run: "r-1")
+        try await killed.recordSamples(JournalExamples.samples, run: "r-1")
         let next = try site.open()
         #expect(try await next.runs() == [JournalExamples.run])
         #expect(try await next.intents(of: "r-1").count == 1)
@@ -96,7 +98,7 @@ struct JournalFileTests {
     @Test func `events are synced to the disk before the call returns`() async throws {
         let journal = try await site.begun()
         for run in [nil, "r-1", "no such run"] {
-            if let run { try? await journal.observe(JournalExamples.samples, run: run) }
+            if let run { try? await journal.recordSamples(JournalExamples.samples, run: run) }
             let (mode, synchronous) = try await journal.database.writeWithoutTransaction { db in
                 (try String.fetchOne(db, sql: "PRAGMA journal_mode"), try Int.fetchOne(db, sql: "PRAGMA synchronous"))
             }
@@ -108,7 +110,9 @@ struct JournalFileTests {
     /// POSIX drops all locks of a process on a file as soon as it closes any descriptor of it.
     @Test func `opening a record once more keeps the lock of who writes it already`() async throws {
         func isLocked() throws -> Bool {
-            try String(contentsOfFile: "/proc/locks", encoding: .utf8).contains(":\(status(site.observed).st_ino) ")
+            try String(contentsOfFile: "/proc/locks", encoding: .utf8).contains(
+                ":\(status(site.observationsFile).st_ino) "
+            )
         }
         let watcher = try site.observations()
         _ = try await watcher.latest()

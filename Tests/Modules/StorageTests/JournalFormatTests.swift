@@ -35,7 +35,7 @@ struct JournalFormatTests {
     private static var session: RunSession {
         let steps = [PlaybookStepNamesForNodes(nodes: ["w-1"], steps: ["kernel"])]
         var session = RunSession(
-            who: "ops",
+            user: "ops",
             process: 7,
             release: "0.1.0",
             plan: "abc",
@@ -43,7 +43,12 @@ struct JournalFormatTests {
             inputs: ["A": "b"],
             files: ["f": "def"]
         )
-        session.terms = RunStartConditions(windows: ["daily"], followsSettings: true, maintenance: "os-patch", order: 3)
+        session.conditions = RunStartConditions(
+            windows: ["daily"],
+            followsSettings: true,
+            maintenance: "os-patch",
+            order: 3
+        )
         return session
     }
 
@@ -81,7 +86,7 @@ struct JournalFormatTests {
         .waveFinished(wave: 2),
         .steering(nodes: ["w-1"]),
         .steered(nodes: ["w-1"], trouble: "denied"),
-        .nodeFailed(node: "w-1", phase: .servicing, reason: "why"),
+        .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "why"),
         .nodeNotReady(node: "w-1", message: "no status", inMaintenance: true),
         .nodeReadyAgain(node: "w-1"),
         .skipWanted(node: "w-1", by: "ops"),
@@ -104,14 +109,14 @@ struct JournalFormatTests {
         .skipped(node: "w-1", reason: "why", code: .atVersion),
         .relocating(
             PodRelocation(pod: pod, uid: "u", node: "w-1", workload: web, healthy: 3, onNode: 2),
-            NodeUtilizationRange(most: 90, least: 10)
+            NodeUtilizationRange(highest: 90, lowest: 10)
         ),
         .relocated(pod: pod, hasLeft: true),
         .rebalanced(
             RebalanceSummary(
                 pods: 4,
-                before: NodeUtilizationRange(most: 90, least: 10),
-                after: NodeUtilizationRange(most: 60, least: 40)
+                before: NodeUtilizationRange(highest: 90, lowest: 10),
+                after: NodeUtilizationRange(highest: 60, lowest: 40)
             )
         ),
     ]
@@ -199,8 +204,8 @@ struct JournalFormatTests {
 
     private static let effects: [RunEffect] = [
         .prove(wave: 2),
-        .invite(nodes: ["w-1"], wave: 2),
-        .knock(gate: "errors", place: .node("w-1")),
+        .proveEarlyStart(nodes: ["w-1"], wave: 2),
+        .checkGate(gate: "errors", place: .node("w-1")),
         .prepare(node: "w-1"),
         .cordon(node: "w-1"),
         .evict(node: "w-1", pod: pod, uid: "u"),
@@ -222,8 +227,8 @@ struct JournalFormatTests {
     private static func json(of effect: RunEffect) -> String {
         switch effect {
         case .prove: #"{"prove":{"wave":2}}"#
-        case .invite: #"{"invite":{"nodes":["w-1"],"wave":2}}"#
-        case .knock: #"{"knock":{"gate":"errors","place":{"node":{"_0":"w-1"}}}}"#
+        case .proveEarlyStart: #"{"invite":{"nodes":["w-1"],"wave":2}}"#
+        case .checkGate: #"{"knock":{"gate":"errors","place":{"node":{"_0":"w-1"}}}}"#
         case .prepare: #"{"prepare":{"node":"w-1"}}"#
         case .cordon: #"{"cordon":{"node":"w-1"}}"#
         case .evict: #"{"evict":{"node":"w-1","pod":"shop/web-0","uid":"u"}}"#

@@ -7,7 +7,7 @@ struct JournalOpenErrorTests {
     private let site = TemporaryStateFolder()
 
     /// Neither a reader nor a writer gets in.
-    private func expectRefusal(_ error: HistoryError, sourceLocation: SourceLocation = #_sourceLocation) {
+    private func expectOpenError(_ error: HistoryError, sourceLocation: SourceLocation = #_sourceLocation) {
         #expect(throws: error, sourceLocation: sourceLocation) { try site.read() }
         #expect(throws: error, sourceLocation: sourceLocation) { try site.open() }
         #expect(!error.description.contains("\n"), sourceLocation: sourceLocation)
@@ -31,21 +31,21 @@ struct JournalOpenErrorTests {
     @Test func `a newer schema is refused in one line`() throws {
         try site.open().close()
         try site.execute("INSERT INTO grdb_migrations VALUES ('3 from the future')")
-        expectRefusal(.newerSchema(file: site.file))
+        expectOpenError(.newerSchema(file: site.file))
         let line = "x was written by a newer evenkeel: use that release, or name another folder with --state-dir"
         #expect(HistoryError.newerSchema(file: "x").description == line)
     }
 
     @Test func `another program's SQLite file is refused and left alone`() throws {
         try site.execute("CREATE TABLE runs (id TEXT)")
-        expectRefusal(.foreign(file: site.file))
+        expectOpenError(.foreignFile(file: site.file))
         let queue = try DatabaseQueue(path: site.file)
         #expect(try queue.read { try String.fetchAll($0, sql: "SELECT name FROM sqlite_master") } == ["runs"])
     }
 
     @Test func `a file that is no SQLite file says so in one line`() throws {
         try Data(String(repeating: "not a database\n", count: 100).utf8).write(to: URL(filePath: site.file))
-        expectRefusal(.damaged(file: site.file))
+        expectOpenError(.damaged(file: site.file))
     }
 
     @Test func `a folder that cannot be made is named`() throws {

@@ -39,7 +39,7 @@ struct JournalTests {
     @Test func `samples come back as they were`() async throws {
         let journal = try await site.begun()
         for part in [0..<2, 2..<2, 2..<4] {
-            try await journal.observe(Array(JournalExamples.samples[part]), run: "r-1")
+            try await journal.recordSamples(Array(JournalExamples.samples[part]), run: "r-1")
         }
         #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
     }
@@ -70,7 +70,7 @@ struct JournalTests {
         let (journal, missing) = (try site.open(), HistoryError.noSuchRun(file: site.file, run: "r-1"))
         await #expect(throws: missing) { try await journal.record(.finished) }
         await #expect(throws: missing) { try await journal.intend(.cordon(node: "w")) }
-        await #expect(throws: missing) { try await journal.observe(JournalExamples.samples, run: "r-1") }
+        await #expect(throws: missing) { try await journal.recordSamples(JournalExamples.samples, run: "r-1") }
         await #expect(throws: missing) { try await journal.run("r-1") }
         #expect(try await journal.events().isEmpty)
     }

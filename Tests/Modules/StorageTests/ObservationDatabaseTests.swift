@@ -73,10 +73,10 @@ struct ObservationDatabaseTests {
         try await file.extendSpan(second, with: [Self.seen(300, 3)], until: at(400))
         let early = between(0, 250)
         let begun = try #require(try await file.record(in: early).workloads[Self.web]?.outages(in: early).first)
-        #expect(begun.down == .seconds(100) && begun.isOver && begun.repair == nil)
+        #expect(begun.down == .seconds(100) && begun.isOver && begun.repairTime == nil)
         let late = between(250, 1000)
         let ended = try #require(try await file.record(in: late).workloads[Self.web]?.outages(in: late).first)
-        #expect(ended.down == .seconds(50) && ended.repair == .seconds(150))
+        #expect(ended.down == .seconds(50) && ended.repairTime == .seconds(150))
     }
 
     @Test func `a node that was taken away before the window and comes back in it is missed until then`() async throws {
@@ -107,9 +107,9 @@ struct ObservationDatabaseTests {
     }
 
     @Test func `a missing file is none, and the record of runs is another program's`() throws {
-        #expect(try ObservationDatabase.openForReading(path: site.observed) == nil)
+        #expect(try ObservationDatabase.openForReading(path: site.observationsFile) == nil)
         try site.open().close()
-        #expect(throws: HistoryError.foreign(file: site.file)) {
+        #expect(throws: HistoryError.foreignFile(file: site.file)) {
             try ObservationDatabase.openForReading(path: site.file)
         }
     }
@@ -118,11 +118,11 @@ struct ObservationDatabaseTests {
         let (journal, seen, elsewhere) = (try await site.begun(), try await filled(), TemporaryStateFolder())
         for effect in JournalExamples.effects { try await journal.intend(effect) }
         for event in JournalExamples.events { try await journal.record(event, second: 2) }
-        try await journal.observe(JournalExamples.samples, run: "r-1")
+        try await journal.recordSamples(JournalExamples.samples, run: "r-1")
         let (lines, counts) = try await export(journal, seen)
         #expect(counts.runs == 1 && counts.samples == 4 && counts.observations == 6)
         for _ in 0..<2 {
-            #expect(try await elsewhere.take(lines) == counts)
+            #expect(try await elsewhere.importHistory(lines) == counts)
             let other = try elsewhere.open()
             #expect(try await other.runs() == [JournalExamples.run])
             #expect(try await other.events(of: "r-1") == journal.events(of: "r-1"))
@@ -146,7 +146,7 @@ struct ObservationDatabaseTests {
     /// When the workload was down, as a machine knows it that has taken these histories in.
     private func down(after histories: [String]...) async throws -> [Interval]? {
         let site = TemporaryStateFolder()
-        for lines in histories { try await site.take(lines) }
+        for lines in histories { try await site.importHistory(lines) }
         return try await site.observations().record(in: Self.window).workloads[Self.web]?.down(in: Self.window)
     }
 
@@ -181,17 +181,17 @@ struct ObservationDatabaseTests {
         #expect(try await down(after: seen, empty) == [between(0, 100)])
     }
 
-    private static let faults: [([String], HistoryTransfer.ImportError)] = [
+    private static let invalidImports: [([String], HistoryTransfer.ImportError)] = [
         ([], .noHistory), (["{}"], .noHistory), (["not JSON"], .noHistory), ([head(9)], .newer(version: 9)),
         ([head(1), #"{"type":"span","at":1}"#], .badLine(2)), ([head(1), "{"], .badLine(2)),
         ([head(1), #"{"type":"observation","at":1}"#], .badLine(2)),
         ([head(3), #"{"body":"{}","run":"r","sequence":1,"type":"event"}"#], .badLine(2)),
-        ([head(3), #"{"at":1,"ended":2,"type":"span"}"#], .cutOff(after: 2)),
+        ([head(3), #"{"at":1,"ended":2,"type":"span"}"#], .truncated(after: 2)),
     ]
 
-    @Test(arguments: faults)
+    @Test(arguments: invalidImports)
     func `lines that are no history are refused`(lines: [String], error: HistoryTransfer.ImportError) async {
-        await #expect(throws: error) { try await site.take(lines) }
+        await #expect(throws: error) { try await site.importHistory(lines) }
     }
 }
 

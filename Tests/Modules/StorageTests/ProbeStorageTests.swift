@@ -8,10 +8,10 @@ struct ProbeStorageTests {
     private static let window = between(0, 1000)
 
     private func span(_ start: Int64, _ end: Int64, _ isUp: Bool, lead: Int64 = 0) -> ProbeUpOrDownPeriod {
-        ProbeUpOrDownPeriod(start: at(start), end: at(end), isUp: isUp, lead: .seconds(lead))
+        ProbeUpOrDownPeriod(start: at(start), end: at(end), isUp: isUp, sinceLastSuccess: .seconds(lead))
     }
 
-    private func looks(_ start: Int64, good: Int, failed: Int = 0) -> ProbeResultCounts {
+    private func resultCounts(_ start: Int64, good: Int, failed: Int = 0) -> ProbeResultCounts {
         var looks = ProbeResultCounts(start: at(start))
         for index in 0..<good { looks.count(.good(.milliseconds(index + 1))) }
         for _ in 0..<failed { looks.count(.failed) }
@@ -21,11 +21,16 @@ struct ProbeStorageTests {
     private func filled() async throws -> ObservationDatabase {
         let file = try site.observations()
         let first = try await file.beginProbe(Self.id, at: at(0))
-        try await file.extendProbe(first, with: [span(0, 10, true)], looks: looks(0, good: 20), until: at(10))
+        try await file.extendProbe(first, with: [span(0, 10, true)], looks: resultCounts(0, good: 20), until: at(10))
         let spans = [span(0, 12, true), span(12, 15, false, lead: 1)]
-        try await file.extendProbe(first, with: spans, looks: looks(0, good: 24, failed: 6), until: at(15))
+        try await file.extendProbe(first, with: spans, looks: resultCounts(0, good: 24, failed: 6), until: at(15))
         let second = try await file.beginProbe(Self.id, at: at(300))
-        try await file.extendProbe(second, with: [span(300, 400, true)], looks: looks(300, good: 200), until: at(400))
+        try await file.extendProbe(
+            second,
+            with: [span(300, 400, true)],
+            looks: resultCounts(300, good: 200),
+            until: at(400)
+        )
         try await file.note(labels: [
             JournalExamples.web: ["app": "web", "tier": "gold"], JournalExamples.database: [:],
         ])
@@ -39,9 +44,9 @@ struct ProbeStorageTests {
         #expect(record.timeline.observed(in: Self.window).duration == .seconds(115))
         let outages = record.timeline.outages(in: Self.window)
         #expect(outages.map(\.down) == [.seconds(3)])
-        #expect(record.longestDown(outages) == .seconds(4))
-        #expect(record.looks?.good == 224 && record.looks?.failed == 6)
-        #expect(record.looks?.latency.longest == .milliseconds(200))
+        #expect(record.maxPossibleDowntime(outages) == .seconds(4))
+        #expect(record.counts?.good == 224 && record.counts?.failed == 6)
+        #expect(record.counts?.latency.longest == .milliseconds(200))
         #expect(
             try await file.labels() == [
                 JournalExamples.web: ["app": "web", "tier": "gold"], JournalExamples.database: [:],
@@ -61,7 +66,7 @@ struct ProbeStorageTests {
         let file = try site.observations()
         let probe = try await file.beginProbe(Self.id, at: at(0))
         let spans = [span(0, 12, true), span(12, 30, false), span(30, 40, true)]
-        try await file.extendProbe(probe, with: spans, looks: looks(0, good: 1), until: at(40))
+        try await file.extendProbe(probe, with: spans, looks: resultCounts(0, good: 1), until: at(40))
         let early = between(0, 20)
         let outage = try #require(try await file.probes(in: early).first?.timeline.outages(in: early).first)
         #expect(outage.down == .seconds(8) && outage.isOver)
@@ -70,7 +75,7 @@ struct ProbeStorageTests {
     @Test func `an exported history has the probes in it, and taking it twice changes nothing`() async throws {
         let (file, elsewhere) = (try await filled(), TemporaryStateFolder())
         for _ in 0..<2 {
-            try await elsewhere.take(export(nil, file).0)
+            try await elsewhere.importHistory(export(nil, file).0)
             #expect(try await elsewhere.observations().probes(in: Self.window) == file.probes(in: Self.window))
             #expect(try await elsewhere.observations().labels() == file.labels())
         }
@@ -81,7 +86,7 @@ struct ProbeStorageTests {
         try await file.forget(before: at(200))
         let record = try #require(try await file.probes(in: Self.window).first)
         #expect(record.timeline.observed(in: Self.window).duration == .seconds(100))
-        #expect(record.looks?.good == 200)
+        #expect(record.counts?.good == 200)
     }
 
     @Test func `a file from before there were probes is read, and has none`() async throws {
@@ -89,8 +94,8 @@ struct ProbeStorageTests {
         _ = try await old.beginSpan([], at: at(0))
         try old.close()
         let drops = "DROP TABLE probe_spans; DROP TABLE probe_looks; DROP TABLE probes; DROP TABLE labels;"
-        try site.execute(drops + "DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'", in: site.observed)
-        let file = try #require(try ObservationDatabase.openForReading(path: site.observed))
+        try site.execute(drops + "DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'", in: site.observationsFile)
+        let file = try #require(try ObservationDatabase.openForReading(path: site.observationsFile))
         #expect(try await file.probes(in: Self.window).isEmpty)
         #expect(try await file.labels().isEmpty)
         try file.close()

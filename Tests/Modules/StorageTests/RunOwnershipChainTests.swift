@@ -14,9 +14,9 @@ struct RunOwnershipChainTests {
     @Test func `what the first machine has measured stays when another one has ended the run`() async throws {
         try await first.work([1])
         let (journal, story) = (try first.open(), [entry(1), entry(2)])
-        try await journal.observe(JournalExamples.samples, run: "r-1")
-        try await journal.note(JournalExamples.run, story: story, of: "other/1", until: at(2))
-        #expect(try await journal.story(of: "r-1") == story)
+        try await journal.recordSamples(JournalExamples.samples, run: "r-1")
+        try await journal.recordRemoteEnd(JournalExamples.run, events: story, of: "other/1", until: at(2))
+        #expect(try await journal.fullHistory(of: "r-1") == story)
         #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
     }
 
@@ -52,9 +52,9 @@ struct RunOwnershipChainTests {
         let (own, empty) = (try first.open(), try third.open())
         #expect(try await [own.lastRun(), empty.lastRun()] == [JournalExamples.run, nil])
         #expect(try await [own.runs(), empty.runs()] == [[JournalExamples.run, newer], [newer]])
-        #expect(try await empty.term(of: "r-2") == nil)
+        #expect(try await empty.ownershipID(of: "r-2") == nil)
         // Once it was taken over, it is this machine's.
-        try await own.adopt(newer, story: [entry(1)], from: nil, until: at(1))
+        try await own.takeOver(newer, events: [entry(1)], from: nil, until: at(1))
         #expect(try await own.lastRun() == newer)
     }
 
@@ -120,14 +120,14 @@ extension TemporaryStateFolder {
 
     /// - Parameter story: what the cluster tells of the run.
     fileprivate func takeOver(from other: TemporaryStateFolder, story: [Int]) async throws {
-        let (term, end) = (try await other.open().term(of: "r-1"), entry(story[story.count - 1]).at)
-        try await open().adopt(JournalExamples.run, story: story.map(entry), from: term, until: end)
+        let (term, end) = (try await other.open().ownershipID(of: "r-1"), entry(story[story.count - 1]).at)
+        try await open().takeOver(JournalExamples.run, events: story.map(entry), from: term, until: end)
     }
 
     /// Imports the other one's history, if it has any.
     fileprivate func take(from other: TemporaryStateFolder) async throws {
         guard FileManager.default.fileExists(atPath: other.file) else { return }
-        try await take(export(other.open(), nil).0)
+        try await importHistory(export(other.open(), nil).0)
     }
 
     fileprivate func story() async throws -> [Int] {

@@ -13,11 +13,11 @@ final class TemporaryStateFolder: Sendable {
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
     var file: String { folder + "/journal.sqlite" }
-    var observed: String { folder + "/observations.sqlite" }
+    var observationsFile: String { folder + "/observations.sqlite" }
 
     func open() throws -> SQLiteJournal { try .open(path: file) }
     func read() throws -> SQLiteJournal { try .openForReading(path: file) }
-    func observations() throws -> ObservationDatabase { try .open(path: observed) }
+    func observations() throws -> ObservationDatabase { try .open(path: observationsFile) }
 
     /// The journal, in which the run of the examples has begun and has had these events.
     func begun(_ events: [RunEvent] = []) async throws -> SQLiteJournal {
@@ -43,7 +43,7 @@ final class TemporaryStateFolder: Sendable {
     }
 
     @discardableResult
-    func take(_ lines: [String]) async throws -> HistoryTransfer.Counts {
+    func importHistory(_ lines: [String]) async throws -> HistoryTransfer.Counts {
         try await HistoryTransfer.import(lines, journal: open(), observations: observations())
     }
 }
@@ -62,7 +62,7 @@ extension SQLiteJournal {
     func record(_ event: RunEvent, second: Int64 = 0) async throws {
         try await record(event, run: "r-1", at: at(second))
     }
-    func intend(_ effect: RunEffect) async throws { try await intend(effect, run: "r-1", at: at(1)) }
+    func intend(_ effect: RunEffect) async throws { try await recordIntent(effect, run: "r-1", at: at(1)) }
     func events() async throws -> [RunEvent] { try await events(of: "r-1").map(\.event) }
 }
 

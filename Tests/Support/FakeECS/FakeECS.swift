@@ -26,8 +26,8 @@ package final class FakeECS: AWSTransport {
     struct Service {
         var name: String
         var desired: Int
-        var least = 100
-        var most = 200
+        var minimumHealthyPercent = 100
+        var maximumPercent = 200
         var cpu = 256
         var port: Int?
         var isDaemon = false
@@ -41,7 +41,7 @@ package final class FakeECS: AWSTransport {
         /// Attributes that a host must have.
         var needs: [String] = []
         /// The fewest healthy tasks that there ever were.
-        var fewest = Int.max
+        var minHealthySeen = Int.max
     }
 
     struct Task {
@@ -76,13 +76,13 @@ package final class FakeECS: AWSTransport {
     /// Seconds that a task takes to start and to stop.
     static let delay: Duration = .seconds(8)
 
-    let world: Mutex<ClusterState>
+    let state: Mutex<ClusterState>
 
     init(at start: Instant, hosts: [FakeInstance], services: [Service]) {
-        world = Mutex(ClusterState(now: start, hosts: hosts, services: services))
-        world.withLock { world in
+        state = Mutex(ClusterState(now: start, hosts: hosts, services: services))
+        state.withLock { world in
             for _ in 0..<60 { world.tick() }
-            for index in world.services.indices { world.services[index].fewest = .max }
+            for index in world.services.indices { world.services[index].minHealthySeen = .max }
         }
     }
 
@@ -90,13 +90,13 @@ package final class FakeECS: AWSTransport {
     ///
     /// - Returns: when something changes next.
     func pass(to instant: Instant) -> Instant? {
-        world.withLock { world in
+        state.withLock { world in
             while world.now + .seconds(1) <= instant { world.tick() }
-            return world.isAtWork ? world.now + .seconds(1) : nil
+            return world.hasPendingChanges ? world.now + .seconds(1) : nil
         }
     }
 
-    package func carry(_ request: AWSRequest) async throws -> AWSResponse {
+    package func send(_ request: AWSRequest) async throws -> AWSResponse {
         try answer(request.body, headers: request.headers)
     }
 
@@ -105,14 +105,14 @@ package final class FakeECS: AWSTransport {
         guard headers["Authorization"]?.hasPrefix("AWS4-HMAC-SHA256 ") == true else {
             return Self.refusal(400, "MissingAuthenticationTokenException")
         }
-        let question = try JSONSerialization.jsonObject(with: body) as? [String: Any] ?? [:]
-        return try world.withLock { world in
+        let request = try JSONSerialization.jsonObject(with: body) as? [String: Any] ?? [:]
+        return try state.withLock { world in
             world.requests += 1
             if let refusal = world.refusal { return Self.refusal(refusal.status, refusal.type) }
             if world.throttles > 0, world.requests % world.throttles == 0 {
                 return Self.refusal(400, "ThrottlingException")
             }
-            guard let answer = world.answer(operation, question) else { return Self.refusal(400, "InvalidAction") }
+            guard let answer = world.answer(operation, request) else { return Self.refusal(400, "InvalidAction") }
             return AWSResponse(status: 200, body: try JSONSerialization.data(withJSONObject: answer))
         }
     }
@@ -128,7 +128,7 @@ package final class FakeECS: AWSTransport {
 // MARK: - The scheduler
 
 extension FakeECS.ClusterState {
-    var isAtWork: Bool {
+    var hasPendingChanges: Bool {
         tasks.contains { $0.status == "PENDING" || $0.isStopping && $0.isLive }
             || hosts.contains { host in
                 host.status == "DRAINING" && tasks.contains { $0.host == host.name && $0.isLive }
@@ -147,7 +147,7 @@ extension FakeECS.ClusterState {
         }
         for index in services.indices {
             services[index].isDaemon ? placeDaemon(services[index]) : keep(services[index])
-            services[index].fewest = min(services[index].fewest, healthy(services[index].name))
+            services[index].minHealthySeen = min(services[index].minHealthySeen, healthy(services[index].name))
         }
         tasks.removeAll { !$0.isLive && $0.due + .seconds(60) < now }
     }
@@ -162,8 +162,8 @@ extension FakeECS.ClusterState {
     }
 
     private mutating func keep(_ service: FakeECS.Service) {
-        let least = (service.desired * service.least + 99) / 100
-        let most = service.desired * service.most / 100
+        let least = (service.desired * service.minimumHealthyPercent + 99) / 100
+        let most = service.desired * service.maximumPercent / 100
         let leaving = Set(hosts.filter { $0.status == "DRAINING" }.map(\.name))
         func live() -> [Int] {
             tasks.indices.filter { tasks[$0].service == service.name && tasks[$0].isLive && !tasks[$0].isStopping }
@@ -218,39 +218,39 @@ extension FakeECS.ClusterState {
 // MARK: - The API
 
 extension FakeECS.ClusterState {
-    mutating func answer(_ operation: String, _ question: [String: Any]) -> [String: Any]? {
-        func names(_ key: String) -> [String] { question[key] as? [String] ?? [] }
+    mutating func answer(_ operation: String, _ request: [String: Any]) -> [String: Any]? {
+        func names(_ key: String) -> [String] { request[key] as? [String] ?? [] }
         switch operation {
         case "DescribeClusters":
             let tags = tags.map { ["key": $0.key, "value": $0.value] }
             return ["clusters": [["clusterArn": "arn:shop", "clusterName": "shop", "status": "ACTIVE", "tags": tags]]]
-        case "ListContainerInstances": return page("containerInstanceArns", hosts.map(\.arn), question)
+        case "ListContainerInstances": return page("containerInstanceArns", hosts.map(\.arn), request)
         case "DescribeContainerInstances":
             return ["containerInstances": hosts.filter { names("containerInstances").contains($0.arn) }.map(describe)]
         case "ListTasks":
-            let wanted = question["desiredStatus"] as? String ?? "RUNNING"
-            let host = question["containerInstance"] as? String
+            let wanted = request["desiredStatus"] as? String ?? "RUNNING"
+            let host = request["containerInstance"] as? String
             let found = tasks.filter { task in
                 isOn(task, host) && (task.isStopping ? "STOPPED" : "RUNNING") == wanted
             }
-            return page("taskArns", found.map(\.arn), question)
+            return page("taskArns", found.map(\.arn), request)
         case "DescribeTasks": return ["tasks": tasks.filter { names("tasks").contains($0.arn) }.map(describe)]
-        case "ListServices": return page("serviceArns", services.map(\.name), question)
+        case "ListServices": return page("serviceArns", services.map(\.name), request)
         case "DescribeServices":
             // More than ten at once are refused.
             if names("services").count > 10 { return nil }
             return ["services": services.filter { names("services").contains($0.name) }.map(describe)]
-        case "DescribeTaskDefinition": return definition(question["taskDefinition"] as? String ?? "")
+        case "DescribeTaskDefinition": return definition(request["taskDefinition"] as? String ?? "")
         case "DescribeCapacityProviders":
             let scaling = ["managedScaling": ["status": "ENABLED"]]
             // Those of Managed Instances are known to their cluster only.
-            let known = names("capacityProviders").filter { !$0.hasPrefix("managed") || question["cluster"] != nil }
+            let known = names("capacityProviders").filter { !$0.hasPrefix("managed") || request["cluster"] != nil }
             let providers = known.map { name -> [String: Any] in
                 let kind = name.hasPrefix("managed") ? "managedInstancesProvider" : "autoScalingGroupProvider"
                 return ["name": name, kind: scaling]
             }
             return ["capacityProviders": Array(providers.prefix(10))]
-        default: return change(operation, question)
+        default: return change(operation, request)
         }
     }
 
@@ -259,41 +259,41 @@ extension FakeECS.ClusterState {
     }
 
     /// Two at a time, so that every list has pages.
-    private func page(_ key: String, _ all: [String], _ question: [String: Any]) -> [String: Any] {
-        let start = (question["nextToken"] as? String).flatMap { Int($0) } ?? 0
+    private func page(_ key: String, _ all: [String], _ request: [String: Any]) -> [String: Any] {
+        let start = (request["nextToken"] as? String).flatMap { Int($0) } ?? 0
         var answer: [String: Any] = [key: Array(all.dropFirst(start).prefix(2))]
         if start + 2 < all.count { answer["nextToken"] = "\(start + 2)" }
         return answer
     }
 
-    private mutating func change(_ operation: String, _ question: [String: Any]) -> [String: Any]? {
+    private mutating func change(_ operation: String, _ request: [String: Any]) -> [String: Any]? {
         switch operation {
         case "UpdateContainerInstancesState":
             var failures: [[String: String]] = []
-            for arn in question["containerInstances"] as? [String] ?? [] {
+            for arn in request["containerInstances"] as? [String] ?? [] {
                 if let index = hosts.firstIndex(where: { $0.arn == arn }) {
-                    hosts[index].status = question["status"] as? String ?? ""
+                    hosts[index].status = request["status"] as? String ?? ""
                 } else {
                     failures.append(["arn": arn, "reason": "MISSING"])
                 }
             }
             return ["failures": failures]
         case "PutAttributes", "DeleteAttributes":
-            for attribute in question["attributes"] as? [[String: String]] ?? [] {
+            for attribute in request["attributes"] as? [[String: String]] ?? [] {
                 guard let index = hosts.firstIndex(where: { $0.arn == attribute["targetId"] }) else { return nil }
                 hosts[index].attributes[attribute["name"] ?? ""] =
                     operation == "PutAttributes" ? attribute["value"] : nil
             }
             return [:]
         case "StopTask":
-            guard let index = tasks.firstIndex(where: { $0.arn == question["task"] as? String }) else { return nil }
+            guard let index = tasks.firstIndex(where: { $0.arn == request["task"] as? String }) else { return nil }
             stop(index)
             return [:]
         case "TagResource":
-            for tag in question["tags"] as? [[String: String]] ?? [] { tags[tag["key"] ?? ""] = tag["value"] }
+            for tag in request["tags"] as? [[String: String]] ?? [] { tags[tag["key"] ?? ""] = tag["value"] }
             return [:]
         case "UntagResource":
-            for key in question["tagKeys"] as? [String] ?? [] { tags[key] = nil }
+            for key in request["tagKeys"] as? [String] ?? [] { tags[key] = nil }
             return [:]
         default: return nil
         }
@@ -327,7 +327,9 @@ extension FakeECS.ClusterState {
         var object: [String: Any] = [
             "serviceName": service.name, "desiredCount": service.desired, "taskDefinition": service.name,
             "schedulingStrategy": service.isDaemon ? "DAEMON" : "REPLICA",
-            "deploymentConfiguration": ["minimumHealthyPercent": service.least, "maximumPercent": service.most],
+            "deploymentConfiguration": [
+                "minimumHealthyPercent": service.minimumHealthyPercent, "maximumPercent": service.maximumPercent,
+            ],
             "deployments": [["status": "PRIMARY", "rolloutState": rollout]],
             "capacityProviderStrategy": service.providers.map { ["capacityProvider": $0, "weight": 1] },
         ]

@@ -20,17 +20,17 @@ package struct RandomRunScenario: Sendable {
 
     package enum InjectedFault: Sendable, Hashable {
         /// The machine of the node with this number, from 1, goes away and comes back.
-        case loss(node: Int)
+        case nodeLoss(node: Int)
         /// The first app asks for so many pods.
         case scale(Int)
         /// The first app's budget becomes `maxUnavailable: 1`.
-        case tighten
+        case tightenBudget
         /// The controllers stand still for four seconds.
         case controllersStop
         /// The run loses sight of the cluster.
-        case blind
+        case watchLost
         /// The run sees for three seconds what was.
-        case late
+        case staleWatch
     }
 
     package let seed: UInt64
@@ -65,19 +65,19 @@ package struct RandomRunScenario: Sendable {
     package mutating func below(_ bound: Int) -> Int { random.below(bound) }
 
     /// With fewer pods the first app's budget would never allow an eviction, and the run would wait in vain.
-    private var leastPods: Int {
+    private var minPods: Int {
         if case .minAvailable(let count) = apps[0].rule { count + 1 } else { 1 }
     }
 
     /// What goes wrong next.
     package mutating func fault() -> InjectedFault {
         switch below(6) {
-        case 0: .loss(node: 1 + below(nodeCount + 1))
-        case 1: .scale(max(leastPods, 1 + below(4)))
-        case 2: .tighten
+        case 0: .nodeLoss(node: 1 + below(nodeCount + 1))
+        case 1: .scale(max(minPods, 1 + below(4)))
+        case 2: .tightenBudget
         case 3: .controllersStop
-        case 4: .blind
-        default: .late
+        case 4: .watchLost
+        default: .staleWatch
         }
     }
 }

@@ -37,7 +37,7 @@ package enum BackendContract: CaseIterable, Sendable, CustomTestStringConvertibl
         }
     }
 
-    package func hold(at site: ClientPair) async throws {
+    package func check(at site: ClientPair) async throws {
         switch self {
         case .cordon: try await site.cordon()
         case .missingNode: try await site.missingNode()
@@ -57,54 +57,54 @@ extension BackendContract.ClientPair {
         #expect(try await one.cordon(node: node, owner: "run-1") == .cordoned)
         #expect(try await other.cordon(node: node, owner: "run-1") == .alreadyOurs)
         #expect(try await other.cordon(node: node, owner: "run-2") == .foreign(owner: "run-1"))
-        for stranger in ["run-2", nil] {
-            #expect(try await other.uncordon(node: node, cordonedBy: stranger) == .foreign(owner: "run-1"))
+        for otherOwner in ["run-2", nil] {
+            #expect(try await other.uncordon(node: node, cordonedBy: otherOwner) == .foreign(owner: "run-1"))
         }
         let closed = try await other.readNode(node)
         #expect(closed?.unschedulable == true && closed?.cordonOwner == "run-1")
         #expect(try await one.uncordon(node: node, owner: "run-1") == .uncordoned)
-        try await one.settle()
+        try await one.waitForReturningNodes()
         let open = try await other.readNode(node)
         #expect(open?.unschedulable == false && open?.cordonOwner == nil)
         #expect(try await one.uncordon(node: node, owner: "run-1") == .nothingToDo)
     }
 
     fileprivate func missingNode() async throws {
-        try await one.mark(node: "nosuch", owner: "run-1")
-        try await one.unmark(node: "nosuch")
+        try await one.addSteeringTaint(node: "nosuch", owner: "run-1")
+        try await one.removeSteeringTaint(node: "nosuch")
         #expect(try await one.readNode("nosuch") == nil)
         #expect(try await one.cordon(node: "nosuch", owner: "run-1") == .gone)
         #expect(try await one.uncordon(node: "nosuch", owner: "run-1") == .nothingToDo)
     }
 
     fileprivate func oneAtATime() async throws {
-        #expect(try await refusal(of: Self.holder, by: one) == nil)
-        let since = try #require(try await other.leaseTaken())
+        #expect(try await blockingHolder(of: Self.holder, by: one) == nil)
+        let since = try #require(try await other.leaseAcquireTime())
         try await pass()
-        #expect(try await refusal(of: Self.holder, by: one) == nil)
-        #expect(try await other.leaseTaken() == since, "a renewal is no new lease")
-        #expect(try await refusal(of: "run-2", by: other) == Self.holder)
+        #expect(try await blockingHolder(of: Self.holder, by: one) == nil)
+        #expect(try await other.leaseAcquireTime() == since, "a renewal is no new lease")
+        #expect(try await blockingHolder(of: "run-2", by: other) == Self.holder)
         #expect(try await other.breakLock(of: "run-9") == Self.holder)
         try await other.releaseLease(holder: "run-2")
         #expect(try await other.lock()?.holder == Self.holder)
         try await one.releaseLease(holder: Self.holder)
         #expect(try await other.lock() == nil)
-        #expect(try await refusal(of: "run-2", by: other) == nil)
-        #expect(try #require(try await one.leaseTaken()) > since)
+        #expect(try await blockingHolder(of: "run-2", by: other) == nil)
+        #expect(try #require(try await one.leaseAcquireTime()) > since)
         try await other.releaseLease(holder: "run-2")
     }
 
     /// - Parameter next: who takes the lease after it was broken; empty for nobody.
     fileprivate func lose(to next: String) async throws {
-        #expect(try await refusal(of: Self.holder, by: one) == nil)
-        #expect(try await other.breakLock(ofWhoIsCalled: "run-1") == nil)
-        if !next.isEmpty { #expect(try await refusal(of: next, by: other) == nil) }
+        #expect(try await blockingHolder(of: Self.holder, by: one) == nil)
+        #expect(try await other.breakLock(ofHolderNamed: "run-1") == nil)
+        if !next.isEmpty { #expect(try await blockingHolder(of: next, by: other) == nil) }
         try await pass()
         await #expect(throws: ClusterAPIError.fenced(by: next)) { try await one.cordon(node: node, owner: "run-1") }
         #expect(try await other.readNode(node)?.unschedulable == false)
         if !next.isEmpty { try await other.releaseLease(holder: next) }
         // Though it is free by now.
-        for _ in 1...2 { #expect(try await refusal(of: Self.holder, by: one) == next) }
+        for _ in 1...2 { #expect(try await blockingHolder(of: Self.holder, by: one) == next) }
         #expect(try await other.lock() == nil)
     }
 
@@ -118,7 +118,7 @@ extension BackendContract.ClientPair {
                 #expect(try await other.cordon(node: node, owner: "run-1") == .cordoned)
             case .change(let change): known?.apply(change)
             case .relisted(let changes): for change in changes { known?.apply(change) }
-            case .interrupted, .answered: break
+            case .interrupted, .upToDate: break
             }
             if known?.node(node)?.unschedulable == true { break }
         }
@@ -126,7 +126,7 @@ extension BackendContract.ClientPair {
     }
 
     /// - Returns: who has the lease in place of `holder`; nil where it has got it.
-    private func refusal(of holder: String, by backend: any ClusterBackend) async throws -> String? {
+    private func blockingHolder(of holder: String, by backend: any ClusterBackend) async throws -> String? {
         let outcome = try await backend.acquireLease(holder: holder, duration: .seconds(600))
         return if case .heldBy(let other, _) = outcome { other } else { nil }
     }

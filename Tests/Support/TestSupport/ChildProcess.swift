@@ -42,7 +42,7 @@ package struct ChildProcess: Sendable {
         return status & 0x7F == 0 ? (status >> 8) & 0xFF : -(status & 0x7F)
     }
 
-    private static func spawn(_ words: [String], _ variables: [String]) throws -> pid_t {
+    private static func spawn(_ command: [String], _ variables: [String]) throws -> pid_t {
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
@@ -50,7 +50,7 @@ package struct ChildProcess: Sendable {
         posix_spawn_file_actions_addopen(&actions, 1, "/dev/null", O_WRONLY, 0)
         // A server's port that a child keeps open is not closed when the server ends.
         for descriptor in CInt(3)..<1024 { posix_spawn_file_actions_addclose(&actions, descriptor) }
-        let arguments = words.map { strdup($0) }
+        let arguments = command.map { strdup($0) }
         let environment = variables.map { strdup($0) }
         defer { for pointer in arguments + environment { free(pointer) } }
         var id: pid_t = 0
@@ -62,8 +62,8 @@ package struct ChildProcess: Sendable {
         sigemptyset(&none)
         posix_spawnattr_setsigmask(&attributes, &none)
         posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
-        let code = posix_spawn(&id, words[0], &actions, &attributes, arguments + [nil], environment + [nil])
-        guard code == 0 else { throw SpawnError(executable: words[0], code: code) }
+        let code = posix_spawn(&id, command[0], &actions, &attributes, arguments + [nil], environment + [nil])
+        guard code == 0 else { throw SpawnError(executable: command[0], code: code) }
         return id
     }
 

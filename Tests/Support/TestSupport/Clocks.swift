@@ -50,10 +50,10 @@ package final class ManualClock: WallClock {
     package var now: Instant { state.withLock(\.now) }
 
     /// Nobody notices at once.
-    package func leap(_ time: Duration) { state.withLock { $0.now = $0.now + time } }
+    package func advanceWithoutWaking(_ time: Duration) { state.withLock { $0.now = $0.now + time } }
 
     /// - Parameter count: So many must wait before the time goes on.
-    package func pass(_ time: Duration, whileWaiting count: Int) async {
+    package func advance(_ time: Duration, whileWaiting count: Int) async {
         while state.withLock({ $0.waits.count }) < count { await Task.yield() }
         state.withLock { state in
             state.now = state.now + time
@@ -63,8 +63,8 @@ package final class ManualClock: WallClock {
     }
 
     package func sleep(until instant: Instant) async throws {
-        let (stream, bell) = AsyncStream<Never>.makeStream()
-        state.withLock { $0.waits.append((instant, bell)) }
+        let (stream, continuation) = AsyncStream<Never>.makeStream()
+        state.withLock { $0.waits.append((instant, continuation)) }
         for await _ in stream {}
         try Task.checkCancellation()
     }

@@ -8,19 +8,19 @@ package final class HeadlessBrowser {
 
     package static let program = "/usr/bin/chromium"
     /// The Makefile says whether the machine has the browser and the fonts that the recorded pictures were made with.
-    package static let isWanted = ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"
+    package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] == "1"
 
     /// What the page said on its console, and which addresses it asked for.
-    package private(set) var complaints: [String] = []
+    package private(set) var consoleMessages: [String] = []
     package private(set) var requests: [String] = []
 
     private let process = Process()
-    private let (questions, answers) = (Pipe(), Pipe())
+    private let (commandPipe, responsePipe) = (Pipe(), Pipe())
     private let folder = FileManager.default.temporaryDirectory.appending(path: "evenkeel-browser-\(UUID().uuidString)")
     private var unread = Data()
     private var lastID = 0
     private var session: String?
-    private var happened: Set<String> = []
+    private var receivedEvents: Set<String> = []
 
     package init() throws {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -32,12 +32,14 @@ package final class HeadlessBrowser {
             "--disable-gpu", "--hide-scrollbars", "--no-first-run", "--disable-background-networking",
             "--force-color-profile=srgb", "--remote-debugging-pipe", "--user-data-dir=\(folder.path)", "about:blank",
         ]
-        process.standardInput = questions
-        process.standardOutput = answers
+        process.standardInput = commandPipe
+        process.standardOutput = responsePipe
         try process.run()
-        let target = try ask("Target.createTarget", ["url": "about:blank"])["targetId"] as? String
-        session = try ask("Target.attachToTarget", ["targetId": target ?? "", "flatten": true])["sessionId"] as? String
-        for domain in ["Page", "Runtime", "Log", "Network"] { _ = try ask("\(domain).enable") }
+        let target = try sendCommand("Target.createTarget", ["url": "about:blank"])["targetId"] as? String
+        session =
+            try sendCommand("Target.attachToTarget", ["targetId": target ?? "", "flatten": true])["sessionId"]
+            as? String
+        for domain in ["Page", "Runtime", "Log", "Network"] { _ = try sendCommand("\(domain).enable") }
     }
 
     package func close() {
@@ -55,26 +57,29 @@ package final class HeadlessBrowser {
 
     /// Opens what a server gives.
     package func visit(_ address: String) throws {
-        happened = []
-        _ = try ask("Page.navigate", ["url": address])
-        while !happened.contains("Page.loadEventFired") { try take(nextMessage()) }
+        receivedEvents = []
+        _ = try sendCommand("Page.navigate", ["url": address])
+        while !receivedEvents.contains("Page.loadEventFired") { try handleEvent(nextMessage()) }
         // What belongs to the browser's own start is not the page's.
         requests.removeAll { $0 == "about:blank" }
     }
 
     /// - Parameter width: in CSS pixels.
     package func show(width: Int, dark: Bool = false, onPaper: Bool = false) throws {
-        _ = try ask(
+        _ = try sendCommand(
             "Emulation.setDeviceMetricsOverride",
             ["width": width, "height": 900, "deviceScaleFactor": 1, "mobile": false]
         )
         let scheme = ["name": "prefers-color-scheme", "value": dark ? "dark" : "light"]
-        _ = try ask("Emulation.setEmulatedMedia", ["media": onPaper ? "print" : "screen", "features": [scheme]])
+        _ = try sendCommand(
+            "Emulation.setEmulatedMedia",
+            ["media": onPaper ? "print" : "screen", "features": [scheme]]
+        )
     }
 
     /// What the JavaScript comes to, as JSON would give it.
     package func evaluate(_ script: String) throws -> Any? {
-        let answer = try ask(
+        let answer = try sendCommand(
             "Runtime.evaluate",
             ["expression": script, "returnByValue": true, "awaitPromise": true]
         )
@@ -86,16 +91,16 @@ package final class HeadlessBrowser {
         let code = ["Tab": 9, "Enter": 13][key, default: 0]
         let stroke: [String: Any] = ["key": key, "code": key, "windowsVirtualKeyCode": code]
         let text = key == "Enter" ? ["text": "\r"] : [:]
-        _ = try ask("Input.dispatchKeyEvent", stroke.merging(["type": "keyDown"].merging(text) { $1 }) { $1 })
-        _ = try ask("Input.dispatchKeyEvent", stroke.merging(["type": "keyUp"]) { $1 })
+        _ = try sendCommand("Input.dispatchKeyEvent", stroke.merging(["type": "keyDown"].merging(text) { $1 }) { $1 })
+        _ = try sendCommand("Input.dispatchKeyEvent", stroke.merging(["type": "keyUp"]) { $1 })
     }
 
     /// The whole page as PNG, at half its size.
-    package func picture() throws -> Data {
-        let metrics = try ask("Page.getLayoutMetrics")["cssContentSize"] as? [String: Any]
+    package func screenshot() throws -> Data {
+        let metrics = try sendCommand("Page.getLayoutMetrics")["cssContentSize"] as? [String: Any]
         let size = (width: metrics?["width"] as? Double ?? 0, height: metrics?["height"] as? Double ?? 0)
         let clip = ["x": 0, "y": 0, "width": size.width, "height": size.height, "scale": 0.5]
-        let answer = try ask(
+        let answer = try sendCommand(
             "Page.captureScreenshot",
             ["format": "png", "captureBeyondViewport": true, "clip": clip]
         )
@@ -107,15 +112,15 @@ package final class HeadlessBrowser {
 
     // MARK: The protocol: JSON texts, each ended by a zero byte
 
-    private func ask(_ method: String, _ parameters: [String: Any] = [:]) throws -> [String: Any] {
+    private func sendCommand(_ method: String, _ parameters: [String: Any] = [:]) throws -> [String: Any] {
         lastID += 1
         var message: [String: Any] = ["id": lastID, "method": method, "params": parameters]
         message["sessionId"] = session
-        questions.fileHandleForWriting.write(try JSONSerialization.data(withJSONObject: message) + [0])
+        commandPipe.fileHandleForWriting.write(try JSONSerialization.data(withJSONObject: message) + [0])
         while true {
             let answer = try nextMessage()
             guard answer["id"] as? Int == lastID else {
-                take(answer)
+                handleEvent(answer)
                 continue
             }
             if let error = answer["error"] { throw BrowserError(description: "\(method): \(error)") }
@@ -130,18 +135,19 @@ package final class HeadlessBrowser {
                 unread = Data(unread[(end + 1)...])
                 return try JSONSerialization.jsonObject(with: message) as? [String: Any] ?? [:]
             }
-            let more = answers.fileHandleForReading.availableData
+            let more = responsePipe.fileHandleForReading.availableData
             if more.isEmpty { throw BrowserError(description: "\(Self.program) has ended") }
             unread += more
         }
     }
 
-    private func take(_ event: [String: Any]) {
+    private func handleEvent(_ event: [String: Any]) {
         let method = event["method"] as? String ?? ""
-        happened.insert(method)
+        receivedEvents.insert(method)
         let parameters = event["params"] as? [String: Any] ?? [:]
         switch method {
-        case "Runtime.consoleAPICalled", "Runtime.exceptionThrown", "Log.entryAdded": complaints.append("\(parameters)")
+        case "Runtime.consoleAPICalled", "Runtime.exceptionThrown", "Log.entryAdded":
+            consoleMessages.append("\(parameters)")
         case "Network.requestWillBeSent":
             requests.append((parameters["request"] as? [String: Any])?["url"] as? String ?? "?")
         default: break

@@ -17,7 +17,7 @@ package actor SSHKeyPairPool {
     }
 
     /// Two servers with three keys each have none in common.
-    private static let kept = 6
+    private static let poolSize = 6
     private var pairs: [KeyOptions: [(secret: Data, open: Data)]] = [:]
     private var turns: [KeyOptions: Int] = [:]
 
@@ -27,8 +27,8 @@ package actor SSHKeyPairPool {
         let turn = turns[kind, default: 0]
         turns[kind] = turn + 1
         let known = pairs[kind] ?? []
-        if known.count == Self.kept {
-            let pair = known[turn % Self.kept]
+        if known.count == Self.poolSize {
+            let pair = known[turn % Self.poolSize]
             let mode: [FileAttributeKey: Any] = [.posixPermissions: 0o600]
             guard FileManager.default.createFile(atPath: path, contents: pair.secret, attributes: mode) else {
                 throw KeyGenerationError(type: type)
@@ -37,11 +37,11 @@ package actor SSHKeyPairPool {
         }
         // The shortest RSA keys that everybody still takes are made soonest.
         let length = type == "rsa" ? ["-b", "2048"] : []
-        let words = ["-q", "-t", type] + length + ["-N", passphrase, "-C", "test", "-f", path]
-        guard await (try ChildProcess("/usr/bin/ssh-keygen", words)).end() == 0 else {
+        let arguments = ["-q", "-t", type] + length + ["-N", passphrase, "-C", "test", "-f", path]
+        guard await (try ChildProcess("/usr/bin/ssh-keygen", arguments)).end() == 0 else {
             throw KeyGenerationError(type: type)
         }
         let pair = try (Data(contentsOf: URL(filePath: path)), Data(contentsOf: URL(filePath: path + ".pub")))
-        if pairs[kind, default: []].count < Self.kept { pairs[kind, default: []].append(pair) }
+        if pairs[kind, default: []].count < Self.poolSize { pairs[kind, default: []].append(pair) }
     }
 }

@@ -29,12 +29,12 @@ package struct TLSProxy {
             return "\(name)=\(file.path)"
         }
         let own = FreePort.take()
-        var words = ["OPENSSL-LISTEN:\(own)", "bind=\(host)", "reuseaddr", "fork"]
-        words += [try file("cert", certificate), try file("key", key), "verify=\(authority == nil ? 0 : 1)"]
-        if let authority { words.append(try file("cafile", authority)) }
+        var options = ["OPENSSL-LISTEN:\(own)", "bind=\(host)", "reuseaddr", "fork"]
+        options += [try file("cert", certificate), try file("key", key), "verify=\(authority == nil ? 0 : 1)"]
+        if let authority { options.append(try file("cafile", authority)) }
         let relay = try ChildProcess(
             "/usr/bin/socat",
-            ["-lf/dev/null", words.joined(separator: ","), "TCP:127.0.0.1:\(port)"]
+            ["-lf/dev/null", options.joined(separator: ","), "TCP:127.0.0.1:\(port)"]
         )
         defer { relay.terminate() }
         try await relay.listens(on: own)

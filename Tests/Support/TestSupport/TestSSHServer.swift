@@ -43,11 +43,11 @@ package final class TestSSHServer: Sendable {
             try FileManager.default.createDirectory(atPath: "/run/sshd", withIntermediateDirectories: true)
         }
         let port = FreePort.take()
-        let places = ["Port \(port)"] + addresses.map { "ListenAddress \($0)" }
+        let listenLines = ["Port \(port)"] + addresses.map { "ListenAddress \($0)" }
         let keys = hostKeys.map { "HostKey \(folder.path)/\($0)" } + ["AuthorizedKeysFile \(folder.path)/\(logins)"]
         // Of this keyword the last line counts, not the first one.
         let startups = settings.contains { $0.hasPrefix("MaxStartups") } ? [] : ["MaxStartups 200"]
-        let lines = settings + places + keys + startups + [usual, "SetEnv HOME=\(folder.path)", rules, ""]
+        let lines = settings + listenLines + keys + startups + [usual, "SetEnv HOME=\(folder.path)", rules, ""]
         try Data(lines.joined(separator: "\n").utf8).write(to: folder.appending(path: "sshd_config"))
         let server = try TestSSHServer(folder, port, addresses, hostKeys[0], launcher)
         defer { server.process.withLock { $0.terminate() } }

@@ -4,22 +4,22 @@ package import Testing
 /// How many random cases a test plays: a share of them after each change, all of them in `make thorough` and `make soak`.
 package enum TestThoroughness {
     /// `EVENKEEL_THOROUGH=1` asks for all.
-    package static let isWanted = ProcessInfo.processInfo.environment["EVENKEEL_THOROUGH"] == "1"
+    package static let isEnabled = ProcessInfo.processInfo.environment["EVENKEEL_THOROUGH"] == "1"
 
-    package static func cases(_ share: Int, of all: Int) -> Int { isWanted ? all : share }
+    package static func cases(_ share: Int, of all: Int) -> Int { isEnabled ? all : share }
 
     /// Some of the cases, from first to last, or all of them.
     package static func cases<Case>(_ share: Int, among all: [Case]) -> [Case] {
-        isWanted || share >= all.count ? all : (0..<share).map { all[$0 * all.count / share] }
+        isEnabled || share >= all.count ? all : (0..<share).map { all[$0 * all.count / share] }
     }
 
     /// The instants from 1 to `last`, or every `step`th of them.
     package static func instants(to last: Int, by step: Int) -> StrideThrough<Int> {
-        stride(from: 1, through: last, by: isWanted ? 1 : step)
+        stride(from: 1, through: last, by: isEnabled ? 1 : step)
     }
 }
 
 extension Trait where Self == ConditionTrait {
     /// What takes long and hardly ever fails by itself: left to `make thorough`.
-    package static var thorough: Self { .enabled(if: TestThoroughness.isWanted, "make thorough plays it") }
+    package static var thorough: Self { .enabled(if: TestThoroughness.isEnabled, "make thorough plays it") }
 }

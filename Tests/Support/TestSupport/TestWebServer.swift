@@ -38,7 +38,7 @@ package final class TestWebServer: Sendable {
 
     private init(_ script: @escaping ResponseScript) { self.script = Mutex(script) }
 
-    package var asked: [ReceivedRequest] { log.withLock(\.self) }
+    package var requests: [ReceivedRequest] { log.withLock(\.self) }
     package var port: Int { listener.withLock { $0?.localAddress?.port } ?? 0 }
     package var url: String { "http://127.0.0.1:\(port)" }
 
@@ -48,7 +48,7 @@ package final class TestWebServer: Sendable {
     }
 
     /// Answers nothing from now on.
-    package func fallSilent() { script.withLock { $0 = { _ in [] } } }
+    package func stopResponding() { script.withLock { $0 = { _ in [] } } }
 
     /// Ends all connections, as a server that restarts does.
     package func hangUp() async {
@@ -88,8 +88,8 @@ package final class TestWebServer: Sendable {
     }
 
     private func steps(for head: HTTPRequestHead, _ body: ByteBuffer, _ connection: Int) -> [ResponseStep] {
-        let asked = log.withLock { log in
-            let asked = ReceivedRequest(
+        let request = log.withLock { log in
+            let request = ReceivedRequest(
                 number: log.count,
                 method: head.method.rawValue,
                 path: head.uri,
@@ -97,10 +97,10 @@ package final class TestWebServer: Sendable {
                 data: Data(body.readableBytesView),
                 connection: connection
             )
-            log.append(asked)
-            return asked
+            log.append(request)
+            return request
         }
-        return script.withLock(\.self)(asked)
+        return script.withLock(\.self)(request)
     }
 
     private final class ResponseHandler: ChannelInboundHandler {

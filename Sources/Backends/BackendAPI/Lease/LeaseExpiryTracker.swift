@@ -11,7 +11,7 @@ final class LeaseExpiryTracker: Sendable {
         /// Nobody has it, or its holder is gone.
         case free
         /// Its holder seems to be gone: it has to be watched a little longer.
-        case doubtful
+        case possiblyExpired
         /// Its holder renews it.
         case taken
     }
@@ -26,10 +26,10 @@ final class LeaseExpiryTracker: Sendable {
         var isLongGone: Bool
     }
 
-    private let sight = Mutex<ObservedRenewal?>(nil)
+    private let lastRenewal = Mutex<ObservedRenewal?>(nil)
 
     /// How often a doubtful lease is looked at.
-    static let pause: Duration = .seconds(2)
+    static let pollInterval: Duration = .seconds(2)
 
     init() {}
 
@@ -47,16 +47,16 @@ final class LeaseExpiryTracker: Sendable {
             let end = lock.expires
         else { return .free }
         let duration = end.since(renewed)
-        let seen = sight.withLock { sight in
-            if let known = sight, known.lock.isSameRenewal(as: lock) { return known }
-            let isAlive = sight?.lock.holder == lock.holder
+        let seen = lastRenewal.withLock { lastRenewal in
+            if let known = lastRenewal, known.lock.isSameRenewal(as: lock) { return known }
+            let isAlive = lastRenewal?.lock.holder == lock.holder
             let isLongGone = !isAlive && shared.since(renewed) > duration * 2 + .seconds(60)
             let seen = ObservedRenewal(lock: lock, since: now, isAlive: isAlive, isLongGone: isLongGone)
-            sight = seen
+            lastRenewal = seen
             return seen
         }
         if seen.isLongGone || now >= seen.since + duration { return .free }
-        return lock.isExpired && !seen.isAlive ? .doubtful : .taken
+        return lock.isExpired && !seen.isAlive ? .possiblyExpired : .taken
     }
 }
 

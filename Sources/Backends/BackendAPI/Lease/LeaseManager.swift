@@ -5,7 +5,7 @@ package import Support
 package final class LeaseManager: Sendable {
     package let fence: LeaseFence
     private let time: any WallClock
-    private let watch = LeaseExpiryTracker()
+    private let expiryTracker = LeaseExpiryTracker()
     private let renewal = LeaseRenewal()
 
     /// - Parameter freshness: how old a proof may be that a write relies on; nil has the lease read before each write.
@@ -20,40 +20,43 @@ package final class LeaseManager: Sendable {
     ) async throws -> LeaseOutcome {
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         while true {
-            if let outcome = try await store.retrying({ try await take(for: holder, duration, in: store) }) {
+            if let outcome = try await store.retrying({ try await tryAcquire(for: holder, duration, in: store) }) {
                 return outcome
             }
-            try await time.sleep(until: time.now + LeaseExpiryTracker.pause)
+            try await time.sleep(until: time.now + LeaseExpiryTracker.pollInterval)
         }
     }
 
     /// - Returns: nil where somebody has it who seems to be gone, so that it must be looked at again.
-    private func take(for holder: String, _ duration: Duration, in store: some LeaseStore) async throws -> LeaseOutcome?
-    {
+    private func tryAcquire(
+        for holder: String,
+        _ duration: Duration,
+        in store: some LeaseStore
+    ) async throws -> LeaseOutcome? {
         let sent = time.now
-        let (seen, stored) = try await store.read()
+        let (current, stored) = try await store.read()
         let now = store.sharedTime ?? time.now
         let (wasOurs, refusal) = (
-            fence.holder == holder, LeaseOutcome.heldBy(seen?.holder ?? "", renewed: seen?.renewed)
+            fence.holder == holder, LeaseOutcome.heldBy(current?.holder ?? "", renewed: current?.renewed)
         )
-        if wasOurs, seen?.holder != holder {
+        if wasOurs, current?.holder != holder {
             // Whoever has it, or had it: what this run knows of the cluster is no longer its own doing alone.
-            fence.lost(to: seen?.holder ?? "")
+            fence.recordLost(to: current?.holder ?? "")
             return refusal
         }
-        switch watch.verdict(on: seen?.lock(at: now), for: holder, at: now, now: time.now) {
+        switch expiryTracker.verdict(on: current?.lock(at: now), for: holder, at: now, now: time.now) {
         case .free: break
-        case .doubtful: return nil
+        case .possiblyExpired: return nil
         case .taken: return refusal
         }
-        try await store.write(LeaseRecord(takenBy: holder, after: seen, for: duration, at: now), over: stored)
-        if !wasOurs, let pause = store.secondLook {
+        try await store.write(LeaseRecord(takenBy: holder, after: current, for: duration, at: now), over: stored)
+        if !wasOurs, let pause = store.recheckDelay {
             try await time.sleep(until: time.now + pause)
             if let other = try await store.read().terms, other.holder != holder {
                 return .heldBy(other.holder, renewed: other.renewed)
             }
         }
-        fence.taken(by: holder, for: duration, at: sent)
+        fence.recordAcquired(by: holder, for: duration, at: sent)
         return .held
     }
 
@@ -64,9 +67,9 @@ package final class LeaseManager: Sendable {
     /// - Returns: who has it in place of `holder`, so that nothing was done.
     fileprivate func clear(of holder: String, in store: some LeaseStore) async throws -> String? {
         try await store.retrying {
-            let (seen, stored) = try await store.read()
-            guard let seen, !seen.holder.isEmpty else { return nil }
-            if seen.holder != holder { return seen.holder }
+            let (current, stored) = try await store.read()
+            guard let current, !current.holder.isEmpty else { return nil }
+            if current.holder != holder { return current.holder }
             try await store.clear(stored)
             return nil
         }
@@ -78,17 +81,17 @@ package final class LeaseManager: Sendable {
     package func require(in store: some LeaseStore) async throws {
         let now = time.now
         switch fence.state(at: now) {
-        case .proven: return
+        case .confirmed: return
         case .lost(let holder): throw ClusterAPIError.fenced(by: holder)
-        case .doubtful(let holder):
-            let seen = try await store.read().terms?.holder ?? ""
-            if seen == holder { return fence.proved(at: now) }
-            fence.lost(to: seen)
-            throw ClusterAPIError.fenced(by: seen)
+        case .unconfirmed(let holder):
+            let current = try await store.read().terms?.holder ?? ""
+            if current == holder { return fence.recordConfirmed(at: now) }
+            fence.recordLost(to: current)
+            throw ClusterAPIError.fenced(by: current)
         case .expired(let holder, let duration):
             let outcome = try await renewal.once {
                 // Somebody may have done it while this one came here.
-                if case .proven = self.fence.state(at: self.time.now) { return .held }
+                if case .confirmed = self.fence.state(at: self.time.now) { return .held }
                 return try await self.acquire(for: holder, duration, in: store)
             }
             if case .heldBy(let other, _) = outcome { throw ClusterAPIError.fenced(by: other) }
@@ -121,7 +124,7 @@ extension LeasingBackend {
     }
 
     package func releaseLease(holder: String) async throws {
-        lease.fence.released(by: holder)
+        lease.fence.recordReleased(by: holder)
         _ = try await breakLock(of: holder)
     }
 

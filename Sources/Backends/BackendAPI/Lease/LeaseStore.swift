@@ -37,7 +37,7 @@ package protocol LeaseStore: Sendable {
     var sharedTime: Instant? { get }
     /// Where the last write wins: how long a new holder waits before it looks whether it is still the one. Nil where a write
     /// fails if somebody else has written since the read.
-    var secondLook: Duration? { get }
+    var recheckDelay: Duration? { get }
 
     /// - Returns: no terms where there is no lease.
     func read() async throws -> (terms: LeaseRecord?, stored: Stored)
@@ -50,5 +50,5 @@ package protocol LeaseStore: Sendable {
 
 extension LeaseStore {
     package var sharedTime: Instant? { nil }
-    package var secondLook: Duration? { nil }
+    package var recheckDelay: Duration? { nil }
 }

@@ -9,7 +9,7 @@ extension ComposeCluster: HealthSource {
         let cluster = try await snapshot()
         var report = HealthReport(of: cluster)
         for case .remark(let message, let fix, isWarning: true) in cluster.notes {
-            report.troubles.append(HealthProblem("hosts", .warning, "", "\(message)", fix: "\(fix)"))
+            report.problems.append(HealthProblem("hosts", .warning, "", "\(message)", fix: "\(fix)"))
         }
         return report
     }

@@ -12,16 +12,18 @@ extension ComposeCluster {
     private static let sinceLabel = "evenkeel.since"
 
     package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
-        if fence.holder == holder { await noteLoss(of: holder) }
+        if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
         // The same on all hosts, and as long as the holder has them: a host that comes back takes it over from the others.
         var since = "\(time.now)"
-        for link in awake {
-            guard let found = await tryOrLog({ try await note(holder, since: since, on: link) }) else { continue }
+        for link in reachableClients {
+            guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
+                continue
+            }
             guard found[Self.holderLabel] == holder else {
                 let other = found[Self.holderLabel] ?? "somebody"
-                if fence.holder == holder { fence.lost(to: other) }
+                if fence.holder == holder { fence.recordLost(to: other) }
                 for link in taken { await release(link, holder) }
                 return .heldBy(other, renewed: Instant(text: found[Self.sinceLabel] ?? ""))
             }
@@ -29,12 +31,14 @@ extension ComposeCluster {
             taken.append(link)
         }
         if taken.isEmpty { throw ClusterAPIError.unreachable("no Docker engine answers") }
-        fence.taken(by: holder, for: nil, at: time.now)
+        fence.recordAcquired(by: holder, for: nil, at: time.now)
         return .held
     }
 
     /// A host that is down was locked before it went, or cannot be touched by anybody.
-    private var awake: [ComposeHostClient] { present.filter(\.isReachable).compactMap { link($0.name) } }
+    private var reachableClients: [ComposeHostClient] {
+        lastStates.filter(\.isReachable).compactMap { client($0.name) }
+    }
 
     /// Proves, before a host is changed, that the hosts are still this run's. A client that never took the lease writes freely.
     ///
@@ -44,7 +48,7 @@ extension ComposeCluster {
             try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
         {
             // A host that was away when the lease was taken does not know of it yet: the others decide.
-            await noteLoss(of: holder)
+            await detectLeaseLoss(of: holder)
         }
         if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.fenced(by: other) }
     }
@@ -52,31 +56,35 @@ extension ComposeCluster {
     /// Names the holder on a host that names nobody yet.
     ///
     /// - Returns: whom it names then, and since when.
-    private func note(_ holder: String, since: String, on link: ComposeHostClient) async throws -> [String: String] {
+    private func recordHolder(
+        _ holder: String,
+        since: String,
+        on link: ComposeHostClient
+    ) async throws -> [String: String] {
         let present = try await link.read("/volumes/\(Self.name)")["Labels"].labels
         if present[Self.holderLabel] != nil { return present }
-        return try await link.note(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
+        return try await link.createMarker(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
     /// A run that has none of its hosts any more has lost the lease: to take them again would undo `evenkeel lock break`.
-    private func noteLoss(of holder: String) async {
+    private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
-        for link in awake {
+        for link in reachableClients {
             guard let volume = await tryOrLog({ try await link.read("/volumes/\(Self.name)") }) else { continue }
             let seen = volume["Labels"].labels[Self.holderLabel] ?? ""
             if seen == holder { return }
             others.append(seen)
         }
-        if let other = others.max() { fence.lost(to: other) }
+        if let other = others.max() { fence.recordLost(to: other) }
     }
 
     package func releaseLease(holder: String) async throws {
-        fence.released(by: holder)
-        for link in links { await release(link, holder) }
+        fence.recordReleased(by: holder)
+        for link in clients { await release(link, holder) }
     }
 
     package func lock() async throws -> ClusterLock? {
-        for link in links {
+        for link in clients {
             guard let labels = await tryOrLog({ try await link.read("/volumes/\(Self.name)")["Labels"].labels }),
                 let holder = labels[Self.holderLabel]
             else { continue }
@@ -88,7 +96,7 @@ extension ComposeCluster {
 
     package func breakLock(of holder: String) async throws -> String? {
         if let lock = try await lock(), lock.holder != holder { return lock.holder }
-        for link in links { await release(link, holder) }
+        for link in clients { await release(link, holder) }
         return nil
     }
 

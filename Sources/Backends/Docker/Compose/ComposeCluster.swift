@@ -7,16 +7,16 @@ import Synchronization
 /// Nothing moves there. A host leaves the balancer, its containers stop in the order of their needs, and the same containers
 /// come back afterwards: never others, as a new deployment would bring them.
 package final class ComposeCluster: Sendable {
-    let links: [ComposeHostClient]
+    let clients: [ComposeHostClient]
     let time: any WallClock
     let balancer: (any LoadBalancer)?
     private let addresses: [String: String]
     private let states: Mutex<[String: ComposeHostState]>
     let fence = LeaseFence()
     /// Hosts whose return this process has given up, so that it does not wait for them a second time.
-    let late = Mutex<Set<String>>([])
+    let timedOutHosts = Mutex<Set<String>>([])
     /// Containers that this process has started again, until their host leaves once more.
-    let restarted = Mutex<Set<String>>([])
+    let restartedContainers = Mutex<Set<String>>([])
 
     /// - Parameters:
     ///   - routes: to the engine of each host, whose name is the host's.
@@ -29,15 +29,15 @@ package final class ComposeCluster: Sendable {
     ) async throws -> ComposeCluster {
         let hosts = ComposeCluster(routes, addresses, balancer, time)
         // A wrong name is told before anything is planned; a host that is down is one that is not Ready.
-        let seen = await hosts.look()
+        let seen = await hosts.refreshAll()
         guard seen.contains(where: \.isReachable) else {
-            let trouble = await hosts.trouble()
+            let problem = await hosts.connectionError()
             await hosts.shutdown()
-            throw trouble
+            throw problem
         }
-        if let trouble = ComposeHostState.repetition(among: seen) {
+        if let problem = ComposeHostState.duplicateMessage(among: seen) {
             await hosts.shutdown()
-            throw ClusterAPIError.refused("compose.hosts: \(trouble)")
+            throw ClusterAPIError.refused("compose.hosts: \(problem)")
         }
         return hosts
     }
@@ -48,33 +48,33 @@ package final class ComposeCluster: Sendable {
         _ balancer: (any LoadBalancer)?,
         _ time: some WallClock
     ) {
-        links = routes.map { ComposeHostClient($0) }
+        clients = routes.map { ComposeHostClient($0) }
         (self.addresses, self.balancer, self.time) = (addresses, balancer, time)
         states = Mutex([:])
     }
 
-    package func shutdown() async { for link in links { await link.close() } }
+    package func shutdown() async { for link in clients { await link.close() } }
 
-    func link(_ host: String) -> ComposeHostClient? { links.first { $0.name == host } }
+    func client(_ host: String) -> ComposeHostClient? { clients.first { $0.name == host } }
 
     // MARK: Looking
 
     /// All hosts, side by side.
-    func look() async -> [ComposeHostState] {
+    func refreshAll() async -> [ComposeHostState] {
         await withTaskGroup(of: Void.self) { group in
-            for link in links { group.addTask { _ = await self.look(at: link) } }
+            for link in clients { group.addTask { _ = await self.refresh(link) } }
         }
-        return present
+        return lastStates
     }
 
     /// What was seen last, in the order of the settings.
-    var present: [ComposeHostState] {
+    var lastStates: [ComposeHostState] {
         let seen = states.withLock { $0 }
-        return links.map { seen[$0.name] ?? ComposeHostState(name: $0.name, address: addresses[$0.name]) }
+        return clients.map { seen[$0.name] ?? ComposeHostState(name: $0.name, address: addresses[$0.name]) }
     }
 
     @discardableResult
-    func look(at link: ComposeHostClient) async -> ComposeHostState {
+    func refresh(_ link: ComposeHostClient) async -> ComposeHostState {
         var state =
             states.withLock { $0[link.name] } ?? ComposeHostState(name: link.name, address: addresses[link.name])
         do {
@@ -86,22 +86,22 @@ package final class ComposeCluster: Sendable {
                 let container = try await link.read("/containers/\(state.containers[index].id)/json")
                 state.containers[index].ranOutOfMemory = container["State"]["OOMKilled"].isTrue
             }
-            state.strangers = containers.compactMap(ComposeContainer.stranger).sorted()
-            state.note = HostMaintenanceMarkers(volumes: try await link.read("/volumes")["Volumes"].elements)
+            state.unmanagedContainers = containers.compactMap(ComposeContainer.unmanagedName).sorted()
+            state.maintenance = HostMaintenanceMarkers(volumes: try await link.read("/volumes")["Volumes"].elements)
             state.isReachable = true
         } catch {
             DebugLog.dropped(error)
             // What it ran is still wanted, and may run: only its engine can say that a container has stopped.
             state.isReachable = false
         }
-        state.restarted = restarted.withLock { $0 }
+        state.restarted = restartedContainers.withLock { $0 }
         let new = state
         states.withLock { $0[link.name] = new }
         return state
     }
 
-    private func trouble() async -> any Error {
-        guard let first = links.first else { return ClusterAPIError.refused("compose: names no host") }
+    private func connectionError() async -> any Error {
+        guard let first = clients.first else { return ClusterAPIError.refused("compose: names no host") }
         do {
             _ = try await first.read("/info")
             return ClusterAPIError.unreachable("\(first.name): its Docker engine does not answer")

@@ -16,9 +16,9 @@ struct ComposeContainer: Hashable, Sendable {
     var health: Health
     var image: String
     /// Services of the same project that must run, or be healthy, before this one.
-    var needs: [String]
+    var dependencies: [String]
     /// Those of them that only have to run.
-    var needsRunning: Set<String>
+    var startedDependencies: Set<String>
     /// The container's own labels.
     var labels: [String: String]
     /// Others than this host reach a port of it.
@@ -35,7 +35,7 @@ struct ComposeContainer: Hashable, Sendable {
         id = json["Id"].text
         image = json["ImageID"].text
         isPublished = json["Ports"].elements.contains { port in
-            port["PublicPort"].count > 0 && !port["IP"].text.hasPrefix("127.") && port["IP"].text != "::1"
+            port["PublicPort"].intValue > 0 && !port["IP"].text.hasPrefix("127.") && port["IP"].text != "::1"
         }
         number = labels[prefix + "container-number"] ?? "1"
         // One that its engine starts again and again is still wanted, and serves nobody.
@@ -46,12 +46,12 @@ struct ComposeContainer: Hashable, Sendable {
         // `service:condition:restart`, comma-separated; what has to have ended is no service that runs.
         let entries: [[String]] = (labels[prefix + "depends_on"] ?? "").split(separator: ",")
             .map { $0.split(separator: ":").map(String.init) }
-        needs = entries.filter { $0.dropFirst().first != "service_completed_successfully" }.compactMap(\.first)
-        needsRunning = Set(entries.filter { $0.dropFirst().first == "service_started" }.compactMap(\.first))
+        dependencies = entries.filter { $0.dropFirst().first != "service_completed_successfully" }.compactMap(\.first)
+        startedDependencies = Set(entries.filter { $0.dropFirst().first == "service_started" }.compactMap(\.first))
     }
 
     /// The name of a running container that belongs to no service; nil for all others.
-    static func stranger(json: JSONValue) -> String? {
+    static func unmanagedName(json: JSONValue) -> String? {
         guard json["State"].text == "running", ComposeContainer(json: json) == nil,
             json["Labels"].labels["com.docker.compose.hook"] == nil
         else { return nil }
@@ -74,10 +74,10 @@ struct ComposeContainer: Hashable, Sendable {
     var hasSucceeded: Bool { exitCode == 0 }
 
     /// With which a container ends that somebody stops: by its own will, or by SIGINT, SIGKILL or SIGTERM.
-    private static let codesOfStops: Set<Int> = [0, 130, 137, 143]
+    private static let stopExitCodes: Set<Int> = [0, 130, 137, 143]
 
     /// It ended by itself, and with an error. An engine does not tell who has stopped a container.
-    var hasFailed: Bool { exitCode.map { ranOutOfMemory || !Self.codesOfStops.contains($0) } ?? false }
+    var hasFailed: Bool { exitCode.map { ranOutOfMemory || !Self.stopExitCodes.contains($0) } ?? false }
 
     /// A service without a health check counts as healthy as soon as it runs.
     var isHealthy: Bool { isRunning && (health == .none || health == .healthy) }

@@ -8,13 +8,13 @@ actor ComposeHostClient {
     nonisolated let name: String
     private let route: any DockerRoute
     /// One for looks, and one for calls that last as long as a container takes to stop.
-    private var quick: Task<DockerClient, any Error>?
-    private var patient: Task<DockerClient, any Error>?
+    private var quickClient: Task<DockerClient, any Error>?
+    private var slowClient: Task<DockerClient, any Error>?
     /// Containers that are being stopped: several others may wait for the same one.
     private var stops: [String: Task<Void, any Error>] = [:]
 
     /// Longer than any sensible `stop_grace_period`.
-    private static let longest: Duration = .seconds(300)
+    private static let stopTimeout: Duration = .seconds(300)
 
     init(_ route: any DockerRoute) {
         self.route = route
@@ -28,19 +28,19 @@ actor ComposeHostClient {
         _ body: Data? = nil,
         isLong: Bool = false
     ) async throws -> DockerResponse {
-        do { return try await link(isLong).exchange(method, path, body) } catch {
+        do { return try await client(isLong).exchange(method, path, body) } catch {
             try Task.checkCancellation()
-            await drop()
+            await disconnect()
             throw error as? ClusterAPIError ?? .unreachable("\(name): its Docker engine does not answer")
         }
     }
 
     /// - Returns: `null` where the engine has no such object.
     func read(_ path: String) async throws -> JSONValue {
-        let answer = try await exchange(.GET, path)
-        if answer.status == 404 { return .null }
-        guard answer.isSuccess, let json = tryOrLog({ try JSONValue(answer.body) }) else {
-            throw ClusterAPIError.unexpected("\(name): GET \(path): \(answer.message)")
+        let response = try await exchange(.GET, path)
+        if response.status == 404 { return .null }
+        guard response.isSuccess, let json = tryOrLog({ try JSONValue(response.body) }) else {
+            throw ClusterAPIError.unexpected("\(name): GET \(path): \(response.message)")
         }
         return json
     }
@@ -54,17 +54,17 @@ actor ComposeHostClient {
         isLong: Bool = false,
         allowing allowed: Set<Int> = []
     ) async throws -> JSONValue {
-        let answer = try await exchange(method, path, try body?.data, isLong: isLong)
-        guard answer.isSuccess || allowed.contains(answer.status) else {
-            throw ClusterAPIError.unexpected("\(name): \(answer.message)")
+        let response = try await exchange(method, path, try body?.data, isLong: isLong)
+        guard response.isSuccess || allowed.contains(response.status) else {
+            throw ClusterAPIError.unexpected("\(name): \(response.message)")
         }
-        return tryOrLog { try JSONValue(answer.body) } ?? .null
+        return tryOrLog { try JSONValue(response.body) } ?? .null
     }
 
     /// Makes a volume without data, unless one of this name is there.
     ///
     /// - Returns: the labels of the one that is there now.
-    func note(_ name: String, _ labels: [String: String]) async throws -> [String: String] {
+    func createMarker(_ name: String, _ labels: [String: String]) async throws -> [String: String] {
         let volume = JSONValue.object([
             "Name": .string(name), "Labels": .object(labels.mapValues { .string($0) }),
         ])
@@ -79,7 +79,7 @@ actor ComposeHostClient {
         if let present = stops[container] {
             task = present
         } else {
-            task = Task { try await self.halt(container) }
+            task = Task { try await self.markAndStop(container) }
             stops[container] = task
         }
         try await withTaskCancellationHandler {
@@ -89,40 +89,40 @@ actor ComposeHostClient {
         }
     }
 
-    private func halt(_ container: String) async throws {
+    private func markAndStop(_ container: String) async throws {
         defer { stops[container] = nil }
-        let mark = HostMaintenanceMarkers.stoppedPrefix + container
+        let marker = HostMaintenanceMarkers.stoppedPrefix + container
         // An earlier call may have stopped it, and had no answer.
-        let wasTold = try await read("/volumes/\(mark)") != .null
-        if !wasTold { _ = try await note(mark, [:]) }
-        let answer = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)
+        let wasMarked = try await read("/volumes/\(marker)") != .null
+        if !wasMarked { _ = try await createMarker(marker, [:]) }
+        let response = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)
         // 304: it does not run. 404: it has been removed.
-        guard answer.isSuccess || [304, 404].contains(answer.status) else {
-            throw ClusterAPIError.unexpected("\(name): \(answer.message)")
+        guard response.isSuccess || [304, 404].contains(response.status) else {
+            throw ClusterAPIError.unexpected("\(name): \(response.message)")
         }
-        if answer.status == 304, !wasTold { try await write(.DELETE, "/volumes/\(mark)", allowing: [404]) }
+        if response.status == 304, !wasMarked { try await write(.DELETE, "/volumes/\(marker)", allowing: [404]) }
     }
 
-    private func link(_ isLong: Bool) async throws -> DockerClient {
+    private func client(_ isLong: Bool) async throws -> DockerClient {
         let route = route
         if isLong {
-            let opening = patient ?? Task { try await DockerClient.open(route, silence: Self.longest) }
-            patient = opening
+            let opening = slowClient ?? Task { try await DockerClient.open(route, timeout: Self.stopTimeout) }
+            slowClient = opening
             return try await opening.value
         }
-        let opening = quick ?? Task { try await DockerClient.open(route) }
-        quick = opening
+        let opening = quickClient ?? Task { try await DockerClient.open(route) }
+        quickClient = opening
         return try await opening.value
     }
 
-    private func drop() async {
-        let links = [quick, patient].compactMap(\.self)
-        (quick, patient) = (nil, nil)
+    private func disconnect() async {
+        let links = [quickClient, slowClient].compactMap(\.self)
+        (quickClient, slowClient) = (nil, nil)
         for link in links { if let link = await tryOrLog({ try await link.value }) { await link.close() } }
     }
 
     func close() async {
-        await drop()
+        await disconnect()
         await route.close()
     }
 }

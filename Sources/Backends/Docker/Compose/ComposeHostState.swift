@@ -8,13 +8,13 @@ struct ComposeHostState: Hashable, Sendable {
     var info: JSONValue = .null
     var containers: [ComposeContainer] = []
     /// What runs there besides, by name.
-    var strangers: [String] = []
-    var note: HostMaintenanceMarkers?
+    var unmanagedContainers: [String] = []
+    var maintenance: HostMaintenanceMarkers?
     /// Containers that this process has started again since the maintenance.
     var restarted: Set<String> = []
 
     /// Which machine is there twice, and so would count as two, and what to do; nil where none is.
-    static func repetition(among hosts: [ComposeHostState]) -> String? {
+    static func duplicateMessage(among hosts: [ComposeHostState]) -> String? {
         var names: Set<String> = []
         var engines: [[String]: String] = [:]
         for host in hosts {
@@ -34,46 +34,51 @@ struct ComposeHostState: Hashable, Sendable {
 
     /// Containers that are to run: those that do, and those that were stopped for the maintenance. Of a host that does not
     /// answer, those that ran when it last did.
-    var wanted: [ComposeContainer] {
-        containers.filter { $0.isRunning || note?.stopped.contains($0.id) == true }
+    var desiredContainers: [ComposeContainer] {
+        containers.filter { $0.isRunning || maintenance?.stopped.contains($0.id) == true }
     }
 
     /// Containers that have ended, but not for the maintenance.
-    var ended: [ComposeContainer] {
-        containers.filter { $0.exitCode != nil && note?.stopped.contains($0.id) != true }
+    var exitedContainers: [ComposeContainer] {
+        containers.filter { $0.exitCode != nil && maintenance?.stopped.contains($0.id) != true }
     }
 
     /// Those that still have to come back, of which the ones in `ready` can be started now.
     func missing() -> (all: [ComposeContainer], ready: [ComposeContainer]) {
-        let known = note.map { $0.containers.union($0.stopped) } ?? []
-        let coming = wanted.filter { known.contains($0.id) }
-        let ready = coming.filter { container in
+        let known = maintenance.map { $0.containers.union($0.stopped) } ?? []
+        let returning = desiredContainers.filter { known.contains($0.id) }
+        let ready = returning.filter { container in
             !container.isRunning && !isBack(container)
-                && coming.allSatisfy { other in
-                    if other.project != container.project || !container.needs.contains(other.service) { return true }
-                    return isBack(other) || other.isRunning && container.needsRunning.contains(other.service)
+                && returning.allSatisfy { other in
+                    if other.project != container.project || !container.dependencies.contains(other.service) {
+                        return true
+                    }
+                    return isBack(other) || other.isRunning && container.startedDependencies.contains(other.service)
                 }
         }
-        return (coming.filter { !isBack($0) }, ready)
+        return (returning.filter { !isBack($0) }, ready)
     }
 
     /// What was not healthy before the maintenance only has to run after it. A job that has ended again has done its work.
     private func isBack(_ container: ComposeContainer) -> Bool {
         if container.isHealthy { return true }
         guard container.isRunning else { return container.hasSucceeded && restarted.contains(container.id) }
-        return note?.unhealthy.contains(container.id) == true || note?.containers.contains(container.id) != true
+        return maintenance?.unhealthy.contains(container.id) == true
+            || maintenance?.containers.contains(container.id) != true
     }
 
     /// What has to stop before this one, in order: whatever needs it, the outermost first.
-    func leaving(with container: ComposeContainer) -> [ComposeContainer] {
+    func stopOrder(with container: ComposeContainer) -> [ComposeContainer] {
         var order: [ComposeContainer] = []
         var seen: Set<String> = []
         func visit(_ next: ComposeContainer) {
             // A circle would have no end.
             guard seen.insert(next.id).inserted else { return }
-            for user in containers
-            where user.isRunning && user.project == next.project && user.needs.contains(next.service) {
-                visit(user)
+            for dependent in containers
+            where dependent.isRunning && dependent.project == next.project
+                && dependent.dependencies.contains(next.service)
+            {
+                visit(dependent)
             }
             order.append(next)
         }

@@ -14,27 +14,27 @@ struct ComposeSnapshotBuilder {
     static let nameLabel = "compose-service"
 
     func cluster() -> Cluster {
-        let wanted = hosts.flatMap { host in host.wanted.map { (host: host, container: $0) } }
+        let wanted = hosts.flatMap { host in host.desiredContainers.map { (host: host, container: $0) } }
         let present = Dictionary(grouping: wanted) { $0.container.workload }
-        let doubts = doubts(about: present.mapValues { Set($0.map(\.host.name)) })
+        let risks = unreachableHostRisks(about: present.mapValues { Set($0.map(\.host.name)) })
         // A job that has failed everywhere is no service; of one that runs elsewhere, the copy is missed.
-        let all = hosts.flatMap { host in host.ended.map { (host: host, container: $0) } }
+        let all = hosts.flatMap { host in host.exitedContainers.map { (host: host, container: $0) } }
         let ended = all.filter { present[$0.container.workload] != nil }
         let gone = Dictionary(grouping: all.filter { present[$0.container.workload] == nil }) { $0.container.workload }
         let services = Dictionary(grouping: wanted + ended.filter(\.container.hasFailed)) { $0.container.workload }
         var cluster = Cluster(
             nodes: hosts.map(Self.node),
-            pods: hosts.flatMap { pods(on: $0, doubts) },
+            pods: hosts.flatMap { pods(on: $0, risks) },
             workloads: services.map { Workload(id: $0.key, replicas: $0.value.count) }.sorted { $0.id < $1.id },
             budgets: services.compactMap { budget($0.key, $0.value.map { ($0.host.name, $0.container) }) }
                 .sorted { $0.id < $1.id },
             notes: notes(present.mapValues { $0.map(\.container) })
                 .union(ended.map { Self.remark(on: $0.container, of: $0.host.name) })
                 .union(gone.values.compactMap { Self.remark(onService: $0.map { ($0.host.name, $0.container) }) })
-                .union(remarkOnUsers(of: present.mapValues { $0.map(\.container) })).sorted { "\($0)" < "\($1)" }
+                .union(missingBalancerNotes(of: present.mapValues { $0.map(\.container) })).sorted { "\($0)" < "\($1)" }
         )
-        cluster.store = "the hosts"
-        cluster.terms = Self.terms
+        cluster.datastore = "the hosts"
+        cluster.wording = Self.terms
         return cluster
     }
 
@@ -48,27 +48,27 @@ struct ComposeSnapshotBuilder {
         terms.eviction = "stop"
         terms.evicted = "stopped"
         terms.movesPods = false
-        terms.excluded = "where Compose does not start it"
-        terms.widening = "run its service on a second host as well"
-        terms.joining = ""
-        terms.limiting = "set the label \(budgetLabel) to 1"
-        terms.freeing = ""
+        terms.excludedNodesText = "where Compose does not start it"
+        terms.nodeAffinityFix = "run its service on a second host as well"
+        terms.antiAffinityFix = ""
+        terms.maxUnavailableFix = "set the label \(budgetLabel) to 1"
+        terms.unhealthyPodFix = ""
         return terms
     }()
 
     private static func node(_ host: ComposeHostState) -> Node {
-        let isOut = host.note?.isReturning == false
+        let isOut = host.maintenance?.isReturning == false
         var node = Node(
             name: host.name,
             uid: host.info["ID"].text,
             labels: ["kubernetes.io/hostname": host.name, "kubernetes.io/os": host.info["OSType"].text],
             unschedulable: isOut,
-            cordonOwner: isOut ? host.note?.owner : nil,
+            cordonOwner: isOut ? host.maintenance?.owner : nil,
             ready: host.isReachable,
             allocatable: Resources(
-                cpu: host.info["NCPU"].count * 1000,
-                memory: host.info["MemTotal"].count,
-                pods: mostContainers
+                cpu: host.info["NCPU"].intValue * 1000,
+                memory: host.info["MemTotal"].intValue,
+                pods: maxContainers
             ),
             address: host.address
         )
@@ -76,22 +76,22 @@ struct ComposeSnapshotBuilder {
         return node
     }
 
-    private static let mostContainers: Int64 = 10_000
+    private static let maxContainers: Int64 = 10_000
 
     /// Services that seem to run on one host alone, while another one has not answered since this program began.
     ///
     /// - Parameter places: the hosts of each service, as far as they are known.
-    private func doubts(about places: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
-        guard let silent = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
-        let caveat = EvictionRisk.forbidden(
-            why: "\(silent) does not answer, and may have the only other container of this service",
-            fix: "bring \(silent) back, or take it out of compose.hosts as long as it is away"
+    private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
+        guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
+        let risk = EvictionRisk.forbidden(
+            why: "\(unreachable) does not answer, and may have the only other container of this service",
+            fix: "bring \(unreachable) back, or take it out of compose.hosts as long as it is away"
         )
-        return places.filter { $0.value.count == 1 }.mapValues { _ in caveat }
+        return hostsByService.filter { $0.value.count == 1 }.mapValues { _ in risk }
     }
 
     /// A container that does not run is none, as a pod that was evicted is none.
-    private func pods(on host: ComposeHostState, _ doubts: [WorkloadID: EvictionRisk]) -> [Pod] {
+    private func pods(on host: ComposeHostState, _ risks: [WorkloadID: EvictionRisk]) -> [Pod] {
         let only = LabelSelector.Requirement(key: "metadata.name", operator: .in, values: [host.name])
         return host.containers.filter(\.isRunning).map { container in
             var pod = Pod(
@@ -103,12 +103,12 @@ struct ComposeSnapshotBuilder {
                 labels: [Self.nameLabel: container.service],
                 node: host.name,
                 // One whose host the balancer does not know yet serves nobody.
-                ready: container.isHealthy && host.isReachable && host.note?.isOver != false,
+                ready: container.isHealthy && host.isReachable && host.maintenance?.isOver != false,
                 owner: OwnerReference(kind: WorkloadID.serviceKind, name: container.service),
                 workload: container.workload,
                 nodeAffinity: [NodeSelectorTerm(matchFields: [only])]
             )
-            if let doubt = doubts[container.workload] { pod.caveats = [doubt] }
+            if let risk = risks[container.workload] { pod.evictionRisks = [risk] }
             return pod
         }
     }
@@ -144,7 +144,7 @@ struct ComposeSnapshotBuilder {
                 )
             )
         }
-        if let name = host.strangers.first {
+        if let name = host.unmanagedContainers.first {
             notes.append(
                 .remark(
                     "\(host.name) also runs containers that belong to no Compose service, such as \(name): a reboot ends them, "
@@ -181,7 +181,7 @@ struct ComposeSnapshotBuilder {
         )
     }
 
-    private func remarkOnUsers(of services: [WorkloadID: [ComposeContainer]]) -> [SnapshotWarning] {
+    private func missingBalancerNotes(of services: [WorkloadID: [ComposeContainer]]) -> [SnapshotWarning] {
         let published = services.filter { $0.value.contains(where: \.isPublished) }.keys.sorted()
         guard !hasBalancer, let first = published.first else { return [] }
         let others =

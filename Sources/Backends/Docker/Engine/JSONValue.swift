@@ -40,7 +40,7 @@ package enum JSONValue: Hashable, Sendable {
     package var text: String { if case .string(let text) = self { text } else { "" } }
     package var isTrue: Bool { self == .bool(true) }
     /// Zero for all but numbers, as the API leaves zeros out.
-    package var count: Int64 {
+    package var intValue: Int64 {
         switch self {
         case .integer(let number): number
         case .unsigned(let number): Int64(clamping: number)
@@ -49,7 +49,7 @@ package enum JSONValue: Hashable, Sendable {
         }
     }
     /// The strings of a list or a map; others are left out.
-    package var texts: [String] { elements.map(\.text) }
+    package var strings: [String] { elements.map(\.text) }
     package var labels: [String: String] { members.mapValues(\.text) }
 }
 

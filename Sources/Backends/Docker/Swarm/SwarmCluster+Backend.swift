@@ -10,6 +10,6 @@ extension SwarmCluster: ClusterBackend {
     package func identity() async throws -> String? { try await read("/swarm")?["ID"].text }
 
     package func isReady() async throws -> Bool {
-        try await api.exchange(.GET, "/swarm", patience: .zero).isSuccess
+        try await api.exchange(.GET, "/swarm", timeout: .zero).isSuccess
     }
 }

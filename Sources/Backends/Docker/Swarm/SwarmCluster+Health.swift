@@ -7,12 +7,12 @@ extension SwarmCluster: HealthSource {
 
     package func healthReport() async throws -> HealthReport {
         let state = try await state()
-        let isTaken = try await lock().map { !$0.isExpired } ?? false
+        let isRunActive = try await lock().map { !$0.isExpired } ?? false
         let cluster = SwarmSnapshotBuilder(state).cluster()
         var report = HealthReport(of: cluster)
         // A service says it in one line for all its tasks.
         report.pods = []
-        report.troubles = SwarmHealthChecks(state, nodes: cluster.nodes, isTaken: isTaken).all
+        report.problems = SwarmHealthChecks(state, nodes: cluster.nodes, isRunActive: isRunActive).problems
         return report
     }
 }

@@ -8,17 +8,17 @@ extension SwarmCluster {
     /// So long a host rests that was away: for some seconds after its return, others cannot reach the containers there, as
     /// the overlay network learns of it by gossip (moby#53142). Tasks that have waited for the host are down anyway, and start at
     /// once; then only those that move are kept from it.
-    static let rest: Duration = .seconds(30)
+    static let reopenDelay: Duration = .seconds(30)
     /// For tasks to end that go down with their host.
-    private static let patienceForTasks: Duration = .seconds(60)
+    private static let taskStopTimeout: Duration = .seconds(60)
     /// For a host to be ready after its rest, and for its tasks to be home.
-    private static let patienceForReturn: Duration = .seconds(300)
+    private static let hostReturnTimeout: Duration = .seconds(300)
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let host = try await host(named: node) else { return .gone }
         var outcome = CordonOutcome.cordoned
-        let isThere = try await changeHost(host.id) { host in
-            if host.availability != .active, !host.isResting {
+        let exists = try await changeHost(host.id) { host in
+            if host.availability != .active, !host.isAboutToReopen {
                 let present = host.labels[SwarmNode.ownerLabel]
                 outcome = present == owner ? .alreadyOurs : .foreign(owner: present)
                 return nil
@@ -26,22 +26,22 @@ extension SwarmCluster {
             outcome = .cordoned
             return host.spec(.pause, owner: owner)
         }
-        return isThere ? outcome : .gone
+        return exists ? outcome : .gone
     }
 
     /// The engine stops what is left in the same moment: tasks of global services, and those that come back with the host.
-    package func vacate(node: String, owner: String) async throws {
+    package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
-        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
+        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
         var isOurs = false
         try await changeHost(host.id) { host in
             isOurs = host.availability != .active && host.labels[SwarmNode.ownerLabel] == owner
             return isOurs && host.availability == .pause ? host.spec(.drain, owner: owner) : nil
         }
-        let end = time.now + Self.patienceForTasks
+        let end = time.now + Self.taskStopTimeout
         // No drain ends a job, and what is left of one by now belongs to a service that was removed.
         while isOurs, !host.isDown, time.now < end,
-            try await tasks(on: host.id).contains(where: { $0.wanted != .complete })
+            try await tasks(on: host.id).contains(where: { $0.desiredState != .complete })
         {
             try await time.sleep(until: time.now + .milliseconds(500))
         }
@@ -51,18 +51,18 @@ extension SwarmCluster {
     /// host is active.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await host(named: node) else { return .nothingToDo }
-        if host.availability != .active, !host.isResting, host.labels[SwarmNode.ownerLabel] != owner {
+        if host.availability != .active, !host.isAboutToReopen, host.labels[SwarmNode.ownerLabel] != owner {
             try await recall(host)
             return .foreign(owner: host.labels[SwarmNode.ownerLabel])
         }
-        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
-        let isAwaited = try await state().hasWaitingTask
+        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
+        let hasUnscheduledTask = try await state().hasUnscheduledTask
         var outcome = UncordonOutcome.nothingToDo
         try await changeHost(host.id) { host in
-            if host.isResting || host.isFresh && self.lease.fence.holder != nil { return nil }
+            if host.isAboutToReopen || host.isJustReopened && self.lease.fence.holder != nil { return nil }
             let present = host.labels[SwarmNode.ownerLabel]
             if host.availability == .active {
-                return present == nil && !host.isFresh ? nil : host.spec(.active, owner: nil)
+                return present == nil && !host.isJustReopened ? nil : host.spec(.active, owner: nil)
             }
             if present != owner {
                 outcome = .foreign(owner: present)
@@ -73,62 +73,66 @@ extension SwarmCluster {
             guard host.availability == .drain, self.lease.fence.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
-            let end = self.time.now + Self.rest
-            return isAwaited
+            let end = self.time.now + Self.reopenDelay
+            return hasUnscheduledTask
                 ? host.spec(.active, owner: nil, opensAt: end) : host.spec(.pause, owner: owner, opensAt: end)
         }
-        if lease.fence.holder == nil { try await giveBackServices(TemporaryServiceChange.homeLabel, host.id) }
+        if lease.fence.holder == nil { try await revertServices(TemporaryServiceChange.pinLabel, host.id) }
         return outcome
     }
 
-    package func recall(node: String) async throws {
+    package func revertDrain(node: String) async throws {
         if let host = try await host(named: node) { try await recall(host) }
     }
 
     /// A run that can go on finds its host by its own cordon, and its services as it has left them.
     private func recall(_ host: SwarmNode) async throws {
-        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id, butOf: host.labels[SwarmNode.ownerLabel])
+        try await revertServices(
+            TemporaryServiceChange.excludeLabel,
+            host.id,
+            exceptOf: host.labels[SwarmNode.ownerLabel]
+        )
     }
 
-    package func settle() async throws {
+    package func waitForReturningNodes() async throws {
         while !lease.fence.isLost {
             let state = try await state()
-            try await tend(state, isEnd: true)
-            if returning(in: state).isEmpty { return try refuseLate(in: state) }
+            try await reconcile(state, isEnd: true)
+            if returning(in: state).isEmpty { return try throwIfHostsAreLate(in: state) }
             try await time.sleep(until: time.now + .seconds(1))
         }
     }
 
-    package func returning() async throws -> [String] {
+    package func returningNodes() async throws -> [String] {
         let state = try await state()
         return returning(in: state).map { state.name(of: $0) }
     }
 
     /// Hosts that were given back and are not as before yet, but for those whose time is over: the next run opens them.
     private func returning(in state: SwarmState) -> [SwarmNode] {
-        let hosts = state.nodes.filter { state.isSettling($0) }
+        let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now
-        let begun = settling.withLock { known in
+        let begun = returningSince.withLock { known in
             let moments = hosts.map { ($0.id, known[$0.id] ?? $0.opensAt ?? now) }
             known = Dictionary(moments, uniquingKeysWith: { first, _ in first })
             return known
         }
         return hosts.filter { host in
-            host.isResting && host.isReady || now.since(begun[host.id] ?? now) < Self.patienceForReturn
+            host.isAboutToReopen && host.isReady || now.since(begun[host.id] ?? now) < Self.hostReturnTimeout
         }
     }
 
-    private func refuseLate(in state: SwarmState) throws {
-        let late = state.nodes.filter { state.isSettling($0) }
+    private func throwIfHostsAreLate(in state: SwarmState) throws {
+        let late = state.nodes.filter { state.isReturning($0) }
         if late.isEmpty { return }
         throw ClusterAPIError.unexpected(
-            "not back in service after \(Self.patienceForReturn.components.seconds / 60) min: "
-                + "\(late.map { state.trouble(of: $0) }.joined(separator: "; ")), and repeat this"
+            "not back in service after \(Self.hostReturnTimeout.components.seconds / 60) min: "
+                + "\(late.map { state.returnProblem(of: $0) }.joined(separator: "; ")), and repeat this"
         )
     }
 
-    func open(_ host: SwarmNode, _ patience: Duration) async throws {
-        try await changeHost(host.id, patience: patience) { $0.isResting ? $0.spec(.active, owner: nil) : nil }
+    func activate(_ host: SwarmNode, _ timeout: Duration) async throws {
+        try await changeHost(host.id, timeout: timeout) { $0.isAboutToReopen ? $0.spec(.active, owner: nil) : nil }
     }
 }
 
@@ -136,11 +140,12 @@ extension SwarmState {
     fileprivate func name(of host: SwarmNode) -> String { hosts.name(of: host.id) ?? host.id }
 
     /// Why the host is not as it was before, and what to do.
-    fileprivate func trouble(of host: SwarmNode) -> String {
-        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.awayLabel + host.id] != nil })?.name {
+    fileprivate func returnProblem(of host: SwarmNode) -> String {
+        if let moving = services.first(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil })?.name
+        {
             return "\(name(of: host)): \(moving) still starts a new task: look at `docker service ps \(moving)`"
         }
-        let missing = services.first { $0.labels[TemporaryServiceChange.homeLabel + host.id] != nil }?.name
+        let missing = services.first { $0.labels[TemporaryServiceChange.pinLabel + host.id] != nil }?.name
         guard host.availability == .active, let missing else {
             return "\(name(of: host)): bring it up, or remove it with `docker node rm --force`"
         }
@@ -154,10 +159,10 @@ extension SwarmNode {
         var spec = json["Spec"]
         spec["Availability"] = .string(availability.rawValue)
         spec["Labels"][Self.ownerLabel] = owner.map { .string($0) } ?? .null
-        spec["Labels"][Self.opensLabel] = opensAt.map { .string("\($0)") } ?? .null
+        spec["Labels"][Self.opensAtLabel] = opensAt.map { .string("\($0)") } ?? .null
         return spec
     }
 
     /// Nil where it does not rest.
-    var opensAt: Instant? { labels[Self.opensLabel].flatMap { Instant(text: $0) } }
+    var opensAt: Instant? { labels[Self.opensAtLabel].flatMap { Instant(text: $0) } }
 }

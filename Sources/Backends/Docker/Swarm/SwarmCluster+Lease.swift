@@ -19,11 +19,11 @@ struct SwarmLeaseStore: LeaseStore {
 
     let cluster: SwarmCluster
     /// How long all managers may be silent.
-    var patience = SwarmManagerClient.patience
+    var timeout = SwarmManagerClient.defaultTimeout
 
     func read() async throws -> (terms: LeaseRecord?, stored: JSONValue?) {
         // The filter also finds longer names.
-        let configs = try await cluster.list("/configs", where: ["name": [Self.name]], patience: patience)
+        let configs = try await cluster.list("/configs", where: ["name": [Self.name]], timeout: timeout)
         guard let config = configs.first(where: { $0["Spec"]["Name"].text == Self.name }) else { return (nil, nil) }
         let labels = config["Spec"]["Labels"].labels
         let terms = LeaseRecord(
@@ -46,8 +46,8 @@ struct SwarmLeaseStore: LeaseStore {
             "Name": .string(Self.name), "Labels": .object(labels),
             "Data": .string(Data(Self.content.utf8).base64EncodedString()),
         ])
-        let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].count)" }
-        let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, patience: patience)
+        let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].intValue)" }
+        let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, timeout: timeout)
         // Somebody has made it, or taken it away, since it was looked for.
         if answer.isConflict || answer.status == 409 || answer.status == 404 { throw SwarmUpdateConflictError() }
         guard answer.isSuccess else {
@@ -63,5 +63,7 @@ struct SwarmLeaseStore: LeaseStore {
         }
     }
 
-    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value { try await cluster.persist(body) }
+    func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
+        try await cluster.retryingOnConflict(body)
+    }
 }

@@ -6,17 +6,17 @@ import Synchronization
 
 /// Replacing a host.
 extension SwarmCluster: NodeReplacementAPI {
-    package var register: (any NodeReplacementAPI)? { self }
+    package var nodeReplacement: (any NodeReplacementAPI)? { self }
 
     /// So long a new manager may take until the others reach it, or an old one until it is none any more.
-    private static let patienceForManagers: Duration = .seconds(120)
+    private static let roleChangeTimeout: Duration = .seconds(120)
 
     /// The heir of a manager is one before the other stops being one: the managers never become fewer.
-    package func inherit(from node: String, by heir: String) async throws -> [String] {
-        let new = try await present(heir)
+    package func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String] {
+        let new = try await requireHost(replacementNode)
         guard let old = try await host(named: node) else { return [] }
         let missing = Self.labels(of: old, missingOn: new)
-        var gained = missing.keys.sorted().map { "label \($0)=\(missing[$0] ?? "")" }
+        var copied = missing.keys.sorted().map { "label \($0)=\(missing[$0] ?? "")" }
         if !missing.isEmpty {
             try await changeHost(new.id) { host in
                 var spec = host.json["Spec"]
@@ -25,16 +25,16 @@ extension SwarmCluster: NodeReplacementAPI {
             }
         }
         if old.isManager {
-            if !new.isManager { gained.append("role manager") }
-            try await setRole(.manager, of: new, in: heir)
+            if !new.isManager { copied.append("role manager") }
+            try await setRole(.manager, of: new, in: replacementNode)
             try await setRole(.worker, of: old, in: node)
         }
-        return gained
+        return copied
     }
 
-    package func inheritance(from node: String, for heir: String) async throws -> CustomNodeMetadata {
-        let new = try await present(heir)
-        let old = try await present(node)
+    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+        let new = try await requireHost(replacementNode)
+        let old = try await requireHost(node)
         var labels = Self.labels(of: old, missingOn: new)
         if old.isManager, !new.isManager { labels["role"] = "manager" }
         return CustomNodeMetadata(labels: labels, taints: [], of: [])
@@ -46,8 +46,8 @@ extension SwarmCluster: NodeReplacementAPI {
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
         // Without steps on the host, nothing else has done it; and no task comes back to a host that is gone.
-        try await giveBackServices(TemporaryServiceChange.awayLabel, host.id)
-        try await giveBackServices(TemporaryServiceChange.homeLabel, host.id)
+        try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
+        try await revertServices(TemporaryServiceChange.pinLabel, host.id)
         try await requireLease()
         let answer = try await api.exchange(.DELETE, "/nodes/\(host.id)?force=true")
         guard answer.isSuccess || answer.status == 404 else {
@@ -65,7 +65,7 @@ extension SwarmCluster: NodeReplacementAPI {
             spec["Role"] = .string(role.rawValue)
             return spec
         }
-        let end = time.now + Self.patienceForManagers
+        let end = time.now + Self.roleChangeTimeout
         while let seen = try await read("/nodes/\(host.id)").map({ SwarmNode(json: $0) }) {
             // The role is written at once; what counts is whom the others reach.
             let isMember = seen.json["ManagerStatus"] != .null
@@ -78,7 +78,7 @@ extension SwarmCluster: NodeReplacementAPI {
         }
     }
 
-    private func present(_ name: String) async throws -> SwarmNode {
+    private func requireHost(_ name: String) async throws -> SwarmNode {
         if let host = try await host(named: name) { return host }
         throw ClusterAPIError.unexpected("\(name): is not in the swarm: let it join first, with `docker swarm join`")
     }

@@ -7,23 +7,23 @@ import HTTP
 /// A config cannot be changed. So each state is a new one with the next number in its name, and two of one name cannot be made.
 extension SwarmCluster: RunStateStore {
     package var store: (any RunStateStore)? { self }
-    package var place: String { "config \(Self.campaignName)" }
+    package var location: String { "config \(Self.runStateName)" }
 
-    private static let campaignName = "evenkeel-campaign"
+    private static let runStateName = "evenkeel-campaign"
 
-    package func storedCampaign() async throws -> StoredRunState? {
-        guard let last = try await storedCampaigns().last else { return nil }
+    package func loadRunState() async throws -> StoredRunState? {
+        guard let last = try await storedRunStates().last else { return nil }
         let text = Data(base64Encoded: last.config["Spec"]["Data"].text) ?? Data()
         return StoredRunState(text: String(decoding: text, as: UTF8.self), version: "\(last.number)")
     }
 
-    package func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
-        let present = try await storedCampaign()
+    package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
+        let present = try await loadRunState()
         // The answer to an earlier try may have been lost on its way.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([
-            "Name": .string("\(Self.campaignName).\(number)"), "Labels": .object([:]),
+            "Name": .string("\(Self.runStateName).\(number)"), "Labels": .object([:]),
             "Data": .string(Data(text.utf8).base64EncodedString()),
         ])
         let answer = try await api.exchange(.POST, "/configs/create", try config.data)
@@ -31,15 +31,15 @@ extension SwarmCluster: RunStateStore {
         guard answer.isSuccess else {
             throw ClusterAPIError.unexpected("the campaign's state cannot be stored: \(answer.message)")
         }
-        for old in try await storedCampaigns() where old.number < number {
+        for old in try await storedRunStates() where old.number < number {
             _ = try await api.exchange(.DELETE, "/configs/\(old.config["ID"].text)")
         }
         return "\(number)"
     }
 
     /// The latest last; there are several only while one takes the place of another.
-    private func storedCampaigns() async throws -> [(number: Int, config: JSONValue)] {
-        let prefix = "\(Self.campaignName)."
+    private func storedRunStates() async throws -> [(number: Int, config: JSONValue)] {
+        let prefix = "\(Self.runStateName)."
         return try await list("/configs", where: ["name": [prefix]]).compactMap { config in
             let name = config["Spec"]["Name"].text
             guard name.hasPrefix(prefix), let number = Int(name.dropFirst(prefix.count)) else { return nil }

@@ -6,7 +6,7 @@ import Synchronization
 /// Following the swarm. Its tasks send no events, so it is asked again and again.
 extension SwarmCluster {
     /// After this time without an answer nobody knows how the services are.
-    private static let blindness: Duration = .seconds(5)
+    private static let watchTimeout: Duration = .seconds(5)
 
     package func snapshot() async throws -> Cluster {
         var state = try await state()
@@ -19,7 +19,7 @@ extension SwarmCluster {
         let images = Set(services.filter { $0.mode != .job && $0.hasHealthCheck == nil }.map(\.image))
         for image in images.subtracting(imageChecks.withLock { $0.keys }).sorted() where !image.isEmpty {
             guard let seen = try await read("/images/\(image)/json") else { continue }
-            let isChecked = SwarmService.isCheck(seen["Config"]["Healthcheck"]) ?? false
+            let isChecked = SwarmService.isHealthCheckEnabled(seen["Config"]["Healthcheck"]) ?? false
             imageChecks.withLock { $0[image] = isChecked }
         }
         return imageChecks.withLock { $0 }
@@ -29,15 +29,15 @@ extension SwarmCluster {
         .following { try await self.follow($0) }
     }
 
-    private func follow(_ tell: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
+    private func follow(_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
         let polling = ClusterPoller(every: .seconds(1), time: time)
         while true {
-            try await polling.poll(telling: tell) { saw in
-                let state = try await state(patience: Self.blindness)
+            try await polling.poll(emitting: emit) { publish in
+                let state = try await state(timeout: Self.watchTimeout)
                 let cluster = SwarmSnapshotBuilder(state).cluster()
-                sight.withLock { $0 = cluster }
-                saw(cluster)
-                if lease.fence.holder != nil { try await tend(state) }
+                lastSnapshot.withLock { $0 = cluster }
+                publish(cluster)
+                if lease.fence.holder != nil { try await reconcile(state) }
             }
         }
     }
@@ -47,24 +47,26 @@ extension SwarmCluster {
     /// Nothing here waits, as others want to see the swarm meanwhile: what cannot be done yet is due at the next look again.
     ///
     /// - Parameter isEnd: no task moves any more, so that none has to be kept from a host.
-    func tend(_ state: SwarmState, isEnd: Bool = false) async throws {
-        let patience = Self.blindness
+    func reconcile(_ state: SwarmState, isEnd: Bool = false) async throws {
+        let timeout = Self.watchTimeout
         let now = time.now
-        for host in state.nodes where host.isResting && host.isReady {
-            if host.opensAt.map({ $0 <= now }) ?? true { try await open(host, patience) }
+        for host in state.nodes where host.isAboutToReopen && host.isReady {
+            if host.opensAt.map({ $0 <= now }) ?? true { try await activate(host, timeout) }
         }
-        let rested = state.nodes.filter { host in host.isFresh && (isEnd || host.opensAt.map { $0 <= now } ?? true) }
+        let reopened = state.nodes.filter { host in
+            host.isJustReopened && (isEnd || host.opensAt.map { $0 <= now } ?? true)
+        }
         // An engine rejects what runs against a service's constraints on a host whose labels change.
-        for host in rested
-        where !state.services.contains(where: { $0.labels[TemporaryServiceChange.awayLabel + host.id] != nil }) {
-            try await changeHost(host.id, patience: patience) { $0.isFresh ? $0.spec(.active, owner: nil) : nil }
+        for host in reopened
+        where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil }) {
+            try await changeHost(host.id, timeout: timeout) { $0.isJustReopened ? $0.spec(.active, owner: nil) : nil }
         }
         for service in state.services {
-            for loan in state.dueLoans(of: service, for: holdingRun, rested: Set(rested.map(\.id))) {
-                try await giveBackServiceAtOnce(service.id, loan.label, loan.host, patience)
+            for change in state.changesToRevert(of: service, for: holdingRun, reopened: Set(reopened.map(\.id))) {
+                try await revertServiceIfSafe(service.id, change.label, change.host, timeout)
             }
             if hasStalled(service, state) {
-                try await changeService(service.id, patience: patience) {
+                try await changeService(service.id, timeout: timeout) {
                     $0.updateState == "paused" ? $0.spec : nil
                 }
             }
@@ -75,12 +77,12 @@ extension SwarmCluster {
     ///
     /// Only the second look in a row counts: after a failure the engine makes its next try a moment later.
     private func hasStalled(_ service: SwarmService, _ state: SwarmState) -> Bool {
-        let hosts = TemporaryServiceChange.hosts(TemporaryServiceChange.awayLabel, on: service.spec).keys
+        let hosts = TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: service.spec).keys
         let tasks = state.tasks.filter { $0.service == service.id }
         let isStalled =
             service.updateState == "paused" && !hosts.isEmpty
-            && !hosts.contains { TaskReplacementProgress(tasks, from: $0).isOpen }
-        return stalled.withLock { stalled in
+            && !hosts.contains { TaskReplacementProgress(tasks, from: $0).isPending }
+        return stalledServices.withLock { stalled in
             if !isStalled {
                 stalled.remove(service.id)
                 return false
@@ -97,22 +99,24 @@ extension SwarmState {
     /// - Parameters:
     ///   - run: the one at work.
     ///   - rested: hosts that tasks may move to again.
-    func dueLoans(
+    func changesToRevert(
         of service: SwarmService,
         for run: String? = nil,
-        rested: Set<String> = []
+        reopened: Set<String> = []
     ) -> [(label: String, host: String)] {
         let own = tasks.filter { $0.service == service.id }
-        if !TemporaryServiceChange.isNoted(on: service.spec) || TaskReplacementProgress.isRisky(own) { return [] }
-        var due: [(label: String, host: String)] = []
-        for (id, borrower) in TemporaryServiceChange.hosts(TemporaryServiceChange.awayLabel, on: service.spec)
-        where !hasHost(id) || rested.contains(id) || isForsaken(id, by: borrower, run) {
-            due.append((label: TemporaryServiceChange.awayLabel, host: id))
+        if !TemporaryServiceChange.isApplied(on: service.spec) || TaskReplacementProgress.isUnsafeToUpdate(own) {
+            return []
         }
-        for id in TemporaryServiceChange.hosts(TemporaryServiceChange.homeLabel, on: service.spec).keys {
-            let isHome = own.contains { $0.node == id && !$0.isStopping }
+        var due: [(label: String, host: String)] = []
+        for (id, owner) in TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: service.spec)
+        where !hasHost(id) || reopened.contains(id) || isAbandoned(id, by: owner, run) {
+            due.append((label: TemporaryServiceChange.excludeLabel, host: id))
+        }
+        for id in TemporaryServiceChange.hosts(TemporaryServiceChange.pinLabel, on: service.spec).keys {
+            let hasReturned = own.contains { $0.node == id && !$0.isStopping }
             let isOpen = nodes.contains { $0.id == id && $0.availability == .active }
-            if !hasHost(id) || isHome && isOpen { due.append((label: TemporaryServiceChange.homeLabel, host: id)) }
+            if !hasHost(id) || hasReturned && isOpen { due.append((label: TemporaryServiceChange.pinLabel, host: id)) }
         }
         return due
     }
@@ -120,8 +124,8 @@ extension SwarmState {
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
     /// Only a run can go on that has cordoned the host itself.
-    private func isForsaken(_ host: String, by borrower: String, _ run: String?) -> Bool {
-        guard let run, borrower != run else { return false }
-        return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == borrower }
+    private func isAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
+        guard let run, owner != run else { return false }
+        return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }
     }
 }

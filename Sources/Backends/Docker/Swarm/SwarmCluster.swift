@@ -15,17 +15,17 @@ package final class SwarmCluster: Sendable {
     let engines: (any HostContainerStopper)?
     package let lease: LeaseManager
     /// What was seen last by whoever follows the swarm.
-    let sight = Mutex<Cluster?>(nil)
+    let lastSnapshot = Mutex<Cluster?>(nil)
     /// Services whose move had stopped when they were seen last, and who made no new try by themselves.
-    let stalled = Mutex<Set<String>>([])
+    let stalledServices = Mutex<Set<String>>([])
     /// Since when each host is about to be as it was before its service.
-    let settling = Mutex<[String: Instant]>([:])
+    let returningSince = Mutex<[String: Instant]>([:])
     /// By image: whether it has a health check.
     let imageChecks = Mutex<[String: Bool]>([:])
     /// Nobody has time any more to wait for tasks.
     let isHurried = Atomic<Bool>(false)
     /// When each service was last sent away, and from which host.
-    let sent = Mutex<[String: (host: String, at: Instant)]>([:])
+    let lastMoves = Mutex<[String: (host: String, at: Instant)]>([:])
 
     /// Reaches a manager by the first way that leads to one.
     ///
@@ -37,12 +37,12 @@ package final class SwarmCluster: Sendable {
         by routes: [any DockerRoute],
         hosts: HostRouteProvider? = nil,
         time: any WallClock,
-        passedOver: @escaping @Sendable (String) -> Void = { _ in }
+        onFailover: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> SwarmCluster {
-        let api = SwarmManagerClient(routes, time: time, passedOver: passedOver)
+        let api = SwarmManagerClient(routes, time: time, onFailover: onFailover)
         do {
             // At the start a wrong name is likelier than an election.
-            _ = try await api.exchange(.GET, "/swarm", patience: .seconds(5))
+            _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
             return SwarmCluster(api, engines: hosts.map(LazyConnectingContainerStopper.init(route:)), time: time)
         } catch {
             await api.close()
@@ -64,8 +64,8 @@ package final class SwarmCluster: Sendable {
 
 extension SwarmCluster {
     /// - Returns: nil where the swarm has no such object.
-    func read(_ path: String, patience: Duration = SwarmManagerClient.patience) async throws -> JSONValue? {
-        let answer = try await api.exchange(.GET, path, patience: patience)
+    func read(_ path: String, timeout: Duration = SwarmManagerClient.defaultTimeout) async throws -> JSONValue? {
+        let answer = try await api.exchange(.GET, path, timeout: timeout)
         if answer.status == 404 { return nil }
         guard answer.isSuccess else { throw ClusterAPIError.unexpected("GET \(path): \(answer.message)") }
         do { return try JSONValue(answer.body) } catch {
@@ -78,25 +78,25 @@ extension SwarmCluster {
     func list(
         _ path: String,
         where filters: [String: [String]] = [:],
-        patience: Duration = SwarmManagerClient.patience
+        timeout: Duration = SwarmManagerClient.defaultTimeout
     ) async throws -> [JSONValue] {
-        if filters.isEmpty { return try await read(path, patience: patience)?.elements ?? [] }
+        if filters.isEmpty { return try await read(path, timeout: timeout)?.elements ?? [] }
         let text = try JSONValue.object(filters.mapValues { .array($0.map { .string($0) }) }).data
         let query = String(decoding: text, as: UTF8.self).addingPercentEncoding(withAllowedCharacters: .alphanumerics)
-        return try await read("\(path)?filters=\(query ?? "")", patience: patience)?.elements ?? []
+        return try await read("\(path)?filters=\(query ?? "")", timeout: timeout)?.elements ?? []
     }
 
     /// Everything that the picture is made of, within a few requests.
-    func state(patience: Duration = SwarmManagerClient.patience) async throws -> SwarmState {
-        async let hosts = list("/nodes", patience: patience)
-        async let services = list("/services", patience: patience)
-        async let swarm = read("/swarm", patience: patience)
+    func state(timeout: Duration = SwarmManagerClient.defaultTimeout) async throws -> SwarmState {
+        async let hosts = list("/nodes", timeout: timeout)
+        async let services = list("/services", timeout: timeout)
+        async let swarm = read("/swarm", timeout: timeout)
         let nodes = try await hosts.map { SwarmNode(json: $0) }
         // Of the others a swarm keeps the last five of each place.
         let wanted = SwarmTask.State.allCases.filter { $0 <= .complete }.map(\.rawValue)
-        var tasks = try await list("/tasks", where: ["desired-state": wanted], patience: patience)
+        var tasks = try await list("/tasks", where: ["desired-state": wanted], timeout: timeout)
         let closed = nodes.filter { $0.availability != .active }.map(\.id)
-        if !closed.isEmpty { tasks += try await list("/tasks", where: ["node": closed], patience: patience) }
+        if !closed.isEmpty { tasks += try await list("/tasks", where: ["node": closed], timeout: timeout) }
         let latest = Dictionary(tasks.map { SwarmTask(json: $0) }.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
         return SwarmState(
             nodes: nodes,
@@ -131,14 +131,14 @@ extension SwarmCluster {
     @discardableResult
     func changeHost(
         _ id: String,
-        patience: Duration = SwarmManagerClient.patience,
+        timeout: Duration = SwarmManagerClient.defaultTimeout,
         _ change: (SwarmNode) throws -> JSONValue?
     ) async throws -> Bool {
-        try await persist {
-            guard let json = try await self.read("/nodes/\(id)", patience: patience) else { return false }
+        try await retryingOnConflict {
+            guard let json = try await self.read("/nodes/\(id)", timeout: timeout) else { return false }
             let host = SwarmNode(json: json)
             guard let spec = try change(host) else { return true }
-            return try await self.write("/nodes/\(id)/update?version=\(host.version)", spec, patience)
+            return try await self.write("/nodes/\(id)/update?version=\(host.version)", spec, timeout)
         }
     }
 
@@ -146,18 +146,18 @@ extension SwarmCluster {
     @discardableResult
     func changeService(
         _ id: String,
-        patience: Duration = SwarmManagerClient.patience,
+        timeout: Duration = SwarmManagerClient.defaultTimeout,
         _ change: (SwarmService) throws -> JSONValue?
     ) async throws -> Bool {
-        try await persist {
-            guard let json = try await self.read("/services/\(id)", patience: patience) else { return false }
+        try await retryingOnConflict {
+            guard let json = try await self.read("/services/\(id)", timeout: timeout) else { return false }
             let service = SwarmService(json: json)
             guard let spec = try change(service) else { return true }
-            return try await self.write("/services/\(id)/update?version=\(service.version)", spec, patience)
+            return try await self.write("/services/\(id)/update?version=\(service.version)", spec, timeout)
         }
     }
 
-    func persist<Value>(_ body: () async throws -> Value) async throws -> Value {
+    func retryingOnConflict<Value>(_ body: () async throws -> Value) async throws -> Value {
         for attempt in 1...30 {
             do { return try await body() } catch let conflict as SwarmUpdateConflictError {
                 DebugLog.retry("docker", attempt: attempt, error: conflict)
@@ -168,9 +168,9 @@ extension SwarmCluster {
 
     /// - Returns: false where what is to be changed is gone.
     /// - Throws: `Conflict`, `ControlError`.
-    private func write(_ path: String, _ spec: JSONValue, _ patience: Duration) async throws -> Bool {
-        try await lease.require(in: SwarmLeaseStore(cluster: self, patience: patience))
-        let answer = try await api.exchange(.POST, path, try spec.data, patience: patience)
+    private func write(_ path: String, _ spec: JSONValue, _ timeout: Duration) async throws -> Bool {
+        try await lease.require(in: SwarmLeaseStore(cluster: self, timeout: timeout))
+        let answer = try await api.exchange(.POST, path, try spec.data, timeout: timeout)
         if answer.isConflict { throw SwarmUpdateConflictError() }
         if answer.status == 404 { return false }
         guard answer.isSuccess else {

@@ -54,7 +54,7 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     /// One that is still being registered, or has failed to be, may have an agent and takes no tasks.
     var isReady: Bool { agentConnected == true && ["ACTIVE", "DRAINING"].contains(status) }
     /// The greater one is the machine's own, of several registrations.
-    var liveliness: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
+    var registrationRank: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
     /// A machine outside AWS.
     var isExternal: Bool { has("ecs.capability.external") }
     var owner: String? { attribute(Self.ownerAttribute) }
@@ -80,7 +80,7 @@ struct CapacityProvider: Decodable, Hashable, Sendable {
     var autoScalingGroupProvider: AutoScalingGroupProvider?
 
     /// It ends hosts that run no tasks.
-    var scales: Bool { autoScalingGroupProvider?.managedScaling?.status == "ENABLED" }
+    var hasManagedScaling: Bool { autoScalingGroupProvider?.managedScaling?.status == "ENABLED" }
 }
 
 struct ECSTask: Decodable, Hashable, Sendable {
@@ -201,7 +201,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
         var dockerVolumeConfiguration: DockerVolumeConfiguration?
 
         /// On another host the task begins with what lies there.
-        var isOfHost: Bool {
+        var isOnHost: Bool {
             if let docker = dockerVolumeConfiguration {
                 return docker.scope == "shared" && (docker.driver ?? "local") == "local"
             }
@@ -258,7 +258,7 @@ struct ECSFailure: Decodable, Hashable, Sendable {
     var detail: String?
 
     var isMissing: Bool { reason == "MISSING" }
-    var words: String {
+    var text: String {
         let name = arn?.split(separator: "/").last.map(String.init)
         return [name, reason, detail].compactMap(\.self).joined(separator: ": ")
     }

@@ -5,7 +5,7 @@ struct ECSServiceMapper {
     private let service: ECSService
     private let namespace: String
     private let affinity: [NodeSelectorTerm]
-    private let caveats: [EvictionRisk]
+    private let risks: [EvictionRisk]
 
     static let nameLabel = "ecs-service"
 
@@ -15,14 +15,14 @@ struct ECSServiceMapper {
         let definition = service.taskDefinition.flatMap { state.definitions[$0] }
         let placement = ECSPlacementRules(state.instances)
         let constraints = (service.placementConstraints ?? []) + (definition?.placementConstraints ?? [])
-        let choice = placement.choice(
+        let choice = placement.eligibleHosts(
             constraints,
             providers: service.providers,
             launchType: service.launchType,
             needs: definition?.requiresAttributes ?? []
         )
         affinity = choice.affinity
-        caveats = choice.unknown.map { .unknownField("placementConstraints: \($0)") } + Self.obstacles(service)
+        risks = choice.unknown.map { .unknownField("placementConstraints: \($0)") } + Self.obstacles(service)
     }
 
     var workload: Workload {
@@ -39,22 +39,22 @@ struct ECSServiceMapper {
 
     /// ECS itself keeps these limits while it empties a host.
     var budget: DisruptionBudget? {
-        let mayMiss = service.desiredCount - service.limits.least
-        guard !service.isDaemon, !service.startsFirst, mayMiss > 0 else { return nil }
+        let maxUnavailable = service.desiredCount - service.limits.least
+        guard !service.isDaemon, !service.startsFirst, maxUnavailable > 0 else { return nil }
         return DisruptionBudget(
             id: BudgetID(namespace: namespace, name: service.serviceName),
             selector: LabelSelector(matchLabels: [Self.nameLabel: service.serviceName]),
-            rule: .maxUnavailable(.count(mayMiss))
+            rule: .maxUnavailable(.count(maxUnavailable))
         )
     }
 
     /// Why a host with its tasks would never be empty.
     private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
         if service.isDaemon { return [] }
-        return [deployment(of: service) ?? deadlock(of: service)].compactMap(\.self)
+        return [deploymentRisk(of: service) ?? deadlockRisk(of: service)].compactMap(\.self)
     }
 
-    private static func deployment(of service: ECSService) -> EvictionRisk? {
+    private static func deploymentRisk(of service: ECSService) -> EvictionRisk? {
         if service.hasFailedDeployment {
             return .immovable(
                 why: "the last deployment of \(service.serviceName) has failed, so ECS starts no new tasks of it",
@@ -68,19 +68,19 @@ struct ECSServiceMapper {
         )
     }
 
-    private static func deadlock(of service: ECSService) -> EvictionRisk? {
-        let (least, most) = service.limits
+    private static func deadlockRisk(of service: ECSService) -> EvictionRisk? {
+        let (minHealthy, maxTasks) = service.limits
         let count = service.desiredCount
-        guard count > 0, !service.startsFirst, least >= count else { return nil }
+        guard count > 0, !service.startsFirst, minHealthy >= count else { return nil }
         // One task more, or one less, once ECS has rounded the percentages.
         let enough = ((count + 1) * 100 + count - 1) / count
         let few = (count - 1) * 100 / count
-        let price = count == 1 ? ", which stops its only task before the new one starts" : " or less"
+        let consequence = count == 1 ? ", which stops its only task before the new one starts" : " or less"
         return .immovable(
             why:
-                "\(service.serviceName) wants at least \(least) and at most \(most) of its \(count) tasks "
+                "\(service.serviceName) wants at least \(minHealthy) and at most \(maxTasks) of its \(count) tasks "
                 + "while they are replaced, so none can ever leave a host",
-            fix: "set its maximumPercent to \(enough) or more, or its minimumHealthyPercent to \(few)\(price)"
+            fix: "set its maximumPercent to \(enough) or more, or its minimumHealthyPercent to \(few)\(consequence)"
         )
     }
 
@@ -90,10 +90,10 @@ struct ECSServiceMapper {
         pod.owner = OwnerReference(kind: id.kind, name: service.serviceName)
         pod.workload = id
         pod.nodeAffinity = affinity
-        pod.caveats = caveats
+        pod.evictionRisks = risks
         pod.startsFirst = service.startsFirst
         // While no other one runs, ECS keeps it where it is, and its host never gets empty.
-        pod.waitsForSuccessor = service.startsFirst
+        pod.waitsForReplacement = service.startsFirst
         if service.placementConstraints?.contains(where: { $0.type == "distinctInstance" }) == true {
             pod.podAntiAffinity = [
                 PodAffinityTerm(
@@ -153,7 +153,7 @@ struct ECSPlacementRules {
 
     /// - Parameter needs: attributes that a host must have, by the task definition.
     /// - Returns: the hosts as a rule on their names, empty where all will do; and the expressions that nobody can judge.
-    func choice(
+    func eligibleHosts(
         _ constraints: [ECSService.PlacementConstraint],
         providers: Set<String>,
         launchType: String? = nil,
@@ -168,8 +168,8 @@ struct ECSPlacementRules {
         if !providers.isEmpty { hosts.removeAll { !providers.contains($0.capacityProviderName ?? "") } }
         for text in constraints.filter({ $0.type == "memberOf" }).compactMap(\.expression) {
             let expression = PlacementExpression(text)
-            if instances.contains(where: { expression.holds(for: $0) == nil }) { unknown.append(text) }
-            hosts.removeAll { expression.holds(for: $0) == false }
+            if instances.contains(where: { expression.matches(for: $0) == nil }) { unknown.append(text) }
+            hosts.removeAll { expression.matches(for: $0) == false }
         }
         if hosts.count == instances.count { return ([], unknown) }
         let names = LabelSelector.Requirement(key: "metadata.name", operator: .in, values: hosts.map(\.name))

@@ -7,7 +7,7 @@ struct ECSSnapshotBuilder {
 
     static let hostLabel = "kubernetes.io/hostname"
     private static let zoneLabel = "topology.kubernetes.io/zone"
-    private static let mostTasks: Int64 = 10_000
+    private static let maxTasks: Int64 = 10_000
 
     func cluster() -> Cluster {
         let services = Dictionary(
@@ -24,8 +24,8 @@ struct ECSSnapshotBuilder {
             budgets: services.values.compactMap(\.budget),
             notes: notes(services)
         )
-        cluster.store = "AWS"
-        cluster.terms = Self.terms
+        cluster.datastore = "AWS"
+        cluster.wording = Self.terms
         return cluster
     }
 
@@ -39,14 +39,14 @@ struct ECSSnapshotBuilder {
         terms.eviction = "move"
         terms.evicted = "moved"
         terms.requests = "what its task definition asks for"
-        terms.everywhere = "its service runs on each host, and stops last"
-        terms.excluded = "that its placement constraints exclude"
-        terms.widening = "change its placement constraints, or add an instance that they allow"
-        terms.joining = ", or take distinctInstance out of its placement constraints"
-        terms.limiting = "raise minimumHealthyPercent"
-        terms.freeing = ""
-        terms.loose = "belongs to no service: once it has stopped, nothing starts it again"
-        terms.owning = "wait until it has ended, or run it as a service"
+        terms.daemonPodText = "its service runs on each host, and stops last"
+        terms.excludedNodesText = "that its placement constraints exclude"
+        terms.nodeAffinityFix = "change its placement constraints, or add an instance that they allow"
+        terms.antiAffinityFix = ", or take distinctInstance out of its placement constraints"
+        terms.maxUnavailableFix = "raise minimumHealthyPercent"
+        terms.unhealthyPodFix = ""
+        terms.barePodText = "belongs to no service: once it has stopped, nothing starts it again"
+        terms.barePodFix = "wait until it has ended, or run it as a service"
         return terms
     }()
 
@@ -79,7 +79,7 @@ struct ECSSnapshotBuilder {
             allocatable: Resources(
                 cpu: host.amount("CPU") * 1000 / 1024,
                 memory: host.amount("MEMORY") << 20,
-                pods: Self.mostTasks,
+                pods: Self.maxTasks,
                 extended: extended
             ),
             address: host.attribute(ContainerInstance.addressAttribute)
@@ -88,9 +88,9 @@ struct ECSSnapshotBuilder {
         node.containerRuntime =
             host.versionInfo?.dockerVersion.map { $0.replacing("DockerVersion: ", with: "docker://") } ?? ""
         if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
-            node.foreignWork = ExternalMaintenance(
+            node.externalMaintenance = ExternalMaintenance(
                 by: "AWS",
-                sign: "the capacity provider \(provider) maintains its hosts itself"
+                marker: "the capacity provider \(provider) maintains its hosts itself"
             )
         }
         return node
@@ -134,7 +134,7 @@ struct ECSSnapshotBuilder {
             )
         }
         let definition = service.taskDefinition.flatMap { state.definitions[$0] }
-        if definition?.volumes?.contains(where: \.isOfHost) == true, !service.isDaemon {
+        if definition?.volumes?.contains(where: \.isOnHost) == true, !service.isDaemon {
             notes.append(
                 .remark(
                     "\(name) keeps data on its host: on another host it begins with what lies there",

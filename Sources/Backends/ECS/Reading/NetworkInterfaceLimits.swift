@@ -12,15 +12,15 @@ struct NetworkInterfaceLimits {
 
     func limit(of host: ContainerInstance) -> Int64 {
         if host.isExternal { return 0 }
-        return stated(on: host) ?? max(Self.known(host) ?? 0, seen[Self.kind(of: host), default: 0])
+        return configuredLimit(on: host) ?? max(Self.knownLimit(host) ?? 0, seen[Self.kind(of: host), default: 0])
     }
 
     /// Whether it may well take more than ``limit(of:)`` says.
     func isUnknown(_ host: ContainerInstance) -> Bool {
-        !host.isExternal && stated(on: host) == nil && Self.known(host) == nil
+        !host.isExternal && configuredLimit(on: host) == nil && Self.knownLimit(host) == nil
     }
 
-    private func stated(on host: ContainerInstance) -> Int64? {
+    private func configuredLimit(on host: ContainerInstance) -> Int64? {
         host.attribute(ContainerInstance.interfacesAttribute).flatMap { Int64($0) }
     }
 
@@ -45,7 +45,7 @@ struct NetworkInterfaceLimits {
         "nano": 1, "micro": 1, "small": 2, "medium": 2, "large": 2, "xlarge": 3, "2xlarge": 3,
     ]
 
-    private static func known(_ host: ContainerInstance) -> Int64? {
+    private static func knownLimit(_ host: ContainerInstance) -> Int64? {
         let parts = (host.attribute(typeAttribute) ?? "").split(separator: ".")
         guard parts.count == 2 else { return nil }
         let (family, size) = (parts[0], parts[1])

@@ -7,7 +7,7 @@ import Support
 struct PlacementExpression {
     private enum Token: Hashable {
         case word(String)
-        case sign(String)
+        case symbol(String)
     }
 
     private let tokens: [Token]
@@ -15,10 +15,10 @@ struct PlacementExpression {
     init(_ text: String) { tokens = Self.tokens(of: text) }
 
     /// Nil where it asks for what changes all the time, or for something that nobody here knows.
-    func holds(for host: ContainerInstance) -> Bool? {
-        var reading = Evaluator(tokens: tokens[...], host: host)
-        let result = reading.either()
-        return reading.tokens.isEmpty && !reading.isBroken ? result : nil
+    func matches(for host: ContainerInstance) -> Bool? {
+        var evaluator = Evaluator(tokens: tokens[...], host: host)
+        let result = evaluator.parseOr()
+        return evaluator.tokens.isEmpty && !evaluator.isInvalid ? result : nil
     }
 
     private static func tokens(of text: String) -> [Token] {
@@ -27,8 +27,8 @@ struct PlacementExpression {
         while let first = rest.first {
             if first.isWhitespace {
                 rest = rest.dropFirst()
-            } else if let sign = signs.first(where: rest.hasPrefix) {
-                tokens.append(.sign(sign))
+            } else if let sign = symbols.first(where: rest.hasPrefix) {
+                tokens.append(.symbol(sign))
                 rest = rest.dropFirst(sign.count)
             } else if first == "\"" || first == "'" {
                 let word = rest.dropFirst().prefix { $0 != first }
@@ -45,13 +45,15 @@ struct PlacementExpression {
         return tokens
     }
 
-    private static let signs = ["==", "!=", ">=", "<=", "=~", "!~", "&&", "||", ">", "<", "!", "(", ")", "[", "]", ","]
+    private static let symbols = [
+        "==", "!=", ">=", "<=", "=~", "!~", "&&", "||", ">", "<", "!", "(", ")", "[", "]", ",",
+    ]
 
     /// Reads from left to right; what cannot be judged is nil, and may be of no weight.
     private struct Evaluator {
         var tokens: ArraySlice<Token>
         let host: ContainerInstance
-        var isBroken = false
+        var isInvalid = false
 
         private mutating func take(_ options: Token...) -> Bool {
             guard let first = tokens.first, options.contains(first) else { return false }
@@ -61,76 +63,76 @@ struct PlacementExpression {
 
         private mutating func word() -> String {
             guard case .word(let word)? = tokens.first else {
-                isBroken = true
+                isInvalid = true
                 return ""
             }
             tokens = tokens.dropFirst()
             return word
         }
 
-        mutating func either() -> Bool? {
-            var result = both()
-            while take(.sign("||"), .word("or")) {
-                let next = both()
+        mutating func parseOr() -> Bool? {
+            var result = parseAnd()
+            while take(.symbol("||"), .word("or")) {
+                let next = parseAnd()
                 result = result == true || next == true ? true : result == nil || next == nil ? nil : false
             }
             return result
         }
 
-        private mutating func both() -> Bool? {
-            var result = single()
-            while take(.sign("&&"), .word("and")) {
-                let next = single()
+        private mutating func parseAnd() -> Bool? {
+            var result = parseUnary()
+            while take(.symbol("&&"), .word("and")) {
+                let next = parseUnary()
                 result = result == false || next == false ? false : result == nil || next == nil ? nil : true
             }
             return result
         }
 
-        private mutating func single() -> Bool? {
-            if take(.sign("!"), .word("not")) { return single().map { !$0 } }
-            guard take(.sign("(")) else { return comparison() }
-            let inner = either()
-            if !take(.sign(")")) { isBroken = true }
+        private mutating func parseUnary() -> Bool? {
+            if take(.symbol("!"), .word("not")) { return parseUnary().map { !$0 } }
+            guard take(.symbol("(")) else { return comparison() }
+            let inner = parseOr()
+            if !take(.symbol(")")) { isInvalid = true }
             return inner
         }
 
         private mutating func comparison() -> Bool? {
             let subject = word()
             let value = value(of: subject)
-            let isDenied = take(.sign("!"))
-            if take(.word("exists")) { return value.map { ($0 != nil) != isDenied } }
+            let isNegated = take(.symbol("!"))
+            if take(.word("exists")) { return value.map { ($0 != nil) != isNegated } }
             if take(.word("not_exists")) { return value.map { $0 == nil } }
-            if take(.word("in")) { return membership(value, isDenied: isDenied) }
-            if take(.word("not_in")) { return membership(value, isDenied: true) }
-            guard !isDenied, let sign = sign() else {
-                isBroken = true
+            if take(.word("in")) { return membership(value, isNegated: isNegated) }
+            if take(.word("not_in")) { return membership(value, isNegated: true) }
+            guard !isNegated, let sign = parseOperator() else {
+                isInvalid = true
                 return nil
             }
             let wanted = word()
             return value.flatMap { Self.compare($0, sign, wanted) }
         }
 
-        private mutating func sign() -> String? {
+        private mutating func parseOperator() -> String? {
             let words = [
                 "equals": "==", "not_equals": "!=", "greater_than": ">", "greater_than_equal": ">=", "less_than": "<",
                 "less_than_equal": "<=", "matches": "=~", "not_matches": "!~",
             ]
             defer { tokens = tokens.dropFirst() }
             return switch tokens.first {
-            case .sign(let sign)? where words.values.contains(sign): sign
+            case .symbol(let sign)? where words.values.contains(sign): sign
             case .word(let word)?: words[word]
             default: nil
             }
         }
 
-        private mutating func membership(_ value: String??, isDenied: Bool) -> Bool? {
-            if !take(.sign("[")) { isBroken = true }
+        private mutating func membership(_ value: String??, isNegated: Bool) -> Bool? {
+            if !take(.symbol("[")) { isInvalid = true }
             var members: [String] = []
-            while !isBroken, !take(.sign("]")) {
+            while !isInvalid, !take(.symbol("]")) {
                 members.append(word())
-                _ = take(.sign(","))
+                _ = take(.symbol(","))
             }
-            return value.map { value in (value.map(members.contains) ?? false) != isDenied }
+            return value.map { value in (value.map(members.contains) ?? false) != isNegated }
         }
 
         /// The outer nil is for what cannot be judged, the inner one for an attribute that the host lacks.

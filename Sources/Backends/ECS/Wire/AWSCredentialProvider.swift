@@ -11,44 +11,44 @@ package actor AWSCredentialProvider {
     private let environment: [String: String]
     private let profile: AWSProfile?
     /// The profile was asked for by name, so it goes before the environment's keys.
-    private let isChosen: Bool
-    private let carrier: any AWSTransport
-    private let program: CommandRunner
+    private let isProfileExplicit: Bool
+    private let transport: any AWSTransport
+    private let runCommand: CommandRunner
     private let time: any WallClock
-    private var present: AWSCredentials?
+    private var cached: AWSCredentials?
 
-    private static let margin: Duration = .seconds(300)
+    private static let refreshMargin: Duration = .seconds(300)
 
     package init(
         environment: [String: String],
         profile: AWSProfile?,
-        isChosen: Bool,
-        carrier: any AWSTransport,
+        isProfileExplicit: Bool,
+        transport: any AWSTransport,
         time: some WallClock,
-        program: @escaping CommandRunner
+        runCommand: @escaping CommandRunner
     ) {
-        (self.environment, self.profile, self.isChosen) = (environment, profile, isChosen)
-        (self.carrier, self.time, self.program) = (carrier, time, program)
+        (self.environment, self.profile, self.isProfileExplicit) = (environment, profile, isProfileExplicit)
+        (self.transport, self.time, self.runCommand) = (transport, time, runCommand)
     }
 
     /// - Throws: `ControlError.refused` where there are none.
     func credentials() async throws -> AWSCredentials {
-        if let present, present.expires.map({ time.now + Self.margin < $0 }) ?? true { return present }
+        if let cached, cached.expires.map({ time.now + Self.refreshMargin < $0 }) ?? true { return cached }
         let found = try await find()
-        present = found
+        cached = found
         return found
     }
 
     /// The server did not take them.
-    func forget() { present = nil }
+    func invalidate() { cached = nil }
 
     private func find() async throws -> AWSCredentials {
-        if !isChosen, let own = Self.keys(environment) { return own }
-        if !isChosen, profile?["role_arn"] == nil, let own = try await ofToken() { return own }
+        if !isProfileExplicit, let own = Self.keys(environment) { return own }
+        if !isProfileExplicit, profile?["role_arn"] == nil, let own = try await webIdentityCredentials() { return own }
         if let profile, let own = try await credentials(of: profile) { return own }
         if let own = Self.keys(environment) { return own }
-        if let own = try await ofContainer() { return own }
-        if let own = try await ofMachine() { return own }
+        if let own = try await containerCredentials() { return own }
+        if let own = try await instanceCredentials() { return own }
         throw ClusterAPIError.refused(
             "there are no AWS credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a profile under ecs.profile"
         )
@@ -75,20 +75,20 @@ package actor AWSCredentialProvider {
 
     private static let export = "aws configure export-credentials --format process"
 
-    private func credentials(by command: String, of place: String, fix: String) async throws -> AWSCredentials {
+    private func credentials(by command: String, of source: String, fix: String) async throws -> AWSCredentials {
         let output: Data
-        do { output = try await program(command) } catch {
-            throw ClusterAPIError.refused("\(place): `\(command)`: \(error): \(fix)")
+        do { output = try await runCommand(command) } catch {
+            throw ClusterAPIError.refused("\(source): `\(command)`: \(error): \(fix)")
         }
         guard let found = AWSCredentials(json: output) else {
-            throw ClusterAPIError.refused("\(place): `\(command)` gave no credentials")
+            throw ClusterAPIError.refused("\(source): `\(command)` gave no credentials")
         }
         return found
     }
 
     /// A service account of EKS, and a job of many CI systems, has a token for a role in the environment
     /// (docs.aws.amazon.com, AWS SDKs and Tools, "Assume role credential provider").
-    private func ofToken() async throws -> AWSCredentials? {
+    private func webIdentityCredentials() async throws -> AWSCredentials? {
         guard environment["AWS_WEB_IDENTITY_TOKEN_FILE"] != nil else { return nil }
         return try await credentials(
             by: Self.export,
@@ -98,7 +98,7 @@ package actor AWSCredentialProvider {
     }
 
     /// A task of ECS, and a pod of EKS, has an agent for it.
-    private func ofContainer() async throws -> AWSCredentials? {
+    private func containerCredentials() async throws -> AWSCredentials? {
         let relative = environment["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map { "http://169.254.170.2\($0)" }
         guard let url = (relative ?? environment["AWS_CONTAINER_CREDENTIALS_FULL_URI"]).flatMap({ URL(string: $0) })
         else {
@@ -107,24 +107,26 @@ package actor AWSCredentialProvider {
         let file = environment["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"].flatMap(FileManager.default.contents)
         let token = file.map { String(decoding: $0, as: UTF8.self) } ?? environment["AWS_CONTAINER_AUTHORIZATION_TOKEN"]
         let headers = token.map { ["Authorization": $0.trimmingCharacters(in: .whitespacesAndNewlines)] } ?? [:]
-        let answer = try await carrier.carry(AWSRequest("GET", url, headers: headers, limit: .seconds(5)))
-        return AWSCredentials(json: answer.body)
+        let response = try await transport.send(AWSRequest("GET", url, headers: headers, timeout: .seconds(5)))
+        return AWSCredentials(json: response.body)
     }
 
     /// A machine of AWS tells the role that it has; others have no such service.
-    private func ofMachine() async throws -> AWSCredentials? {
+    private func instanceCredentials() async throws -> AWSCredentials? {
         if environment["AWS_EC2_METADATA_DISABLED"]?.lowercased() == "true" { return nil }
         guard let root = URL(string: "http://169.254.169.254/latest/") else { return nil }
         let ttl = ["X-aws-ec2-metadata-token-ttl-seconds": "300"]
-        let ask = AWSRequest("PUT", root.appending(path: "api/token"), headers: ttl, limit: .seconds(1))
-        guard let token = await tryOrLog({ try await carrier.carry(ask) }), token.isSuccess else { return nil }
+        let tokenRequest = AWSRequest("PUT", root.appending(path: "api/token"), headers: ttl, timeout: .seconds(1))
+        guard let token = await tryOrLog({ try await transport.send(tokenRequest) }), token.isSuccess else {
+            return nil
+        }
         let headers = ["X-aws-ec2-metadata-token": token.text]
         let roles = root.appending(path: "meta-data/iam/security-credentials/")
-        let role = try await carrier.carry(AWSRequest("GET", roles, headers: headers, limit: .seconds(5)))
+        let role = try await transport.send(AWSRequest("GET", roles, headers: headers, timeout: .seconds(5)))
         guard role.isSuccess, !role.text.isEmpty else { return nil }
-        let answer = try await carrier.carry(
-            AWSRequest("GET", roles.appending(path: role.text), headers: headers, limit: .seconds(5))
+        let response = try await transport.send(
+            AWSRequest("GET", roles.appending(path: role.text), headers: headers, timeout: .seconds(5))
         )
-        return AWSCredentials(json: answer.body)
+        return AWSCredentials(json: response.body)
     }
 }

@@ -27,7 +27,7 @@ struct AWSRequestSigner: Sendable {
         ].joined(separator: "\n")
         let scope = "\(time.prefix(8))/\(region)/\(service)/aws4_request"
         let text = [Self.algorithm, time, scope, SHA256.digest(of: canonical.utf8).hexadecimal].joined(separator: "\n")
-        let signature = Self.code(text, key: key(on: String(time.prefix(8)))).hexadecimal
+        let signature = Self.hmac(text, key: key(on: String(time.prefix(8)))).hexadecimal
         request.headers["Authorization"] =
             "\(Self.algorithm) Credential=\(credentials.keyID)/\(scope), SignedHeaders=\(names.joined(separator: ";")), "
             + "Signature=\(signature)"
@@ -36,11 +36,11 @@ struct AWSRequestSigner: Sendable {
     /// The key of one day, region and service.
     func key(on day: String) -> [UInt8] {
         [day, region, service, "aws4_request"].reduce(Array("AWS4\(credentials.secret)".utf8)) {
-            Self.code($1, key: $0)
+            Self.hmac($1, key: $0)
         }
     }
 
-    private static func code(_ text: String, key: [UInt8]) -> [UInt8] { HMAC.sha256(of: Array(text.utf8), key: key) }
+    private static func hmac(_ text: String, key: [UInt8]) -> [UInt8] { HMAC.sha256(of: Array(text.utf8), key: key) }
 
     /// As `20150830T123600Z`.
     private static func compact(_ now: Instant) -> String {

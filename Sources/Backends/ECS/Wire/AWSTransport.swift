@@ -3,7 +3,7 @@ package import Foundation
 /// Carries requests to AWS; the edge has the HTTP client.
 package protocol AWSTransport: Sendable {
     /// - Throws: where no answer comes.
-    func carry(_ request: AWSRequest) async throws -> AWSResponse
+    func send(_ request: AWSRequest) async throws -> AWSResponse
 }
 
 package struct AWSRequest: Hashable, Sendable {
@@ -12,16 +12,16 @@ package struct AWSRequest: Hashable, Sendable {
     package var headers: [String: String]
     package var body: Data
     /// How long the answer may take.
-    package var limit: Duration
+    package var timeout: Duration
 
     package init(
         _ method: String,
         _ url: URL,
         headers: [String: String] = [:],
         body: Data = Data(),
-        limit: Duration = .seconds(30)
+        timeout: Duration = .seconds(30)
     ) {
-        (self.method, self.url, self.headers, self.body, self.limit) = (method, url, headers, body, limit)
+        (self.method, self.url, self.headers, self.body, self.timeout) = (method, url, headers, body, timeout)
     }
 }
 

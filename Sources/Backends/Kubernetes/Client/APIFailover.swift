@@ -5,15 +5,15 @@ import Synchronization
 /// The ways to an API, of which one at a time is taken.
 actor APIFailover {
     nonisolated let count: Int
-    private nonisolated let asked: Mutex<String>
+    private nonisolated let lastServer: Mutex<String>
     private let routes: [any APIRoute]
     private let userAgent: String
     private let time: any WallClock
-    private var links: [Int: APIServerClient] = [:]
+    private var clients: [Int: APIServerClient] = [:]
     private var opening: [Int: Task<APIServerClient, any Error>] = [:]
-    private var present = 0
+    private var currentIndex = 0
     /// The present way, or what it leads to, is not what it should be.
-    private var isDoubted = false
+    private var hasCurrentFailed = false
     private var isClosed = false
 
     init(_ routes: [any APIRoute], userAgent: String, time: any WallClock) {
@@ -21,64 +21,64 @@ actor APIFailover {
         self.userAgent = userAgent
         self.time = time
         count = routes.count
-        asked = Mutex(routes.first?.name ?? "")
+        lastServer = Mutex(routes.first?.name ?? "")
     }
 
-    nonisolated var server: String { asked.withLock { $0 } }
+    nonisolated var server: String { lastServer.withLock { $0 } }
 
     /// The present way, opened where it is not; the next one where it is in doubt.
     ///
     /// - Throws: `Setback`, and the next call tries the next way.
-    func link() async throws -> APIServerClient {
-        if isDoubted {
-            isDoubted = false
-            present = (present + 1) % count
-            await closeIfBroken(present)
+    func currentClient() async throws -> APIServerClient {
+        if hasCurrentFailed {
+            hasCurrentFailed = false
+            currentIndex = (currentIndex + 1) % count
+            await closeIfBroken(currentIndex)
         }
-        let index = present
+        let index = currentIndex
         do {
-            let link = try await openLink(index)
-            asked.withLock { $0 = link.server }
-            return link
-        } catch let setback as RequestFailure {
-            asked.withLock { $0 = routes[index].name }
-            if index == present { isDoubted = true }
-            throw setback
+            let client = try await openClient(index)
+            lastServer.withLock { $0 = client.server }
+            return client
+        } catch let failure as RequestFailure {
+            lastServer.withLock { $0 = routes[index].name }
+            if index == currentIndex { hasCurrentFailed = true }
+            throw failure
         }
     }
 
     /// What this way leads to did not answer.
-    func doubt(_ link: APIServerClient) {
-        if links[present] === link { isDoubted = true }
+    func markFailed(_ client: APIServerClient) {
+        if clients[currentIndex] === client { hasCurrentFailed = true }
     }
 
     func close() async {
         isClosed = true
         for task in opening.values { await tryOrLog { try await task.value } }
-        let open = links.values
-        links = [:]
-        for link in open { await link.close() }
+        let open = clients.values
+        clients = [:]
+        for client in open { await client.close() }
         for route in routes { await route.close() }
     }
 
     private func closeIfBroken(_ index: Int) async {
-        guard let link = links[index], await !link.door.isOpen(), links[index] === link else { return }
-        links[index] = nil
-        await link.close()
+        guard let client = clients[index], await !client.connection.isOpen(), clients[index] === client else { return }
+        clients[index] = nil
+        await client.close()
     }
 
     /// However many requests wait for a way, it is opened once.
-    private func openLink(_ index: Int) async throws -> APIServerClient {
-        if let link = links[index] { return link }
+    private func openClient(_ index: Int) async throws -> APIServerClient {
+        if let client = clients[index] { return client }
         if isClosed { throw CancellationError() }
         if let task = opening[index] { return try await task.value }
         let (route, userAgent, time) = (routes[index], userAgent, time)
         let task = Task { try await Self.open(route, userAgent: userAgent, time: time) }
         opening[index] = task
         defer { opening[index] = nil }
-        let link = try await task.value
-        links[index] = link
-        return link
+        let client = try await task.value
+        clients[index] = client
+        return client
     }
 
     private static func open(
@@ -87,16 +87,16 @@ actor APIFailover {
         time: any WallClock
     ) async throws -> APIServerClient {
         do {
-            let door = try await route.open()
+            let connection = try await route.open()
             do {
-                try KubeconfigTLS.checkExpiry(of: door.config, at: time.now)
-                return try APIServerClient(door, userAgent: userAgent, time: time)
+                try KubeconfigTLS.checkExpiry(of: connection.config, at: time.now)
+                return try APIServerClient(connection, userAgent: userAgent, time: time)
             } catch {
-                await door.close()
+                await connection.close()
                 throw error
             }
         } catch ClusterAPIError.unreachable(let line) {
-            throw RequestFailure(error: .unreachable(line), mayPass: true, isAbsence: true, isUnsent: true)
+            throw RequestFailure(error: .unreachable(line), isRetryable: true, isUnreachable: true, isUnsent: true)
         } catch let error as ClusterAPIError {
             throw RequestFailure(error: error, isUnsent: true)
         }

@@ -44,7 +44,7 @@ package struct APIAddress: Hashable, Sendable {
 struct DirectRoute: APIRoute, APIConnection {
     let config: Kubeconfig
 
-    var name: String { Self.plain(config.server) }
+    var name: String { Self.displayName(config.server) }
     var address: APIAddress? { nil }
 
     func open() async throws -> any APIConnection { self }
@@ -53,8 +53,8 @@ struct DirectRoute: APIRoute, APIConnection {
     func close() async {}
 
     /// The URL that people know, without a slash at its end.
-    private static func plain(_ server: String) -> String {
-        let shown = Kubeconfig.shown(server)
+    private static func displayName(_ server: String) -> String {
+        let shown = Kubeconfig.redacted(server)
         return shown.hasSuffix("/") ? String(shown.dropLast()) : shown
     }
 }

@@ -6,39 +6,43 @@ import Support
 
 /// Carries requests to one API server, says who asks, and turns what goes wrong into one line.
 final class APIServerClient: Sendable {
-    let door: any APIConnection
+    let connection: any APIConnection
     let time: any WallClock
-    private let root: String
-    private let way: HTTPOptions
+    private let baseURL: String
+    private let options: HTTPOptions
     private let userAgent: String
     private let plugin: PluginCredentialCache?
 
-    var server: String { door.name }
-    var config: Kubeconfig { door.config }
+    var server: String { connection.name }
+    var config: Kubeconfig { connection.config }
 
     /// - Throws: `ControlError` where certificates or keys cannot be read.
-    init(_ door: any APIConnection, userAgent: String, time: any WallClock) throws {
-        self.door = door
+    init(_ connection: any APIConnection, userAgent: String, time: any WallClock) throws {
+        self.connection = connection
         self.time = time
         self.userAgent = userAgent
-        var way = HTTPOptions(
-            trust: try KubeconfigTLS.trust(of: door.config),
-            identity: try KubeconfigTLS.identity(of: door.config),
-            proxy: door.config.proxy
+        var options = HTTPOptions(
+            trust: try KubeconfigTLS.trust(of: connection.config),
+            identity: try KubeconfigTLS.identity(of: connection.config),
+            proxy: connection.config.proxy
         )
-        (root, way.dialled) = Self.dialled(door)
-        self.way = way
-        plugin = door.config.plugin.map { PluginCredentialCache($0, time: time) }
+        (baseURL, options.connectTo) = Self.connectTarget(connection)
+        self.options = options
+        plugin = connection.config.plugin.map { PluginCredentialCache($0, time: time) }
     }
 
-    func close() async { await door.close() }
+    func close() async { await connection.close() }
 
     /// Where the certificate has another name than what is dialled, that name is asked for there.
-    private static func dialled(_ door: any APIConnection) -> (root: String, place: (host: String, port: Int)?) {
-        let server = door.config.server.hasSuffix("/") ? String(door.config.server.dropLast()) : door.config.server
-        guard var url = URLComponents(string: server), let own = door.config.address else { return (server, nil) }
-        let name = door.config.serverName ?? own.host
-        let address = door.address ?? own
+    private static func connectTarget(
+        _ connection: any APIConnection
+    ) -> (root: String, place: (host: String, port: Int)?) {
+        let server =
+            connection.config.server.hasSuffix("/")
+            ? String(connection.config.server.dropLast()) : connection.config.server
+        guard var url = URLComponents(string: server), let own = connection.config.address else { return (server, nil) }
+        let name = connection.config.serverName ?? own.host
+        let address = connection.address ?? own
         if name == own.host, address == own { return (server, nil) }
         url.host = name.contains(":") ? "[\(name)]" : name
         return (url.string ?? server, (address.host, address.port))
@@ -48,7 +52,7 @@ final class APIServerClient: Sendable {
     ///
     /// - Throws: `Setback` where there is none.
     func exchange(_ request: APITransport.Request) async throws -> APITransport.Response {
-        try await introduced(request, isStranger: { $0.status == 401 }) { client, message in
+        try await authenticated(request, isUnauthorized: { $0.status == 401 }) { client, message in
             let answer = try await client.exchange(message)
             return APITransport.Response(answer.head, answer.bytes)
         }
@@ -62,7 +66,7 @@ final class APIServerClient: Sendable {
         opened: () -> Void,
         _ take: ([UInt8]) async throws -> Bool
     ) async throws -> APITransport.Response? {
-        try await introduced(request, isStranger: { $0?.status == 401 }) { client, message in
+        try await authenticated(request, isUnauthorized: { $0?.status == 401 }) { client, message in
             try await client.stream(message) { head, body in
                 guard head.status == 200 else { return APITransport.Response(head, try await body.rest()) }
                 opened()
@@ -74,29 +78,29 @@ final class APIServerClient: Sendable {
 
     /// Sends a request by `send`; once more with a new proof of who asks where the server does not take the first one, and a
     /// new one can be had.
-    private func introduced<Value>(
+    private func authenticated<Value>(
         _ request: APITransport.Request,
-        isStranger: (Value) -> Bool,
+        isUnauthorized: (Value) -> Bool,
         _ send: (HTTPClient, HTTPRequest) async throws -> Value
     ) async throws -> Value {
-        try await mapping {
+        try await mappingErrors {
             let (client, message, credential) = try await prepare(request)
             let answer = try await send(client, message)
-            if isStranger(answer), config.withholdsCredentials { throw credentialsWithheld }
-            guard isStranger(answer), credential != nil || config.tokenFile != nil else { return answer }
+            if isUnauthorized(answer), config.withholdsCredentials { throw credentialsWithheld }
+            guard isUnauthorized(answer), credential != nil || config.tokenFile != nil else { return answer }
             DebugLog.retry("kubernetes", attempt: 1, reason: "the credentials were rejected")
-            if let credential { await plugin?.forget(credential) }
+            if let credential { await plugin?.invalidate(credential) }
             let (secondClient, secondMessage, _) = try await prepare(request)
             return try await send(secondClient, secondMessage)
         }
     }
 
-    private func mapping<Value>(_ body: () async throws -> Value) async throws -> Value {
+    private func mappingErrors<Value>(_ body: () async throws -> Value) async throws -> Value {
         do {
             return try await body()
-        } catch let trouble as HTTPError {
+        } catch let error as HTTPError {
             try Task.checkCancellation()
-            throw await setback(trouble)
+            throw await failure(error)
         }
     }
 
@@ -112,16 +116,16 @@ final class APIServerClient: Sendable {
         if request.json != nil { headers.append(("Content-Type", request.contentType)) }
         let message = HTTPRequest(
             request.method,
-            root + request.path,
+            baseURL + request.path,
             headers: headers,
             body: request.json.map { Array($0.utf8) },
-            limit: request.timeout,
-            takesGzip: request.takesGzip,
+            timeout: request.timeout,
+            acceptsGzip: request.acceptsGzip,
             logLabel: HTTPLogLabel("kubernetes", path: request.path, isWatch: request.path.contains("watch="))
         )
-        var way = way
-        if let identity = credential?.identity { way.identity = identity }
-        return (HTTPClient(way), message, credential)
+        var options = options
+        if let identity = credential?.identity { options.identity = identity }
+        return (HTTPClient(options), message, credential)
     }
 
     private func token() throws -> String? {
@@ -135,18 +139,22 @@ final class APIServerClient: Sendable {
     }
 
     /// Whether the server does not take our certificate, or wants one.
-    var isTurnedAway: Bool {
+    var isClientCertificateRejected: Bool {
         get async {
             // A plugin may have a certificate of its own.
-            guard root.hasPrefix("https"), plugin == nil else { return false }
-            return await tryOrLog { try await HTTPClient(way).isTurnedAway(by: root, within: .seconds(2)) } ?? false
+            guard baseURL.hasPrefix("https"), plugin == nil else { return false }
+            return await tryOrLog {
+                try await HTTPClient(options).isClientCertificateRejected(by: baseURL, within: .seconds(2))
+            } ?? false
         }
     }
 
     /// Until when the certificate is valid that the server shows now; nil where it shows none.
-    func endOfCertificate() async -> Instant? {
-        let shown = await tryOrLog { try await HTTPClient(way).certificate(of: root, within: .seconds(5)) }
-        return tryOrLog { try shown.flatMap { try KubeconfigTLS.end(of: Kubeconfig.PEMData(pem: $0, source: server)) } }
+    func certificateExpiry() async -> Instant? {
+        let certificate = await tryOrLog { try await HTTPClient(options).certificate(of: baseURL, within: .seconds(5)) }
+        return tryOrLog {
+            try certificate.flatMap { try KubeconfigTLS.expiry(of: Kubeconfig.PEMData(pem: $0, source: server)) }
+        }
     }
 }
 

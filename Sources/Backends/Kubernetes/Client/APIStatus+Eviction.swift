@@ -12,14 +12,14 @@ extension APIStatus {
 
     /// Three answers share the code 429: only the one whose cause is the budget, and that names no time to wait, says
     /// that the budget is spent.
-    var evictionRefusal: EvictionErrorKind {
+    var evictionErrorKind: EvictionErrorKind {
         if isDenial || isWebhookFailure { return .outcome(.denied(message: message)) }
         switch code {
-        case 404 where about == "pods" || about == "namespaces": return .outcome(.gone)
+        case 404 where objectKind == "pods" || objectKind == "namespaces": return .outcome(.gone)
         case 409: return .podChanged
         case 403 where causes.contains { $0.reason == "NamespaceTerminating" }: return .outcome(.namespaceTerminating)
         // Not a missing right: the controller has to catch up with the budget (kubernetes, checkAndDecrement in eviction.go).
-        case 403 where about == "poddisruptionbudget": return .outcome(.budgetSpent(message: message))
+        case 403 where objectKind == "poddisruptionbudget": return .outcome(.budgetSpent(message: message))
         case 429:
             guard let cause = causes.first(where: { $0.reason == "DisruptionBudget" }) else {
                 return .outcome(.overloaded(retryAfter: retryAfter ?? .seconds(1)))

@@ -7,7 +7,7 @@ struct APIStatus: Sendable {
     var reason = ""
     var message = ""
     /// What the refusal is about: `details.kind`.
-    var about = ""
+    var objectKind = ""
     var causes: [Cause] = []
     /// From the header, or else the details.
     var retryAfter: Duration?
@@ -51,7 +51,7 @@ struct APIStatus: Sendable {
     private mutating func readDetails(_ cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             switch key {
-            case "kind": about = try cursor.text()
+            case "kind": objectKind = try cursor.text()
             case "retryAfterSeconds": retryAfter = try cursor.integer().map { .seconds($0) }
             case "causes":
                 try cursor.array { cursor in
@@ -81,17 +81,17 @@ extension APIStatus {
     var isWebhookFailure: Bool { message.contains("failed calling webhook") }
 
     /// Rights that `docs/rbac.yaml` does not give, as they are worth far more than they are used for.
-    private static let filesOfRights = [
+    private static let extraRBACFiles = [
         ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("create pods ", "docs/rbac-way-back.yaml"),
     ]
 
-    private static func file(for purpose: String) -> String? {
-        filesOfRights.first { purpose.hasPrefix($0.0) }?.1
+    private static func rbacFile(for purpose: String) -> String? {
+        extraRBACFiles.first { purpose.hasPrefix($0.0) }?.1
     }
 
     /// What a user reads, and whether asking again may help.
-    func setback(_ request: APITransport.Request, at server: String) -> RequestFailure {
+    func failure(_ request: APITransport.Request, at server: String) -> RequestFailure {
         let line = "\(server): \(code) for \u{201C}\(request.purpose)\u{201D}: \(message)"
         if isDenial { return RequestFailure(error: .denied("\(server): may not \(request.purpose) now: \(message)")) }
         switch code {
@@ -99,13 +99,13 @@ extension APIStatus {
             let fix = "get a new token or client certificate, and put it into the kubeconfig"
             return RequestFailure(error: .refused("\(server): 401, it does not accept the kubeconfig's user: \(fix)"))
         case 403:
-            let fix = Self.file(for: request.purpose).map { "apply \($0)" } ?? "bind a role that allows it"
+            let fix = Self.rbacFile(for: request.purpose).map { "apply \($0)" } ?? "bind a role that allows it"
             return RequestFailure(error: .refused("\(server): 403, may not \(request.purpose) (\(message)): \(fix)"))
         case 429, 502, 503, 504:
-            return RequestFailure(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
+            return RequestFailure(error: .unreachable(line), isRetryable: true, retryAfter: retryAfter)
         case 500...599:
             // The server's own backends failed: etcd between two leaders, or frozen; a webhook that is down.
-            return RequestFailure(error: .unreachable(line), mayPass: true, retryAfter: retryAfter)
+            return RequestFailure(error: .unreachable(line), isRetryable: true, retryAfter: retryAfter)
         default: return RequestFailure(error: .unexpected(line))
         }
     }

@@ -6,13 +6,13 @@ import Synchronization
 
 /// Carries requests to the API by one of the ways to it; by the next one where that leads nowhere.
 final class APITransport: Sendable {
-    private let ways: APIFailover
+    private let failover: APIFailover
     private let time: any WallClock
     /// How far the server's clock was ahead of this machine's, as of the last answer.
-    private let lead = Mutex(Duration.zero)
-    private let pacer: RequestRateLimiter
+    private let clockOffset = Mutex(Duration.zero)
+    private let rateLimiter: RequestRateLimiter
     private let access = TransientAuthErrorDetector()
-    private let passedOver: @Sendable (String) -> Void
+    private let onFailover: @Sendable (String) -> Void
     /// Nil unless the command continues a run.
     let serverWait: APIServerWait?
 
@@ -25,39 +25,39 @@ final class APITransport: Sendable {
         time: any WallClock,
         rate: RequestRateLimit,
         serverWait: APIServerWait? = nil,
-        passedOver: @escaping @Sendable (String) -> Void
+        onFailover: @escaping @Sendable (String) -> Void
     ) {
         self.time = time
-        pacer = RequestRateLimiter(rate, time: time)
-        ways = APIFailover(routes, userAgent: userAgent, time: time)
-        self.passedOver = passedOver
+        rateLimiter = RequestRateLimiter(rate, time: time)
+        failover = APIFailover(routes, userAgent: userAgent, time: time)
+        self.onFailover = onFailover
         self.serverWait = serverWait
     }
 
     /// The server that was asked last, for messages.
-    var server: String { ways.server }
+    var server: String { failover.server }
 
-    func shutdown() async { await ways.close() }
+    func shutdown() async { await failover.close() }
 
     /// The server's time, by which all that share the cluster can judge alike; this machine's clock may be wrong.
-    var serverTime: Instant { time.now + lead.withLock(\.self) }
+    var serverTime: Instant { time.now + clockOffset.withLock(\.self) }
 
     /// An answer says the time in whole seconds, and takes a while to arrive.
-    private func compareClocks(_ answer: Response) {
-        guard let date = answer.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
+    private func compareClocks(_ response: Response) {
+        guard let date = response.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
         let difference = date.since(time.now)
-        lead.withLock { $0 = abs(difference.seconds) < Self.noticeable ? .zero : difference }
+        clockOffset.withLock { $0 = abs(difference.seconds) < Self.minClockOffsetSeconds ? .zero : difference }
     }
 
-    private static let noticeable = 5.0
+    private static let minClockOffsetSeconds = 5.0
 
     /// The way that requests take now.
-    func link() async throws -> APIServerClient {
-        do { return try await ways.link() } catch let error as RequestFailure { throw error.error }
+    func currentClient() async throws -> APIServerClient {
+        do { return try await failover.currentClient() } catch let error as RequestFailure { throw error.error }
     }
 
     /// Has the way looked at before the next request, and another one taken where there is one.
-    func doubt(_ link: APIServerClient) async { await ways.doubt(link) }
+    func markFailed(_ client: APIServerClient) async { await failover.markFailed(client) }
 
     struct Request {
         var method: HTTPRequest.Method = .GET
@@ -68,7 +68,7 @@ final class APITransport: Sendable {
         var contentType = "application/json"
         var timeout: Duration = .seconds(20)
         /// Whether the answer may come compressed with gzip, which a server does for big ones only.
-        var takesGzip = false
+        var acceptsGzip = false
         /// Must not wait for others.
         var isUrgent = false
     }
@@ -87,52 +87,55 @@ final class APITransport: Sendable {
     ///
     /// - Throws: `Setback` where there is none.
     func exchange(_ request: Request) async throws -> Response {
-        try await pacer.awaitTurn(isUrgent: request.isUrgent)
-        return try await onSomeWay { link in
-            var answer = try await link.exchange(request)
-            if serverWait?.isActive == true, answer.isAllowed == false,
-                !access.hasVerdict(on: answer.right(for: request))
+        try await rateLimiter.waitForToken(isUrgent: request.isUrgent)
+        return try await withFailover { client in
+            var response = try await client.exchange(request)
+            if serverWait?.isActive == true, response.isAllowed == false,
+                !access.hasVerdict(on: response.permission(for: request))
             {
-                answer = try await confirm(answer, to: request, over: link)
+                response = try await confirm(response, to: request, over: client)
             }
-            compareClocks(answer)
-            try answer.note(request, in: access, at: server, time.now)
+            compareClocks(response)
+            try response.recordAccess(request, in: access, at: server, time.now)
             // It answers, but something behind it does not: the next request may do better elsewhere.
-            if answer.status >= 500, ways.count > 1 { await ways.doubt(link) }
-            return answer
+            if response.status >= 500, failover.count > 1 { await failover.markFailed(client) }
+            return response
         }
     }
 
     /// A new process cannot know whether it had a right before, so the server's readiness tells whether a refusal is final.
-    private func confirm(_ refusal: Response, to request: Request, over link: APIServerClient) async throws -> Response
-    {
-        guard try await Self.isReady(link) else {
-            access.serverWasAway(at: time.now)
-            return refusal
+    private func confirm(
+        _ errorResponse: Response,
+        to request: Request,
+        over client: APIServerClient
+    ) async throws -> Response {
+        guard try await Self.isReady(client) else {
+            access.recordUnavailable(at: time.now)
+            return errorResponse
         }
         // The server may have become ready after the refusal.
-        let answer = try await link.exchange(request)
-        if answer.isAllowed == false { access.refused(answer.right(for: request)) }
-        return answer
+        let response = try await client.exchange(request)
+        if response.isAllowed == false { access.recordDenied(response.permission(for: request)) }
+        return response
     }
 
     /// Waits a moment if the command continues a run and the server is down or starting.
     ///
     /// - Returns: false if the server is ready: then the error is about this request, and the usual timeout applies.
     /// - Throws: `ControlError` when the wait gives up.
-    func pausesForServer(after setback: RequestFailure) async throws -> Bool {
+    func pausesForServer(after failure: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
-        if !setback.isServersFault, await tryOrLog({ try await onSomeWay { try await Self.isReady($0) } }) == true {
+        if !failure.shouldFailOver, await tryOrLog({ try await withFailover { try await Self.isReady($0) } }) == true {
             return false
         }
-        try await serverWait.pause(after: setback.error)
+        try await serverWait.pause(after: failure.error)
         return true
     }
 
     /// A proxy in front of the API may not pass `/readyz` on, and answers 404.
-    private static func isReady(_ link: APIServerClient) async throws -> Bool {
-        let answer = try await link.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
-        return answer.isSuccess || answer.status == 404
+    private static func isReady(_ client: APIServerClient) async throws -> Bool {
+        let response = try await client.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
+        return response.isSuccess || response.status == 404
     }
 
     /// Sends a request and hands over the lines of its answer as they come, until `take` answers false.
@@ -143,43 +146,43 @@ final class APITransport: Sendable {
         opened: () -> Void,
         _ take: ([UInt8]) async throws -> Bool
     ) async throws -> Response? {
-        try await pacer.awaitTurn(isUrgent: request.isUrgent)
-        return try await onSomeWay { link in
-            let refusal = try await link.stream(
+        try await rateLimiter.waitForToken(isUrgent: request.isUrgent)
+        return try await withFailover { client in
+            let errorResponse = try await client.stream(
                 request,
                 opened: {
-                    access.allowed(request.purpose)
+                    access.recordAllowed(request.purpose)
                     opened()
                 },
                 take
             )
-            try refusal?.note(request, in: access, at: server, time.now)
-            return refusal
+            try errorResponse?.recordAccess(request, in: access, at: server, time.now)
+            return errorResponse
         }
     }
 
     /// As long as nothing was sent, each way is tried once; else whoever asks must decide whether it may be repeated.
-    private func onSomeWay<Value>(_ body: (APIServerClient) async throws -> Value) async throws -> Value {
-        var setbacks: [RequestFailure] = []
+    private func withFailover<Value>(_ body: (APIServerClient) async throws -> Value) async throws -> Value {
+        var failures: [RequestFailure] = []
         while true {
             do {
-                let link = try await ways.link()
+                let client = try await failover.currentClient()
                 do {
-                    let value = try await body(link)
-                    for setback in setbacks { passedOver("\(setback.error)") }
+                    let value = try await body(client)
+                    for failure in failures { onFailover("\(failure.error)") }
                     return value
-                } catch let setback as RequestFailure where setback.isServersFault {
-                    await ways.doubt(link)
-                    throw setback
+                } catch let failure as RequestFailure where failure.shouldFailOver {
+                    await failover.markFailed(client)
+                    throw failure
                 }
-            } catch let setback as RequestFailure where setback.isServersFault {
-                access.serverWasAway(at: time.now)
-                setbacks.append(setback)
-                if setback.isUnsent, setbacks.count < ways.count {
-                    DebugLog.retry("kubernetes-failover", attempt: setbacks.count, error: setback.error)
+            } catch let failure as RequestFailure where failure.shouldFailOver {
+                access.recordUnavailable(at: time.now)
+                failures.append(failure)
+                if failure.isUnsent, failures.count < failover.count {
+                    DebugLog.retry("kubernetes-failover", attempt: failures.count, error: failure.error)
                     continue
                 }
-                throw RequestFailure(setbacks)
+                throw RequestFailure(failures)
             }
         }
     }

@@ -7,8 +7,8 @@ import LibCrypto
 enum KubeconfigTLS {
     /// - Throws: `ControlError` where certificates cannot be read.
     static func trust(of config: Kubeconfig) throws -> HTTPOptions.TLSTrust {
-        if config.skipsVerification { return .anybody }
-        guard let authority = config.authority else { return .machine(and: nil) }
+        if config.skipsVerification { return .insecure }
+        guard let authority = config.certificateAuthority else { return .system(and: nil) }
         _ = try certificates(authority)
         return .only(authority.pem)
     }
@@ -27,7 +27,7 @@ enum KubeconfigTLS {
         _ key: Kubeconfig.PEMData
     ) throws -> HTTPOptions.ClientCertificate {
         _ = try certificates(certificate)
-        guard X509Certificate.isKey(pem: key.pem) else {
+        guard X509Certificate.isPrivateKey(pem: key.pem) else {
             throw ClusterAPIError.refused("\(key.source): holds no private key in PEM: copy the kubeconfig again")
         }
         return HTTPOptions.ClientCertificate(certificate: certificate.pem, key: key.pem)
@@ -43,14 +43,14 @@ enum KubeconfigTLS {
 
     /// - Throws: `ControlError` where our own certificate is not valid any more.
     static func checkExpiry(of config: Kubeconfig, at now: Instant) throws {
-        guard let material = config.certificate, let end = try end(of: material), end < now else { return }
+        guard let material = config.certificate, let end = try expiry(of: material), end < now else { return }
         throw ClusterAPIError.refused(
             "\(material.source): the client certificate expired at \(end): renew it, and copy the new kubeconfig"
         )
     }
 
     /// Until when a certificate is valid.
-    static func end(of certificate: Kubeconfig.PEMData) throws -> Instant? {
-        try certificates(certificate).first.map { Instant(milliseconds: $0.end * 1000) }
+    static func expiry(of certificate: Kubeconfig.PEMData) throws -> Instant? {
+        try certificates(certificate).first.map { Instant(milliseconds: $0.notAfter * 1000) }
     }
 }

@@ -6,7 +6,7 @@ extension KubernetesClient: ClusterBackend {
     package var system: String { "Kubernetes" }
     package var clusterName: String { context }
 
-    package func delays(on node: String) async throws -> [String] { try await delays(on: node, at: time.now) }
+    package func evictionDelays(on node: String) async throws -> [String] { try await delays(on: node, at: time.now) }
 
     /// The node controller waits 50 s for a silent kubelet (`--node-monitor-grace-period`), and looks every 5 s. A kubelet
     /// reports a dead container runtime sooner.
@@ -14,8 +14,8 @@ extension KubernetesClient: ClusterBackend {
 
     package var probePods: (any ProbePodAPI)? { self }
     package var store: (any RunStateStore)? { self }
-    package var register: (any NodeReplacementAPI)? { self }
-    package var offNodes: (any PoweredOffNodeAPI)? { self }
+    package var nodeReplacement: (any NodeReplacementAPI)? { self }
+    package var poweredOffNodes: (any PoweredOffNodeAPI)? { self }
     package var images: (any WorkloadImageSource)? { self }
     package var health: (any HealthSource)? { self }
     package var snapshots: (any SnapshotSource)? { self }

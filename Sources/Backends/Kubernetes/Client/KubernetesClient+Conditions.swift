@@ -10,13 +10,13 @@ extension KubernetesClient {
     private static let firstRelease = Version(major: 1, minor: 37)
 
     /// The server behind the address may be upgraded while a run is at work.
-    package func hasSigns() async throws -> Bool {
+    package func supportsConditions() async throws -> Bool {
         let version = try await Self.serverVersion(requester)
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false
     }
 
-    package func show(_ signs: [MaintenanceCondition], on node: String) async throws {
-        try await persistence.run {
+    package func setConditions(_ signs: [MaintenanceCondition], on node: String) async throws {
+        try await retryPolicy.run {
             guard let seen = try await self.conditions(of: node) else { return }
             let changes = MaintenanceCondition.Kind.allCases.compactMap { kind in
                 seen.change(of: kind, to: signs.first { $0.kind == kind }?.text, at: self.time.now)
@@ -35,14 +35,14 @@ extension KubernetesClient {
                     // The only kind of patch that touches single conditions.
                     contentType: "application/strategic-merge-patch+json"
                 ),
-                absenceIsFine: true
+                ignoringNotFound: true
             )
         }
     }
 
     private func conditions(of node: String) async throws -> NodeLifecycleConditions? {
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        return try await existing(request) { try NodeLifecycleConditions(json: &$0) }
+        return try await getIfExists(request) { try NodeLifecycleConditions(json: &$0) }
     }
 }
 
@@ -58,7 +58,7 @@ struct NodeLifecycleConditions {
     private var entries: [String: Condition] = [:]
 
     /// How the reasons of ours begin.
-    static let author = "Evenkeel"
+    static let reasonPrefix = "Evenkeel"
 
     init(json cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
@@ -87,14 +87,14 @@ struct NodeLifecycleConditions {
     /// - Parameter text: nil where the condition is to go.
     func change(of kind: MaintenanceCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
-        let isOurs = present?.reason.hasPrefix(Self.author) == true
+        let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true
         guard let text else { return isOurs ? "{\"type\":\"\(kind.type)\",\"$patch\":\"delete\"}" : nil }
         if let present, present.isTrue, !isOurs || present.text == text { return nil }
         let time = quoted("\(now)")
         // What is left out of the patch stays as it is.
         let transition = present?.isTrue == true ? "" : ",\"lastTransitionTime\":\(time)"
         return """
-            {"type":"\(kind.type)","status":"True","reason":"\(Self.author)\(kind.cause)","message":\(quoted(text)),\
+            {"type":"\(kind.type)","status":"True","reason":"\(Self.reasonPrefix)\(kind.cause)","message":\(quoted(text)),\
             "lastHeartbeatTime":\(time)\(transition)}
             """
     }

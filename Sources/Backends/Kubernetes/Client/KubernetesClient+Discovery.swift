@@ -20,11 +20,11 @@ extension KubernetesClient {
     /// One field of each entry of a discovery document; empty where the server has no such document.
     private func discover(_ api: String, list: String, field: String) async throws -> [String] {
         let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
-        return try await persistence.run { () -> [String] in
+        return try await retryPolicy.run { () -> [String] in
             let answer = try await self.transport.exchange(request)
             // A server without the group answers with a page that is no Status.
             if [403, 404].contains(answer.status) { return [] }
-            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
             return try answer.read(for: request, at: self.transport.server) { cursor in
                 var found: [String] = []
                 try cursor.object { cursor, key in

@@ -5,9 +5,9 @@ import Synchronization
 
 /// Events on nodes and workloads, as `kubectl describe` shows them.
 extension KubernetesClient: EventRecorder {
-    package var announcer: (any EventRecorder)? { self }
+    package var eventRecorder: (any EventRecorder)? { self }
 
-    package func announce(_ notice: NodeMaintenanceEvent) async throws {
+    package func recordEvent(_ notice: NodeMaintenanceEvent) async throws {
         guard let object = try await subject(of: notice) else { return }
         let (namespace, time) = (quoted(object.namespace), quoted("\(notice.at)"))
         try await write(
@@ -72,8 +72,8 @@ private struct EventInvolvedObject {
 
     var json: String {
         // A node has no namespace, though its events have one.
-        let place = kind == "Node" ? "" : "\"namespace\":\(quoted(namespace)),"
+        let namespaceField = kind == "Node" ? "" : "\"namespace\":\(quoted(namespace)),"
         return
-            "{\"apiVersion\":\"\(apiVersion)\",\"kind\":\"\(kind)\",\(place)\"name\":\(quoted(name)),\"uid\":\(quoted(uid))}"
+            "{\"apiVersion\":\"\(apiVersion)\",\"kind\":\"\(kind)\",\(namespaceField)\"name\":\(quoted(name)),\"uid\":\(quoted(uid))}"
     }
 }

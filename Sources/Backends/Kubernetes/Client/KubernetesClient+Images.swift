@@ -4,7 +4,7 @@ package import ClusterModel
 /// What a node has to fetch before the next pod of a workload can start there.
 extension KubernetesClient: WorkloadImageSource {
     package func images(of workload: WorkloadID) async throws -> PodImages? {
-        try await persistence.run {
+        try await retryPolicy.run {
             try await self.read(workload) { cursor in
                 var images = PodImages(names: [], needsSecrets: false)
                 try cursor.object(at: "spec") { cursor in

@@ -21,7 +21,7 @@ private struct KubernetesLeaseStore: LeaseStore {
     func read() async throws -> (terms: LeaseRecord?, stored: Lease) {
         let purpose = "get leases in namespace kube-system"
         let request = APITransport.Request(path: Self.path, purpose: purpose, isUrgent: true)
-        let lease = try await client.existing(request) { try Lease(json: &$0) }
+        let lease = try await client.getIfExists(request) { try Lease(json: &$0) }
         return (lease?.terms, lease ?? Lease())
     }
 
@@ -43,16 +43,16 @@ private struct KubernetesLeaseStore: LeaseStore {
 
     func clear(_ stored: Lease) async throws {
         // A duration of nothing is refused.
-        let nobody = LeaseRecord(
+        let released = LeaseRecord(
             holder: "",
             acquired: stored.terms.acquired,
             renewed: sharedTime,
             duration: .seconds(1)
         )
-        try await write(nobody, over: stored)
+        try await write(released, over: stored)
     }
 
     func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
-        try await client.longPersistence.run(body)
+        try await client.writeRetryPolicy.run(body)
     }
 }

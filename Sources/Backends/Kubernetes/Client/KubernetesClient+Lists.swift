@@ -7,7 +7,7 @@ import Synchronization
 /// The picture that all lists give, and how each watch goes on from it.
 struct ClusterListResult: Sendable {
     var cluster: Cluster
-    var tracer: WatchEventMapper
+    var eventMapper: WatchEventMapper
     /// Resource versions of the kinds that can be watched.
     var versions: [WatchedKind: String]
 }
@@ -25,21 +25,21 @@ extension KubernetesClient {
     }
 
     func listEverything() async throws -> ClusterListResult {
-        let (all, versions) = try await gatherEverything()
-        let tracer = WatchEventMapper(all, fence: lease.fence)
+        let (all, versions) = try await collectAllKinds()
+        let eventMapper = WatchEventMapper(all, fence: lease.fence)
         let cluster = all.cluster()
-        starters.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
-        return ClusterListResult(cluster: cluster, tracer: tracer, versions: versions)
+        startFirstDeployments.withLock { $0 = Set(cluster.pods.lazy.filter(\.startsFirst).compactMap(\.workload)) }
+        return ClusterListResult(cluster: cluster, eventMapper: eventMapper, versions: versions)
     }
 
     /// Lists every kind, all at the same time: one page is read while others travel.
-    fileprivate func gatherEverything(
+    fileprivate func collectAllKinds(
         keepsObjects: Bool = false
     ) async throws -> (ObjectCollector, [WatchedKind: String]) {
         let kinds = WatchedKind.all(policyVersion: policyVersion) + (try await deviceKinds())
         return try await withThrowingTaskGroup(of: (WatchedKind, KindListResult).self) { group in
             for kind in kinds {
-                group.addTask { (kind, try await self.list(kind, self.persistence, keepsObjects: keepsObjects)) }
+                group.addTask { (kind, try await self.list(kind, self.retryPolicy, keepsObjects: keepsObjects)) }
             }
             var all = ObjectCollector(keepsObjects: keepsObjects)
             all.owners.startsFirst = startsFirst
@@ -47,10 +47,10 @@ extension KubernetesClient {
             var versions: [WatchedKind: String] = [:]
             for try await (kind, listed) in group {
                 all.merge(listed.collector)
-                versions[kind] = kind.isHint ? nil : listed.version
+                versions[kind] = kind.isListOnly ? nil : listed.version
             }
-            if !all.devices.areClaimed {
-                all.notes.subtract(kinds.filter(\.isOfDevices).map { .notPermitted(kind: $0.plural) })
+            if !all.devices.hasClaims {
+                all.notes.subtract(kinds.filter(\.isDeviceKind).map { .notPermitted(kind: $0.plural) })
             }
             return (all, versions)
         }
@@ -59,11 +59,11 @@ extension KubernetesClient {
     /// A list whose later pages the server has forgotten is begun anew: going on would mix two moments.
     func list(
         _ kind: WatchedKind,
-        _ persistence: RetryPolicy,
+        _ retryPolicy: RetryPolicy,
         keepsObjects: Bool = false
     ) async throws -> KindListResult {
         for attempt in 1...3 {
-            if let listing = try await listOnce(kind, persistence, keepsObjects) { return listing }
+            if let listing = try await listOnce(kind, retryPolicy, keepsObjects) { return listing }
             DebugLog.retry("list", attempt: attempt, reason: "the continue token expired", ["kind": kind.plural])
         }
         let server = transport.server
@@ -75,18 +75,18 @@ extension KubernetesClient {
     /// Nil where a later page was too old.
     private func listOnce(
         _ kind: WatchedKind,
-        _ persistence: RetryPolicy,
+        _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
     ) async throws -> KindListResult? {
         var listed = KindListResult(collector: ObjectCollector(keepsObjects: keepsObjects))
         var token: String? = ""
         while let next = token {
-            switch try await page(of: kind, continuing: next, persistence, keepsObjects) {
+            switch try await page(of: kind, continuing: next, retryPolicy, keepsObjects) {
             case .expired: return nil
-            case .leftOut(let note):
-                var nothing = KindListResult()
-                if try await matters(note, about: kind) { nothing.collector.notes.insert(note) }
-                return nothing
+            case .unavailable(let note):
+                var empty = KindListResult()
+                if try await isWorthReporting(note, about: kind) { empty.collector.notes.insert(note) }
+                return empty
             case .page(let collector, let version, let next):
                 listed.collector.merge(collector)
                 listed.version = version
@@ -98,38 +98,38 @@ extension KubernetesClient {
     }
 
     /// A server refuses a user without the right before it looks whether it has the API at all.
-    private func matters(_ note: SnapshotWarning, about kind: WatchedKind) async throws -> Bool {
-        guard case .notPermitted = note else { return !kind.isHint }
+    private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedKind) async throws -> Bool {
+        guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true
     }
 
     private enum PageResult {
         case page(ObjectCollector, version: String, next: String?)
         case expired
-        case leftOut(SnapshotWarning)
+        case unavailable(SnapshotWarning)
     }
 
     private func page(
         of kind: WatchedKind,
         continuing token: String,
-        _ persistence: RetryPolicy,
+        _ retryPolicy: RetryPolicy,
         _ keepsObjects: Bool
     ) async throws -> PageResult {
         let escaped = token.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
         let more = token.isEmpty ? "" : "&continue=\(escaped)"
         var request = APITransport.Request(path: "\(kind.path)?limit=500\(more)", purpose: "list \(kind.plural)")
-        request.takesGzip = true
-        return try await persistence.run {
+        request.acceptsGzip = true
+        return try await retryPolicy.run {
             // If it fails for whatever reason, compression is the first thing to do without.
-            defer { request.takesGzip = false }
+            defer { request.acceptsGzip = false }
             let answer = try await self.transport.exchange(request)
             switch answer.status {
             case 410: return .expired
-            case 403 where kind.isOptional: return .leftOut(.notPermitted(kind: kind.plural))
-            case 404 where kind.isOptional: return .leftOut(.notServed(kind: kind.plural))
+            case 403 where kind.isOptional: return .unavailable(.notPermitted(kind: kind.plural))
+            case 404 where kind.isOptional: return .unavailable(.notServed(kind: kind.plural))
             default: break
             }
-            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
             return try answer.read(for: request, at: self.transport.server) {
                 try Self.page(of: kind.type, &$0, ObjectCollector(keepsObjects: keepsObjects))
             }
@@ -158,6 +158,6 @@ extension KubernetesClient {
 
 extension KubernetesClient: SnapshotSource {
     package func portableSnapshot() async throws -> any PortableSnapshot {
-        KubernetesSnapshot(try await gatherEverything(keepsObjects: true).0)
+        KubernetesSnapshot(try await collectAllKinds(keepsObjects: true).0)
     }
 }

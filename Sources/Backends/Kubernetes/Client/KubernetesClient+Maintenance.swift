@@ -10,18 +10,18 @@ extension KubernetesClient: MaintenanceRecordStore {
     package var maintenanceRecords: (any MaintenanceRecordStore)? { self }
 
     package func maintenanceRecord(named name: String) async throws -> String? {
-        try await persistence.run { try await self.storedMap(Self.recordsName)?.data[name] }
+        try await retryPolicy.run { try await self.storedConfigMap(Self.recordsName)?.data[name] }
     }
 
     package func storeMaintenanceRecord(_ text: String, named name: String) async throws {
         for attempt in 1...Self.maxConflicts {
-            let isStored = try await persistence.run {
-                var map = try await self.storedMap(Self.recordsName) ?? StoredConfigMap(name: Self.recordsName)
+            let isStored = try await retryPolicy.run {
+                var map = try await self.storedConfigMap(Self.recordsName) ?? StoredConfigMap(name: Self.recordsName)
                 map.data[name] = text
-                let answer = try await self.transport.exchange(map.request)
+                let answer = try await self.transport.exchange(map.writeRequest)
                 let status = APIStatus(answer)
                 if answer.isSuccess || status.code == 409 { return answer.isSuccess }
-                throw status.setback(map.request, at: self.transport.server)
+                throw status.failure(map.writeRequest, at: self.transport.server)
             }
             if isStored { return }
             DebugLog.retry("store-maintenance-record", attempt: attempt, reason: "write conflict")

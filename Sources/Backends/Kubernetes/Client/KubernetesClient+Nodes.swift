@@ -5,28 +5,28 @@ import HTTP
 /// Cordons that know their owner, evictions and deletions.
 extension KubernetesClient: ClusterMaintenanceAPI {
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
-        try await longPersistence.run {
-            guard let seen = try await self.node(node) else { return .gone }
-            if seen.unschedulable {
-                return seen.cordonOwner == owner ? .alreadyOurs : .foreign(owner: seen.cordonOwner)
+        try await writeRetryPolicy.run {
+            guard let current = try await self.node(node) else { return .gone }
+            if current.unschedulable {
+                return current.cordonOwner == owner ? .alreadyOurs : .foreign(owner: current.cordonOwner)
             }
-            try await self.patch(seen, annotation: quoted(owner), unschedulable: "true")
+            try await self.patch(current, annotation: quoted(owner), unschedulable: "true")
             return .cordoned
         }
     }
 
     /// - Parameter owner: nil for a cordon that names nobody.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
-        try await longPersistence.run {
-            guard let seen = try await self.node(node) else { return .nothingToDo }
-            if seen.unschedulable, seen.cordonOwner != owner { return .foreign(owner: seen.cordonOwner) }
-            if seen.unschedulable {
-                try await self.patch(seen, annotation: "null", unschedulable: "null")
+        try await writeRetryPolicy.run {
+            guard let current = try await self.node(node) else { return .nothingToDo }
+            if current.unschedulable, current.cordonOwner != owner { return .foreign(owner: current.cordonOwner) }
+            if current.unschedulable {
+                try await self.patch(current, annotation: "null", unschedulable: "null")
                 return .uncordoned
             }
             // Somebody uncordoned it meanwhile; a name left behind would claim their next cordon for us.
-            if let owner, seen.cordonOwner == owner {
-                try await self.patch(seen, annotation: "null", unschedulable: nil)
+            if let owner, current.cordonOwner == owner {
+                try await self.patch(current, annotation: "null", unschedulable: nil)
             }
             return .nothingToDo
         }
@@ -65,19 +65,19 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         toRemove pod: PodID,
         _ uid: String
     ) async throws -> EvictionOutcome {
-        try await longPersistence.run {
+        try await writeRetryPolicy.run {
             try await self.requireLease()
             let answer = try await self.transport.exchange(request)
             if answer.isSuccess { return .admitted }
             let status = APIStatus(answer)
-            switch status.evictionRefusal {
+            switch status.evictionErrorKind {
             case .outcome(.impossible) where try await self.hasAtMostOneBudget(pod):
-                throw status.setback(request, at: self.transport.server)
+                throw status.failure(request, at: self.transport.server)
             case .outcome(let outcome): return outcome
-            case .other: throw status.setback(request, at: self.transport.server)
+            case .other: throw status.failure(request, at: self.transport.server)
             case .podChanged:
                 if try await self.uid(of: pod) != uid { return .gone }
-                throw WriteConflictError(error: status.setback(request, at: self.transport.server).error)
+                throw WriteConflictError(error: status.failure(request, at: self.transport.server).error)
             }
         }
     }
@@ -85,20 +85,22 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     /// An internal error without a reason may also be the server's own trouble: only the budgets tell. Where they cannot
     /// be read, false.
     private func hasAtMostOneBudget(_ pod: PodID) async throws -> Bool {
-        let place = "/namespaces/\(pod.namespace)"
-        let podRequest = APITransport.Request(path: "/api/v1\(place)/pods/\(pod.name)", purpose: "get pods")
+        let namespacePath = "/namespaces/\(pod.namespace)"
+        let podRequest = APITransport.Request(path: "/api/v1\(namespacePath)/pods/\(pod.name)", purpose: "get pods")
         let request = APITransport.Request(
-            path: "/apis/\(policyVersion)\(place)/poddisruptionbudgets",
+            path: "/apis/\(policyVersion)\(namespacePath)/poddisruptionbudgets",
             purpose: "list poddisruptionbudgets"
         )
         let isBeta = policyVersion == "policy/v1beta1"
-        guard let seen = try await existing(podRequest, { try Pod(json: &$0, ParseCache()) }) else { return false }
-        let count = try await existing(request) { cursor in
+        guard let current = try await getIfExists(podRequest, { try Pod(json: &$0, ParseCache()) }) else {
+            return false
+        }
+        let count = try await getIfExists(request) { cursor in
             var count = 0
             try cursor.object(at: "items") { cursor in
                 try cursor.array { cursor in
                     let budget = try DisruptionBudget(json: &cursor, isBeta: isBeta, ParseCache())
-                    if budget.selects(seen) { count += 1 }
+                    if budget.selects(current) { count += 1 }
                 }
             }
             return count
@@ -109,7 +111,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     private func uid(of pod: PodID) async throws -> String? {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
-        return try await existing(APITransport.Request(path: path, purpose: purpose)) { cursor in
+        return try await getIfExists(APITransport.Request(path: path, purpose: purpose)) { cursor in
             var head = ObjectMetadata()
             try cursor.object(at: "metadata") { try head.read(&$0) }
             return head.uid
@@ -119,7 +121,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     /// What tells this cluster from all others: the UID of its namespace `kube-system`, which lives as long as it does.
     package func identity() async throws -> String? {
         let request = APITransport.Request(path: "/api/v1/namespaces/kube-system", purpose: "get namespaces")
-        return try await existing(request) { cursor in
+        return try await getIfExists(request) { cursor in
             var head = ObjectMetadata()
             try cursor.object(at: "metadata") { try head.read(&$0) }
             return head.uid
@@ -128,17 +130,17 @@ extension KubernetesClient: ClusterMaintenanceAPI {
 
     /// The node as it is; nil where the cluster has none of this name.
     package func readNode(_ name: String) async throws -> Node? {
-        try await longPersistence.run { try await self.node(name) }
+        try await writeRetryPolicy.run { try await self.node(name) }
     }
 
     private func node(_ name: String) async throws -> Node? {
-        try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
+        try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
             try Node(json: &$0)
         }
     }
 
     /// Nil where the server says that there is no such object.
-    func existing<Value>(
+    func getIfExists<Value>(
         _ request: APITransport.Request,
         _ body: (inout JSONCursor) throws -> Value
     ) async throws -> Value? {
@@ -146,13 +148,13 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         if answer.isSuccess { return try answer.read(for: request, at: transport.server, body) }
         let status = APIStatus(answer)
         if status.code == 404, status.isStatus { return nil }
-        throw status.setback(request, at: transport.server)
+        throw status.failure(request, at: transport.server)
     }
 
     /// Writes only if the node is as it was seen, and never its taints: a controller keeps the cordon's own taint.
     private func patch(_ node: Node, annotation: String, unschedulable: String?) async throws {
         let spec = unschedulable.map { ",\"spec\":{\"unschedulable\":\($0)}" } ?? ""
-        let endOfWork = annotation == "null" && node.isKeptFromScaleDown ? ",\(Self.scaleDownAllowed)" : ""
+        let endOfWork = annotation == "null" && node.isKeptFromScaleDown ? ",\(Self.allowScaleDownPatch)" : ""
         let request = APITransport.Request(
             method: .PATCH,
             // The server keeps in mind that one writer has set both fields; see `CordonWriters`.
@@ -170,13 +172,13 @@ extension KubernetesClient: ClusterMaintenanceAPI {
 
     /// - Parameter absenceIsFine: what is to be deleted may be gone already.
     /// - Throws: `Conflict` where somebody wrote in between, else `Setback`.
-    func write(_ request: APITransport.Request, absenceIsFine: Bool = false) async throws {
+    func write(_ request: APITransport.Request, ignoringNotFound: Bool = false) async throws {
         let answer = try await transport.exchange(request)
         if answer.isSuccess { return }
         let status = APIStatus(answer)
-        if status.code == 404, absenceIsFine { return }
-        let setback = status.setback(request, at: transport.server)
-        if status.code == 409 { throw WriteConflictError(error: setback.error) }
-        throw setback
+        if status.code == 404, ignoringNotFound { return }
+        let failure = status.failure(request, at: transport.server)
+        if status.code == 409 { throw WriteConflictError(error: failure.error) }
+        throw failure
     }
 }

@@ -5,7 +5,7 @@ import HTTP
 extension KubernetesClient: ProbePodAPI {
     package func createProbePod(on node: String) async throws -> ProbePodCreationResult {
         do {
-            return try await persistence.run {
+            return try await retryPolicy.run {
                 let image = ProbePod.image(among: try await self.imageNames(on: node))
                 let manifest = ProbePod.manifest(on: node, image: image)
                 for namespace in [ProbePod.namespaces.own, ProbePod.namespaces.fallback] {
@@ -22,7 +22,7 @@ extension KubernetesClient: ProbePodAPI {
 
     package func status(ofProbePod pod: PodID, explain: Bool) async throws -> ProbePodStatus {
         let request = APITransport.Request(path: Self.path(of: pod), purpose: "get pods in namespace \(pod.namespace)")
-        let state = try await persistence.run { try await self.existing(request) { try ProbePodState(json: &$0) } }
+        let state = try await retryPolicy.run { try await self.getIfExists(request) { try ProbePodState(json: &$0) } }
         guard let state else { return .removed(reason: "the probe pod \(pod) was deleted") }
         guard explain, case .waiting(let reason) = state.status else { return state.status }
         do {
@@ -33,7 +33,7 @@ extension KubernetesClient: ProbePodAPI {
     }
 
     package func deleteProbePod(_ pod: PodID) async throws {
-        try await persistence.run { try await self.deleteOnce(pod) }
+        try await retryPolicy.run { try await self.deleteOnce(pod) }
     }
 
     /// - Returns: nil if the namespace does not exist.
@@ -48,17 +48,17 @@ extension KubernetesClient: ProbePodAPI {
         let answer = try await transport.exchange(request)
         if answer.isSuccess { return .created(pod) }
         let status = APIStatus(answer)
-        let setback = status.setback(request, at: transport.server)
+        let failure = status.failure(request, at: transport.server)
         switch status.code {
         case 404: return nil
         case 409:
             // The existing pod may have started before the maintenance ended, so it proves nothing.
             try await deleteOnce(pod)
-            throw WriteConflictError(error: setback.error)
+            throw WriteConflictError(error: failure.error)
         case 403 where status.isForbidden:
             return .refused(reason: "no right to create it: apply the present docs/rbac.yaml")
         default:
-            if setback.mayPass, !status.isWebhookFailure { throw setback }
+            if failure.isRetryable, !status.isWebhookFailure { throw failure }
             return .refused(reason: status.message)
         }
     }
@@ -71,12 +71,12 @@ extension KubernetesClient: ProbePodAPI {
             json: #"{"apiVersion":"v1","kind":"DeleteOptions","gracePeriodSeconds":0}"#
         )
         try await requireLease()
-        try await write(request, absenceIsFine: true)
+        try await write(request, ignoringNotFound: true)
     }
 
     private func imageNames(on node: String) async throws -> [String] {
         let request = APITransport.Request(path: "/api/v1/nodes/\(node)", purpose: "get nodes")
-        let names = try await existing(request) { cursor in
+        let names = try await getIfExists(request) { cursor in
             var names: [String] = []
             try cursor.object(at: "status") { cursor in
                 try cursor.object(at: "images") { cursor in

@@ -10,18 +10,19 @@ extension KubernetesClient: RunStateStore {
     /// As it is: the form before that.
     private static let plainKey = "campaign"
 
-    package var place: String { "configmap kube-system/\(Self.name)" }
+    package var location: String { "configmap kube-system/\(Self.name)" }
 
-    package func storedCampaign() async throws -> StoredRunState? {
-        try await persistence.run { try await self.readCampaign() }
+    package func loadRunState() async throws -> StoredRunState? {
+        try await retryPolicy.run { try await self.readRunState() }
     }
 
-    package func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
-        guard let packed = tryOrLog({ try Gzip.pack(Array(text.utf8)) }) else {
+    package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
+        guard let packed = tryOrLog({ try Gzip.compress(Array(text.utf8)) }) else {
             throw ClusterAPIError.refused("zlib packs nothing")
         }
-        let request = StoredConfigMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)]).request
-        return try await persistence.run {
+        let request = StoredConfigMap(name: Self.name, version: version, binaryData: [Self.key: Data(packed)])
+            .writeRequest
+        return try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
             if answer.isSuccess {
                 return try answer.read(for: request, at: self.transport.server) { try StoredConfigMap(json: &$0) }
@@ -29,18 +30,18 @@ extension KubernetesClient: RunStateStore {
             }
             let status = APIStatus(answer)
             guard status.code == 409 || status.code == 404 else {
-                throw status.setback(request, at: self.transport.server)
+                throw status.failure(request, at: self.transport.server)
             }
             // The answer to an earlier try may have been lost on its way.
-            guard let present = try await self.readCampaign(), present.text == text else { return nil }
+            guard let present = try await self.readRunState(), present.text == text else { return nil }
             return present.version
         }
     }
 
-    private func readCampaign() async throws -> StoredRunState? {
-        try await storedMap(Self.name).map { map in
+    private func readRunState() async throws -> StoredRunState? {
+        try await storedConfigMap(Self.name).map { map in
             // What cannot be unpacked is left empty, which nobody takes for a campaign.
-            let packed = map.binaryData[Self.key].map { data in tryOrLog { try Gzip.unpack(Array(data)) } ?? [] }
+            let packed = map.binaryData[Self.key].map { data in tryOrLog { try Gzip.decompress(Array(data)) } ?? [] }
             let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? map.data[Self.plainKey] ?? ""
             return StoredRunState(text: text, version: map.version ?? "")
         }

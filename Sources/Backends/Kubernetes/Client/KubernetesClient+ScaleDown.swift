@@ -6,22 +6,26 @@ import HTTP
 extension KubernetesClient {
     /// As Cluster Autoscaler ("How can I prevent Cluster Autoscaler from scaling down a particular node?") and Karpenter
     /// ("Disruption", node-level controls) have them.
-    private static let signs = ["cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt"]
+    private static let noScaleDownAnnotations = [
+        "cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt",
+    ]
 
     /// The annotations of a patch that takes the signs away.
-    static var scaleDownAllowed: String { annotations("null") }
+    static var allowScaleDownPatch: String { annotations("null") }
 
     private static func annotations(_ value: String) -> String {
-        (signs + [Node.scaleDownAnnotation]).map { "\(quoted($0)):\(value)" }.joined(separator: ",")
+        (noScaleDownAnnotations + [Node.scaleDownAnnotation]).map { "\(quoted($0)):\(value)" }.joined(separator: ",")
     }
 
-    package func keepFromScaleDown(node: String) async throws {
+    package func disableScaleDown(node: String) async throws {
         let path = "/api/v1/nodes/\(node)"
-        try await longPersistence.run {
+        try await writeRetryPolicy.run {
             let request = APITransport.Request(path: path, purpose: "get nodes")
-            let head = try await self.existing(request) { cursor in
+            let head = try await self.getIfExists(request) { cursor in
                 var head = ObjectMetadata()
-                try cursor.object(at: "metadata") { try head.read(&$0, annotations: .those(Self.signs)) }
+                try cursor.object(at: "metadata") {
+                    try head.read(&$0, annotations: .only(Self.noScaleDownAnnotations))
+                }
                 return head
             }
             // What somebody else has asked of the autoscalers stays, and is theirs to end.

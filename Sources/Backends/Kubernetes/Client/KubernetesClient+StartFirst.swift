@@ -7,7 +7,7 @@ import Synchronization
 /// elsewhere before the old one ends.
 extension KubernetesClient {
     /// Says for which pod the template was changed, so that nobody restarts it twice.
-    private static let mark = "evenkeel.io/moved-pod"
+    private static let movedPodAnnotation = "evenkeel.io/moved-pod"
 
     /// What matters of a Deployment here.
     private struct DeploymentRolloutState {
@@ -22,11 +22,11 @@ extension KubernetesClient {
 
     /// - Returns: nil where the pod is to be evicted as usual.
     func replaceFirst(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
-        let candidates = starters.withLock { $0 }.filter {
+        let candidates = startFirstDeployments.withLock { $0 }.filter {
             $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-")
         }
         if candidates.isEmpty { return nil }
-        return try await longPersistence.run {
+        return try await writeRetryPolicy.run {
             guard let owner = try await self.replicaSet(of: pod, uid),
                 let deployment = candidates.first(where: { "\($0.name)-\(owner.hash)" == owner.name }),
                 // Somebody, or an autoscaler, may have scaled it up meanwhile.
@@ -46,7 +46,7 @@ extension KubernetesClient {
     private func replicaSet(of pod: PodID, _ uid: String) async throws -> (name: String, hash: String)? {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"
-        let seen = try await existing(APITransport.Request(path: path, purpose: purpose)) {
+        let seen = try await getIfExists(APITransport.Request(path: path, purpose: purpose)) {
             try Pod(json: &$0, ParseCache())
         }
         guard let seen, seen.uid == uid, let owner = seen.owner, owner.kind == "ReplicaSet" else { return nil }
@@ -60,7 +60,7 @@ extension KubernetesClient {
             purpose: "patch deployments in namespace \(deployment.namespace)",
             json: """
                 {"metadata":{"resourceVersion":\(quoted(version))},\
-                "spec":{"template":{"metadata":{"annotations":{"\(Self.mark)":\(quoted(uid))}}}}}
+                "spec":{"template":{"metadata":{"annotations":{"\(Self.movedPodAnnotation)":\(quoted(uid))}}}}}
                 """,
             contentType: "application/merge-patch+json"
         )
@@ -72,7 +72,8 @@ extension KubernetesClient {
 
     private func rollout(of deployment: WorkloadID) async throws -> DeploymentRolloutState? {
         let purpose = "get deployments in namespace \(deployment.namespace)"
-        return try await existing(APITransport.Request(path: Self.path(of: deployment), purpose: purpose)) { cursor in
+        return try await getIfExists(APITransport.Request(path: Self.path(of: deployment), purpose: purpose)) {
+            cursor in
             var rollout = DeploymentRolloutState()
             var head = ObjectMetadata()
             var counts: [String: Int] = [:]
@@ -86,8 +87,10 @@ extension KubernetesClient {
                         case "paused": rollout.isPaused = try cursor.boolean()
                         case "template":
                             var template = ObjectMetadata()
-                            try cursor.object(at: "metadata") { try template.read(&$0, annotations: .one(Self.mark)) }
-                            rollout.movedPod = template.annotations[Self.mark]
+                            try cursor.object(at: "metadata") {
+                                try template.read(&$0, annotations: .one(Self.movedPodAnnotation))
+                            }
+                            rollout.movedPod = template.annotations[Self.movedPodAnnotation]
                         default: try cursor.skip()
                         }
                     }

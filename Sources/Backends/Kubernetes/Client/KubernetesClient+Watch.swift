@@ -8,13 +8,13 @@ extension KubernetesClient {
         .following { try await self.follow($0) }
     }
 
-    private func follow(_ tell: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
+    private func follow(_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws {
         var listing = try await listEverything()
         transport.serverWait?.end()
         while true {
-            tell(.snapshot(listing.cluster))
-            let end = try await watchAll(listing, tell)
-            listing = try await listAgain(after: end) { tell(.interrupted(reason: $0)) }
+            emit(.snapshot(listing.cluster))
+            let end = try await watchAll(listing, emit)
+            listing = try await listAgain(after: end) { emit(.interrupted(reason: $0)) }
         }
     }
 
@@ -22,22 +22,22 @@ extension KubernetesClient {
     ///
     /// A server that has just been restarted may refuse everybody for some seconds; a refusal that lasts ends it.
     private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> ClusterListResult {
-        var isTold = false
+        var isReported = false
         func tell(_ reason: String) {
-            if !isTold { interrupted(reason) }
-            isTold = true
+            if !isReported { interrupted(reason) }
+            isReported = true
         }
         if case .lost(let reason) = end { tell(reason) }
-        var refusals = 0
+        var denials = 0
         while true {
             do {
                 return try await listEverything()
             } catch ClusterAPIError.unreachable(let reason) {
-                refusals = 0
+                denials = 0
                 tell(reason)
             } catch let error as ClusterAPIError {
-                refusals += 1
-                if refusals > 5 { throw error }
+                denials += 1
+                if denials > 5 { throw error }
                 tell("\(error)")
             }
             DebugLog.retry("watch", delay: .seconds(2), reason: "the list request failed")
@@ -48,49 +48,49 @@ extension KubernetesClient {
     /// Why a watch ended for good.
     private enum WatchEndReason: Sendable {
         /// The picture is old enough to be listed anew, should a watch have missed something.
-        case due
+        case relistDue
         case lost(reason: String)
     }
 
     /// How long a picture is built on by watches alone.
-    private static let refresh: Duration = .seconds(1800)
+    private static let relistInterval: Duration = .seconds(1800)
 
     /// Watches every kind until one of the watches has ended for good.
     private func watchAll(
         _ listing: ClusterListResult,
-        _ tell: @escaping @Sendable (ClusterWatchEvent) -> Void
+        _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
-        let tracer = listing.tracer
-        let due = time.now + Self.refresh * (0.8 + persistence.jitter() / 5)
+        let eventMapper = listing.eventMapper
+        let due = time.now + Self.relistInterval * (0.8 + retryPolicy.jitter() / 5)
         return try await withThrowingTaskGroup(of: WatchEndReason.self) { group in
             for (kind, version) in listing.versions {
-                group.addTask { try await self.watch(kind, from: version, until: due, tracer, tell) }
+                group.addTask { try await self.watch(kind, from: version, until: due, eventMapper, emit) }
             }
             let quotas = listing.cluster.quotas
-            if !quotas.isEmpty { group.addTask { try await self.lookAtQuotas(since: quotas, until: due, tell) } }
+            if !quotas.isEmpty { group.addTask { try await self.pollQuotas(since: quotas, until: due, emit) } }
             defer { group.cancelAll() }
             return try await group.next() ?? .lost(reason: "nothing is watched")
         }
     }
 
     /// Looks every minute whether somebody has changed a quota, as for pods that a wave waits for.
-    private func lookAtQuotas(
+    private func pollQuotas(
         since start: [PodQuota],
         until due: Instant,
-        _ tell: @Sendable (ClusterWatchEvent) -> Void
+        _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
         var known = start
         while time.now < due {
             try await time.sleep(until: time.now + .seconds(60))
             // If the server does not answer, the watches tell that.
-            guard let listed = await tryOrLog({ try await list(.quotas, impatience) }), listed.version != nil else {
+            guard let listed = await tryOrLog({ try await list(.quotas, noRetryPolicy) }), listed.version != nil else {
                 continue
             }
             let quotas = listed.collector.sortedQuotas
-            if quotas != known { tell(.change(.quotas(quotas))) }
+            if quotas != known { emit(.change(.quotas(quotas))) }
             known = quotas
         }
-        return .due
+        return .relistDue
     }
 
     /// Watches one kind. A stream that ends is resumed where it was; where the server does not remember so far back, or
@@ -99,29 +99,31 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         from start: String,
         until due: Instant,
-        _ tracer: WatchEventMapper,
-        _ tell: @Sendable (ClusterWatchEvent) -> Void
+        _ eventMapper: WatchEventMapper,
+        _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> WatchEndReason {
         var version = start
         var failures = 0
         while time.now < due {
             let began = time.now
-            if let gap = try await follow(kind, &version, &failures, tracer, tell) {
+            if let gap = try await follow(kind, &version, &failures, eventMapper, emit) {
                 if failures > 2 { return .lost(reason: gap) }
                 do {
-                    let listed = try await list(kind, impatience)
+                    let listed = try await list(kind, noRetryPolicy)
                     guard let newest = listed.version else { return .lost(reason: gap) }
-                    tracer.inTurn { tell(.relisted(tracer.changes(relisting: kind.type, listed.collector))) }
+                    eventMapper.serialized {
+                        emit(.relisted(eventMapper.changes(relisting: kind.type, listed.collector)))
+                    }
                     version = newest
                 } catch let error as ClusterAPIError {
                     return .lost(reason: "\(error)")
                 }
             }
             // Streams end every minute or so; one that ends at once must not be asked for without a pause.
-            let pause = Duration.seconds(0.5 + persistence.jitter() / 2)
+            let pause = Duration.seconds(0.5 + retryPolicy.jitter() / 2)
             if time.now.since(began) < pause { try await time.sleep(until: began + pause) }
         }
-        return .due
+        return .relistDue
     }
 
     /// One stream, to its end.
@@ -131,17 +133,17 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         _ version: inout String,
         _ failures: inout Int,
-        _ tracer: WatchEventMapper,
-        _ tell: @Sendable (ClusterWatchEvent) -> Void
+        _ eventMapper: WatchEventMapper,
+        _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> String? {
         do {
-            let status = try await stream(kind, &version, opened: { failures = 0 }, tracer, tell)
+            let status = try await stream(kind, &version, opened: { failures = 0 }, eventMapper, emit)
             guard let status else { return nil }
             if status.code == 410 { return "\(transport.server): does not remember all changes of \(kind.plural)" }
-            throw status.setback(request(kind, version), at: transport.server)
-        } catch let setback as RequestFailure {
+            throw status.failure(request(kind, version), at: transport.server)
+        } catch let failure as RequestFailure {
             failures += 1
-            return setback.mayPass && failures < 2 ? nil : "\(setback.error)"
+            return failure.isRetryable && failures < 2 ? nil : "\(failure.error)"
         } catch let error as JSONError {
             failures += 1
             return "\(transport.server): the watch of \(kind.plural) sent \(error)"
@@ -149,10 +151,10 @@ extension KubernetesClient {
     }
 
     /// One try, and no more: whoever looks must know soon that it sees nothing.
-    private var impatience: RetryPolicy {
-        var persistence = persistence
-        persistence.limit = .zero
-        return persistence
+    private var noRetryPolicy: RetryPolicy {
+        var policy = retryPolicy
+        policy.limit = .zero
+        return policy
     }
 
     /// - Returns: what the server ended the watch with; nil where the stream just ended.
@@ -160,18 +162,18 @@ extension KubernetesClient {
         _ kind: WatchedKind,
         _ version: inout String,
         opened: () -> Void,
-        _ tracer: WatchEventMapper,
-        _ tell: @Sendable (ClusterWatchEvent) -> Void
+        _ eventMapper: WatchEventMapper,
+        _ emit: @Sendable (ClusterWatchEvent) -> Void
     ) async throws -> APIStatus? {
         var ended: APIStatus?
         var latest = version
         defer { version = latest }
-        let refusal = try await transport.stream(request(kind, version), opened: opened) { line in
-            try tracer.inTurn {
-                switch try WatchEvent(line, of: kind, tracer) {
+        let errorResponse = try await transport.stream(request(kind, version), opened: opened) { line in
+            try eventMapper.serialized {
+                switch try WatchEvent(line, of: kind, eventMapper) {
                 case .changes(let changes, let resourceVersion):
                     if !resourceVersion.isEmpty { latest = resourceVersion }
-                    for change in changes { tell(.change(change)) }
+                    for change in changes { emit(.change(change)) }
                     return true
                 case .ended(let status):
                     ended = status
@@ -179,12 +181,12 @@ extension KubernetesClient {
                 }
             }
         }
-        return refusal.map { APIStatus($0) } ?? ended
+        return errorResponse.map { APIStatus($0) } ?? ended
     }
 
     /// A watch of about a minute: a connection that died without a word is noticed soon after.
     private func request(_ kind: WatchedKind, _ version: String) -> APITransport.Request {
-        let seconds = Int64(50 + persistence.jitter() * 20)
+        let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"
         return APITransport.Request(
             path: "\(kind.path)?\(query)",

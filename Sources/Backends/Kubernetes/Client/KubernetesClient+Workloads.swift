@@ -12,7 +12,7 @@ extension KubernetesClient {
                 + "?fieldSelector=metadata.name%3D\(name)",
             purpose: "list \(resource.plural)"
         )
-        let found = try await existing(request) { cursor in
+        let found = try await getIfExists(request) { cursor in
             var found: Value?
             try cursor.object(at: "items") { try $0.array { found = try body(&$0) } }
             return found

@@ -6,7 +6,7 @@ import Synchronization
 /// A cluster's API, spoken to over HTTP.
 package final class KubernetesClient: Sendable {
     let transport: APITransport
-    let persistence: RetryPolicy
+    let retryPolicy: RetryPolicy
     /// `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
     let policyVersion: String
     /// The version of an Eviction. Kubernetes 1.21 has budgets in `policy/v1`, and evictions in `policy/v1beta1` only
@@ -18,11 +18,11 @@ package final class KubernetesClient: Sendable {
     let startsFirst: Bool
     package let lease: LeaseManager
     /// Deployments whose single pod is to leave only when another one is Ready, as they were listed last.
-    let starters = Mutex<Set<WorkloadID>>([])
+    let startFirstDeployments = Mutex<Set<WorkloadID>>([])
     /// Of workloads that events were written for.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
 
-    var time: any WallClock { persistence.time }
+    var time: any WallClock { retryPolicy.time }
 
     /// Reaches the server and learns what it serves.
     ///
@@ -57,7 +57,7 @@ package final class KubernetesClient: Sendable {
         startsFirst: Bool = false,
         serverWait: APIServerWait? = nil,
         jitter: @escaping @Sendable () -> Double = { Double.random(in: 0...1) },
-        passedOver: @escaping @Sendable (String) -> Void = { _ in }
+        onFailover: @escaping @Sendable (String) -> Void = { _ in }
     ) async throws -> KubernetesClient {
         let transport = APITransport(
             routes,
@@ -65,27 +65,27 @@ package final class KubernetesClient: Sendable {
             time: time,
             rate: rate,
             serverWait: serverWait,
-            passedOver: passedOver
+            onFailover: onFailover
         )
         do {
             // At the start a wrong address is likelier than a server that restarts, unless a run is to be continued.
-            let brief = RetryPolicy(
+            let briefRetries = RetryPolicy(
                 time: time,
                 jitter: jitter,
                 limit: .seconds(10),
                 waitsForServer: false,
                 transport: transport
             )
-            let requester = RetryingAPIReader(transport: transport, persistence: brief)
+            let requester = RetryingAPIReader(transport: transport, retryPolicy: briefRetries)
             let release = try await serverVersion(requester).release
             let policyVersion = try await policyVersion(requester)
             let takesStableEvictions = release.map { $0 >= Version(major: 1, minor: 22) } ?? true
             return KubernetesClient(
                 transport: transport,
-                persistence: RetryPolicy(time: time, jitter: jitter, transport: transport),
+                retryPolicy: RetryPolicy(time: time, jitter: jitter, transport: transport),
                 policyVersion: policyVersion,
                 evictionVersion: takesStableEvictions ? policyVersion : "policy/v1beta1",
-                context: try await transport.link().config.context,
+                context: try await transport.currentClient().config.context,
                 startsFirst: startsFirst
             )
         } catch {
@@ -96,32 +96,32 @@ package final class KubernetesClient: Sendable {
 
     private init(
         transport: APITransport,
-        persistence: RetryPolicy,
+        retryPolicy: RetryPolicy,
         policyVersion: String,
         evictionVersion: String,
         context: String,
         startsFirst: Bool
     ) {
         self.transport = transport
-        self.persistence = persistence
+        self.retryPolicy = retryPolicy
         self.policyVersion = policyVersion
         self.evictionVersion = evictionVersion
         self.context = context
         self.startsFirst = startsFirst
-        lease = LeaseManager(time: persistence.time, freshness: Self.leaseFreshness)
+        lease = LeaseManager(time: retryPolicy.time, freshness: Self.leaseFreshness)
     }
 
     /// Closes all connections; the client is of no use afterwards.
     package func shutdown() async throws { await transport.shutdown() }
 
     /// For writes: as long as a control plane of one machine may take to come back.
-    var longPersistence: RetryPolicy {
-        var persistence = persistence
+    var writeRetryPolicy: RetryPolicy {
+        var persistence = retryPolicy
         persistence.limit = .seconds(180)
         return persistence
     }
 
-    var requester: RetryingAPIReader { RetryingAPIReader(transport: transport, persistence: persistence) }
+    var requester: RetryingAPIReader { RetryingAPIReader(transport: transport, retryPolicy: retryPolicy) }
 
     /// What answers now: while a control plane is upgraded, it changes.
     static func serverVersion(_ requester: RetryingAPIReader) async throws -> APIServerVersion {

@@ -25,26 +25,26 @@ extension Taint {
 extension KubernetesClient {
     /// Nil for a node that is gone.
     func node(_ name: String, as taint: OwnedTaint) async throws -> NodeTaintState? {
-        try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
+        try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
             try NodeTaintState(json: &$0, taint)
         }
     }
 
     /// Writes the owner down, and adds the taint where it is not there yet.
     func taint(_ node: NodeTaintState, owner: String) async throws {
-        let addition = node.place == nil ? [node.addition] : []
-        try await change(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
+        let addition = node.taintIndex == nil ? [node.addition] : []
+        try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
     }
 
     func untaint(_ node: NodeTaintState) async throws {
         let removal = node.removal.map { [$0] } ?? []
-        try await change(node.name, at: node.resourceVersion, [node.annotationRemoval] + removal)
+        try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationRemoval] + removal)
     }
 
     /// Writes only if the node is as it was seen.
     ///
     /// - Parameter changes: operations of a JSON Patch.
-    func change(_ node: String, at resourceVersion: String, _ changes: [String]) async throws {
+    func applyJSONPatch(_ node: String, at resourceVersion: String, _ changes: [String]) async throws {
         let version =
             "{\"op\":\"replace\",\"path\":\"/metadata/resourceVersion\",\"value\":\(quoted(resourceVersion))}"
         try await requireLease()
@@ -68,9 +68,9 @@ struct NodeTaintState {
     /// Whom our annotation names.
     private(set) var owner: String?
     /// Where the taint stands in the list.
-    private(set) var place: Int?
+    private(set) var taintIndex: Int?
     private var hasAnnotations = false
-    private var taints = 0
+    private var taintCount = 0
 
     init(json cursor: inout JSONCursor, _ taint: OwnedTaint) throws {
         self.taint = taint
@@ -78,7 +78,7 @@ struct NodeTaintState {
             switch key {
             case "metadata": try readMetadata(&cursor)
             case "spec":
-                try cursor.object(at: "taints") { try $0.array { cursor in take(try cursor.map()) } }
+                try cursor.object(at: "taints") { try $0.array { cursor in recordTaint(try cursor.map()) } }
             default: try cursor.skip()
             }
         }
@@ -98,27 +98,27 @@ struct NodeTaintState {
         }
     }
 
-    private mutating func take(_ other: [String: String]) {
-        if other["key"] == taint.key, other["effect"] == taint.effect.rawValue { place = taints }
-        taints += 1
+    private mutating func recordTaint(_ other: [String: String]) {
+        if other["key"] == taint.key, other["effect"] == taint.effect.rawValue { taintIndex = taintCount }
+        taintCount += 1
     }
 
     fileprivate func annotationChange(_ owner: String) -> String {
         hasAnnotations
-            ? "{\"op\":\"add\",\"path\":\"/metadata/annotations/\(pointer(taint.annotation))\",\"value\":\(quoted(owner))}"
+            ? "{\"op\":\"add\",\"path\":\"/metadata/annotations/\(jsonPointerEscaped(taint.annotation))\",\"value\":\(quoted(owner))}"
             : "{\"op\":\"add\",\"path\":\"/metadata/annotations\","
                 + "\"value\":{\(quoted(taint.annotation)):\(quoted(owner))}}"
     }
 
     fileprivate var annotationRemoval: String {
-        "{\"op\":\"remove\",\"path\":\"/metadata/annotations/\(pointer(taint.annotation))\"}"
+        "{\"op\":\"remove\",\"path\":\"/metadata/annotations/\(jsonPointerEscaped(taint.annotation))\"}"
     }
 
     fileprivate var addition: String {
-        taints > 0
+        taintCount > 0
             ? "{\"op\":\"add\",\"path\":\"/spec/taints/-\",\"value\":\(taint.json)}"
             : "{\"op\":\"add\",\"path\":\"/spec/taints\",\"value\":[\(taint.json)]}"
     }
 
-    fileprivate var removal: String? { place.map { "{\"op\":\"remove\",\"path\":\"/spec/taints/\($0)\"}" } }
+    fileprivate var removal: String? { taintIndex.map { "{\"op\":\"remove\",\"path\":\"/spec/taints/\($0)\"}" } }
 }

@@ -4,20 +4,20 @@ import BackendAPI
 struct RequestFailure: Error {
     var error: ClusterAPIError
     /// The same request may do better a little later.
-    var mayPass = false
+    var isRetryable = false
     /// Nobody answers at the address at all.
-    var isAbsence = false
+    var isUnreachable = false
     /// There was no connection that the request could have been sent over.
     var isUnsent = false
     /// The connection broke, or no answer came in time.
-    var isSilence = false
+    var isUnanswered = false
     /// The server refuses what it is going to allow again.
-    var isRefusal = false
+    var isTemporaryDenial = false
     /// What the server asks to wait.
     var retryAfter: Duration?
 
     /// Another server of the cluster may do better.
-    var isServersFault: Bool { isUnsent || isSilence }
+    var shouldFailOver: Bool { isUnsent || isUnanswered }
 }
 
 extension RequestFailure {
@@ -29,9 +29,9 @@ extension RequestFailure {
         let lines = all.reduce(into: [String]()) { if !$0.contains("\($1.error)") { $0.append("\($1.error)") } }
         guard lines.count > 1 else { return }
         let line = lines.joined(separator: "; and ")
-        mayPass = all.contains { $0.mayPass }
-        isAbsence = all.allSatisfy { $0.isAbsence || !$0.mayPass }
-        error = mayPass ? .unreachable(line) : .refused(line)
+        isRetryable = all.contains { $0.isRetryable }
+        isUnreachable = all.allSatisfy { $0.isUnreachable || !$0.isRetryable }
+        error = isRetryable ? .unreachable(line) : .refused(line)
     }
 }
 

@@ -23,29 +23,29 @@ package struct RequestRateLimit: Hashable, Sendable {
 final class RequestRateLimiter: Sendable {
     private struct TokenBucket {
         /// Below zero as many as wait.
-        var left: Double
-        var counted: Instant
+        var tokens: Double
+        var updatedAt: Instant
     }
 
     private let rate: RequestRateLimit
     private let time: any WallClock
-    private let turns: Mutex<TokenBucket>
+    private let bucket: Mutex<TokenBucket>
 
     init(_ rate: RequestRateLimit, time: any WallClock) {
         self.rate = rate
         self.time = time
-        turns = Mutex(TokenBucket(left: Double(rate.burst), counted: time.now))
+        bucket = Mutex(TokenBucket(tokens: Double(rate.burst), updatedAt: time.now))
     }
 
-    func awaitTurn(isUrgent: Bool) async throws {
+    func waitForToken(isUrgent: Bool) async throws {
         let now = time.now
-        let missing = turns.withLock { turns in
+        let missing = bucket.withLock { bucket in
             // A clock that is set back brings nothing, and takes nothing away.
-            let passed = max(.zero, now.since(turns.counted))
+            let passed = max(.zero, now.since(bucket.updatedAt))
             let gained = Double(passed.components.seconds) + Double(passed.components.attoseconds) / 1e18
-            turns.left = min(Double(rate.burst), turns.left + gained * Double(rate.perSecond)) - 1
-            turns.counted = now
-            return -turns.left
+            bucket.tokens = min(Double(rate.burst), bucket.tokens + gained * Double(rate.perSecond)) - 1
+            bucket.updatedAt = now
+            return -bucket.tokens
         }
         if missing > 0, !isUrgent { try await time.sleep(until: now + .seconds(missing / Double(rate.perSecond))) }
     }

@@ -13,7 +13,7 @@ struct RetryPolicy: Sendable {
     /// While a command waits for the server to continue a run, time in which the server is down does not count.
     var transport: APITransport?
 
-    private static let conflictLimit = 8
+    private static let maxConflicts = 8
 
     /// - Throws: the `ControlError` of the last try.
     func run<Value>(_ body: () async throws -> Value) async throws -> Value {
@@ -27,19 +27,19 @@ struct RetryPolicy: Sendable {
                 return try await body()
             } catch let conflict as WriteConflictError {
                 conflicts += 1
-                guard conflicts < Self.conflictLimit else { throw conflict.error }
+                guard conflicts < Self.maxConflicts else { throw conflict.error }
                 DebugLog.retry("kubernetes", attempt: attempt, error: conflict)
-            } catch let setback as RequestFailure {
-                if setback.mayPass, limit > .zero, try await transport?.pausesForServer(after: setback) == true {
+            } catch let failure as RequestFailure {
+                if failure.isRetryable, limit > .zero, try await transport?.pausesForServer(after: failure) == true {
                     end = time.now + limit
                     continue
                 }
-                guard setback.mayPass, waitsForServer || !setback.isAbsence else { throw setback.error }
-                let wait = max(pause * (0.5 + jitter() / 2), setback.retryAfter ?? .zero)
+                guard failure.isRetryable, waitsForServer || !failure.isUnreachable else { throw failure.error }
+                let wait = max(pause * (0.5 + jitter() / 2), failure.retryAfter ?? .zero)
                 // Of a refusal the transport says itself when it is the last word.
-                let isWorthIt = time.now + wait < end || setback.isRefusal && limit > .zero
-                guard isWorthIt else { throw setback.error }
-                DebugLog.retry("kubernetes", attempt: attempt, delay: wait, error: setback.error)
+                let shouldRetry = time.now + wait < end || failure.isTemporaryDenial && limit > .zero
+                guard shouldRetry else { throw failure.error }
+                DebugLog.retry("kubernetes", attempt: attempt, delay: wait, error: failure.error)
                 try await time.sleep(until: time.now + wait)
                 pause = min(pause * 2, .seconds(8))
             }

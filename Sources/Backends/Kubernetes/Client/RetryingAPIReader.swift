@@ -3,7 +3,7 @@ import BackendAPI
 /// Asks, repeats what may be repeated, and reads the answer.
 struct RetryingAPIReader: Sendable {
     let transport: APITransport
-    let persistence: RetryPolicy
+    let retryPolicy: RetryPolicy
 
     /// - Parameter purpose: the verb and the resource, for messages.
     func get<Value>(
@@ -12,7 +12,7 @@ struct RetryingAPIReader: Sendable {
         reading: (inout JSONCursor) throws -> Value
     ) async throws -> Value {
         let request = APITransport.Request(path: path, purpose: purpose)
-        return try await persistence.run { try await transport.read(request, reading) }
+        return try await retryPolicy.run { try await transport.read(request, reading) }
     }
 }
 
@@ -22,7 +22,7 @@ extension APITransport {
     /// - Throws: `Setback`.
     func read<Value>(_ request: Request, _ body: (inout JSONCursor) throws -> Value) async throws -> Value {
         let answer = try await exchange(request)
-        guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: server) }
+        guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: server) }
         return try answer.read(for: request, at: server, body)
     }
 }
@@ -40,7 +40,7 @@ extension APITransport.Response {
             }
         } catch let error as JSONError {
             let line = "\(server): answered \u{201C}\(request.purpose)\u{201D} with \(error): is it a Kubernetes API?"
-            throw RequestFailure(error: .unexpected(line), mayPass: error.fault == .truncated)
+            throw RequestFailure(error: .unexpected(line), isRetryable: error.kind == .truncated)
         }
     }
 }

@@ -34,12 +34,12 @@ struct StoredConfigMap {
         }
     }
 
-    static func reading(_ name: String) -> APITransport.Request {
+    static func readRequest(_ name: String) -> APITransport.Request {
         APITransport.Request(path: "\(collection)/\(name)", purpose: "get configmaps in namespace kube-system")
     }
 
     /// Creates it, or replaces it if nobody else has written since.
-    var request: APITransport.Request {
+    var writeRequest: APITransport.Request {
         let condition = version.map { ",\"resourceVersion\":\(quoted($0))" } ?? ""
         func object(_ entries: Labels) -> String {
             let members = entries.sorted { $0.key < $1.key }.map { "\(quoted($0.key)):\(quoted($0.value))" }
@@ -59,7 +59,7 @@ struct StoredConfigMap {
 }
 
 extension KubernetesClient {
-    func storedMap(_ name: String) async throws -> StoredConfigMap? {
-        try await existing(StoredConfigMap.reading(name)) { try StoredConfigMap(json: &$0) }
+    func storedConfigMap(_ name: String) async throws -> StoredConfigMap? {
+        try await getIfExists(StoredConfigMap.readRequest(name)) { try StoredConfigMap(json: &$0) }
     }
 }

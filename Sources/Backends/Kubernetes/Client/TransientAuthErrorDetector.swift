@@ -11,48 +11,48 @@ final class TransientAuthErrorDetector: Sendable {
         /// The last word on each purpose; none where there was no answer yet. That on who asks stands under the empty one.
         var verdicts: [String: Bool] = [:]
         /// Since when there have been refusals without a last word.
-        var doubts: [String: Instant] = [:]
+        var deniedSince: [String: Instant] = [:]
         /// When the server was of no use last.
-        var lastAbsence: Instant?
+        var lastUnavailable: Instant?
     }
 
-    private let record = Mutex(State())
+    private let state = Mutex(State())
 
     /// How long a server that has started may take until it knows all roles.
-    private static let start: Duration = .seconds(120)
+    private static let startupTime: Duration = .seconds(120)
     /// How long a refusal is taken for one that passes.
-    private static let patience: Duration = .seconds(60)
+    private static let denialGracePeriod: Duration = .seconds(60)
 
-    func serverWasAway(at now: Instant) { record.withLock { $0.lastAbsence = now } }
+    func recordUnavailable(at now: Instant) { state.withLock { $0.lastUnavailable = now } }
 
-    func allowed(_ purpose: String) {
-        record.withLock { record in
+    func recordAllowed(_ purpose: String) {
+        state.withLock { record in
             for key in [purpose, ""] {
                 record.verdicts[key] = true
-                record.doubts[key] = nil
+                record.deniedSince[key] = nil
             }
         }
     }
 
-    func hasVerdict(on purpose: String?) -> Bool { record.withLock { $0.verdicts[purpose ?? ""] != nil } }
+    func hasVerdict(on purpose: String?) -> Bool { state.withLock { $0.verdicts[purpose ?? ""] != nil } }
 
     /// A server that is ready has refused this.
-    func refused(_ purpose: String?) { record.withLock { $0.verdicts[purpose ?? ""] = false } }
+    func recordDenied(_ purpose: String?) { state.withLock { $0.verdicts[purpose ?? ""] = false } }
 
     /// - Parameter purpose: nil where the server does not know who asks, and so refuses everything.
     /// - Returns: whether the same request may do better a little later.
-    func mayPass(_ purpose: String?, at now: Instant) -> Bool {
-        record.withLock { record in
-            let isRecent = record.lastAbsence.map { now < $0 + Self.start } ?? false
+    func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
+        state.withLock { record in
+            let isRecent = record.lastUnavailable.map { now < $0 + Self.startupTime } ?? false
             let key = purpose ?? ""
-            let began = record.doubts[key] ?? now
-            if record.verdicts[key] ?? isRecent, now < began + Self.patience {
-                record.doubts[key] = began
+            let began = record.deniedSince[key] ?? now
+            if record.verdicts[key] ?? isRecent, now < began + Self.denialGracePeriod {
+                record.deniedSince[key] = began
                 // Behind a load balancer, this refusal can be the only sign that a server has restarted.
-                if record.verdicts[key] == true { record.lastAbsence = now }
+                if record.verdicts[key] == true { record.lastUnavailable = now }
                 return true
             }
-            record.doubts[key] = nil
+            record.deniedSince[key] = nil
             record.verdicts[key] = false
             return false
         }
@@ -71,24 +71,24 @@ extension APITransport.Response {
     }
 
     /// The right that a refusal is about; nil if the server does not accept the user at all.
-    func right(for request: APITransport.Request) -> String? { status == 401 ? nil : request.purpose }
+    func permission(for request: APITransport.Request) -> String? { status == 401 ? nil : request.purpose }
 
     /// Takes the answer down.
     ///
     /// - Throws: `Setback` for a refusal that may pass.
-    func note(
+    func recordAccess(
         _ request: APITransport.Request,
         in record: TransientAuthErrorDetector,
         at server: String,
         _ now: Instant
     ) throws {
-        if [502, 503, 504].contains(status) { record.serverWasAway(at: now) }
+        if [502, 503, 504].contains(status) { record.recordUnavailable(at: now) }
         guard let isAllowed else { return }
-        if isAllowed { return record.allowed(request.purpose) }
-        guard record.mayPass(right(for: request), at: now) else { return }
+        if isAllowed { return record.recordAllowed(request.purpose) }
+        guard record.isDenialTemporary(permission(for: request), at: now) else { return }
         let line =
             "\(server): \(status) for \u{201C}\(request.purpose)\u{201D}: the API server may be starting, and refuses "
             + "requests until it has loaded its users and roles"
-        throw RequestFailure(error: .unreachable(line), mayPass: true, isRefusal: true)
+        throw RequestFailure(error: .unreachable(line), isRetryable: true, isTemporaryDenial: true)
     }
 }

@@ -7,7 +7,7 @@ enum WatchEvent {
     /// The server ends the watch: with code 410 where it has forgotten what came next.
     case ended(APIStatus)
 
-    init(_ line: [UInt8], of kind: WatchedKind, _ tracer: WatchEventMapper) throws {
+    init(_ line: [UInt8], of kind: WatchedKind, _ eventMapper: WatchEventMapper) throws {
         self = try line.withUnsafeBufferPointer { buffer in
             var cursor = JSONCursor(buffer)
             var type = ""
@@ -22,11 +22,16 @@ enum WatchEvent {
                 }
             }
             guard var object = found else { throw cursor.error("an event without an object") }
-            return try WatchEvent(type, &object, of: kind, tracer)
+            return try WatchEvent(type, &object, of: kind, eventMapper)
         }
     }
 
-    private init(_ type: String, _ object: inout JSONCursor, of kind: WatchedKind, _ tracer: WatchEventMapper) throws {
+    private init(
+        _ type: String,
+        _ object: inout JSONCursor,
+        of kind: WatchedKind,
+        _ eventMapper: WatchEventMapper
+    ) throws {
         if type == "ERROR" {
             self = .ended(try APIStatus(json: &object))
             return
@@ -34,7 +39,7 @@ enum WatchEvent {
         var head = ObjectMetadata()
         var ahead = object
         try ahead.object(at: "metadata") { try head.read(&$0, annotations: .none) }
-        let changes = type == "BOOKMARK" ? [] : try tracer.changes(of: kind.type, gone: type == "DELETED", &object)
+        let changes = type == "BOOKMARK" ? [] : try eventMapper.changes(of: kind.type, gone: type == "DELETED", &object)
         self = .changes(changes, resourceVersion: head.resourceVersion)
     }
 }

@@ -7,26 +7,26 @@ extension WatchEventMapper.KnownObjects {
         case "CSINode": return changes(of: listed.volumeLimits)
         case "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice", "DeviceClass", "DeviceTaintRule":
             devices.replace(type.kind, by: listed.devices)
-            return recount()
+            return recountDevices()
         case "ControllerRevision", "PodGroup":
             owners.merge(listed.owners)
             return []
         default: break
         }
         // What has gone comes first: another pod may have its name by now.
-        let losses = losses(of: type, unlike: listed)
-        return losses + listed.objects.flatMap { changes(by: $0, gone: false) }
+        let deleted = deletions(of: type, unlike: listed)
+        return deleted + listed.objects.flatMap { changes(by: $0, gone: false) }
             + changes(by: listed.serverPods)
     }
 
     private mutating func changes(of limits: [String: [String: Int]]) -> [ClusterChange] {
-        let gone = limitedNodes.subtracting(limits.keys)
-        limitedNodes = Set(limits.keys)
+        let gone = nodesWithVolumeLimits.subtracting(limits.keys)
+        nodesWithVolumeLimits = Set(limits.keys)
         return gone.sorted().map { .volumeLimits(node: $0, [:]) }
             + limits.sorted { $0.key < $1.key }.map { .volumeLimits(node: $0.key, $0.value) }
     }
 
-    private mutating func losses(of type: ObjectType, unlike listed: ObjectCollector) -> [ClusterChange] {
+    private mutating func deletions(of type: ObjectType, unlike listed: ObjectCollector) -> [ClusterChange] {
         switch type.kind {
         case "Pod":
             let present = Dictionary(listed.pods.map { ($0.id, $0.uid) }, uniquingKeysWith: { _, last in last })
@@ -35,7 +35,7 @@ extension WatchEventMapper.KnownObjects {
                 pods[id.namespace]?[id.name] = nil
                 devices.removeUser(id)
             }
-            return gone.sorted { $0.id < $1.id }.map { .podGone($0.id, uid: $0.uid) } + recount()
+            return gone.sorted { $0.id < $1.id }.map { .podGone($0.id, uid: $0.uid) } + recountDevices()
         case "Node":
             let gone = nodes.subtracting(listed.nodes.map(\.name))
             nodes.subtract(gone)
@@ -48,12 +48,12 @@ extension WatchEventMapper.KnownObjects {
             let gone = namespaces.subtracting(listed.namespaces.keys)
             namespaces.subtract(gone)
             return gone.sorted().map { .namespaceGone($0) }
-        default: return lostParts(of: type, unlike: listed).flatMap { changes(by: $0, gone: true) }
+        default: return deletedObjects(of: type, unlike: listed).flatMap { changes(by: $0, gone: true) }
         }
     }
 
     /// Objects that others lean on, which are known whole.
-    private func lostParts(of type: ObjectType, unlike listed: ObjectCollector) -> [ParsedKubernetesObject] {
+    private func deletedObjects(of type: ObjectType, unlike listed: ObjectCollector) -> [ParsedKubernetesObject] {
         switch type.kind {
         case "PersistentVolumeClaim":
             storage.claims.values.filter { listed.storage.claims[$0.id] == nil }.map { .claim($0) }
@@ -77,7 +77,7 @@ extension ObjectCollector {
         let volumes = storage.volumes.values.map { ParsedKubernetesObject.volume($0) }
         let classes = storage.classes.values.map { ParsedKubernetesObject.storageClass($0) }
         let machines = nodes.map { ParsedKubernetesObject.node($0, images: images[$0.name]) }
-        return machines + zip(pods, makes).map { .pod($0, $1) } + budgets.map { .budget($0) } + workloads + claims
+        return machines + zip(pods, podOrigins).map { .pod($0, $1) } + budgets.map { .budget($0) } + workloads + claims
             + volumes + classes + namespaces.map { .namespace($0.key, labels: $0.value, uid: "") }
     }
 }

@@ -15,8 +15,8 @@ final class WatchEventMapper: Sendable {
         var devices: DRAObjectIndex
         let images: PullPolicyNeverImages
         /// As they were told last.
-        var counted: DeviceInventory
-        var limitedNodes: Set<String>
+        var deviceCounts: DeviceInventory
+        var nodesWithVolumeLimits: Set<String>
         var leaders: [String: String]
         /// By namespace and name.
         var pods: [String: [String: ParsedPod]]
@@ -28,37 +28,39 @@ final class WatchEventMapper: Sendable {
     }
 
     private let known: Mutex<KnownObjects>
-    private let turn = Mutex(())
+    private let emitLock = Mutex(())
     private let fence: LeaseFence?
 
     /// - Parameter fence: is told who has the cluster's lease.
     init(_ collector: ObjectCollector, fence: LeaseFence? = nil) {
         self.fence = fence
-        let owners = collector.informedOwners
+        let owners = collector.ownersWithNodeFeatures
         known = Mutex(
             KnownObjects(
                 owners: owners,
-                partsOfRollouts: owners.partsOfRollouts,
+                partsOfRollouts: owners.replicaSetsByRollout,
                 storage: collector.storage,
                 devices: collector.devices,
                 images: collector.unpulledImages,
-                counted: DeviceCounter.devices(collector.devices),
-                limitedNodes: Set(collector.volumeLimits.keys),
+                deviceCounts: DeviceCounter.devices(collector.devices),
+                nodesWithVolumeLimits: Set(collector.volumeLimits.keys),
                 leaders: collector.leaders,
-                pods: zip(collector.pods, collector.makes).reduce(into: [:]) { pods, read in
+                pods: zip(collector.pods, collector.podOrigins).reduce(into: [:]) { pods, read in
                     pods[read.0.id.namespace, default: [:]][read.0.id.name] = read
                 },
                 nodes: Set(collector.nodes.map(\.name)),
                 budgets: Set(collector.budgets.map(\.id)),
                 namespaces: Set(collector.namespaces.keys),
-                servers: collector.serverPods.compactMapValues { $0.behaviour(nil) }
+                servers: collector.serverPods.compactMapValues { $0.effectiveVersion(nil) }
             )
         )
     }
 
     /// Lets one watch at a time work out changes and tell them. The watch of a controller tells of its pods too, and must not
     /// do so after the watch of pods has told something newer.
-    func inTurn<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value { try turn.withLock { _ in try body() } }
+    func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
+        try emitLock.withLock { _ in try body() }
+    }
 
     /// What a new list of one kind means: all that is there, and what has gone since it was looked at last.
     func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
@@ -71,7 +73,7 @@ final class WatchEventMapper: Sendable {
         let object = try ParsedKubernetesObject(type, &cursor, ParseCache())
         if case .pod(let pod, _) = object, pod.isProbePod { return [] }
         let servers = gone ? [:] : object.servers(from: start)
-        if case .lease(let lease) = object, lease.isOurs { fence?.saw(gone ? "" : lease.holder) }
+        if case .lease(let lease) = object, lease.isOurs { fence?.recordWatchedHolder(gone ? "" : lease.holder) }
         return known.withLock { $0.changes(by: object, gone: gone) + $0.changes(by: servers) }
     }
 }
@@ -92,18 +94,18 @@ extension WatchEventMapper.KnownObjects {
     mutating func changes(by object: ParsedKubernetesObject, gone: Bool) -> [ClusterChange] {
         switch object {
         case .node(var node, let listed):
-            nodes.hold(node.name, !gone)
+            nodes.setMembership(node.name, !gone)
             node.missingImages = images.missing(among: listed)
             return [gone ? .nodeGone(node.name) : .node(node)]
         case .pod(let pod, let make):
             pods[pod.id.namespace, default: [:]][pod.id.name] = gone ? nil : (pod, make)
-            let claimed = devices.putUser(pod, make.deviceClaims, gone: gone) ? recount() : []
-            return [gone ? .podGone(pod.id, uid: pod.uid) : .pod(traced((pod, make)))] + claimed
+            let claimed = devices.putUser(pod, make.deviceClaims, gone: gone) ? recountDevices() : []
+            return [gone ? .podGone(pod.id, uid: pod.uid) : .pod(withOwnerInfo((pod, make)))] + claimed
         case .budget(let budget):
-            budgets.hold(budget.id, !gone)
+            budgets.setMembership(budget.id, !gone)
             return [gone ? .budgetGone(budget.id) : .budget(budget)]
         case .namespace(let name, let labels, _):
-            namespaces.hold(name, !gone)
+            namespaces.setMembership(name, !gone)
             return [gone ? .namespaceGone(name) : .namespace(name, labels: labels)]
         case .controller(let controller): return changes(by: controller, gone: gone)
         case .revision(let revision):
@@ -113,11 +115,11 @@ extension WatchEventMapper.KnownObjects {
             owners.put(group, gone: gone)
             return []
         case .volumeLimits(let limits):
-            limitedNodes.hold(limits.node, !gone)
+            nodesWithVolumeLimits.setMembership(limits.node, !gone)
             return [.volumeLimits(node: limits.node, gone ? [:] : limits.counts)]
         case .device(let object):
             devices.put(object, gone: gone)
-            return recount()
+            return recountDevices()
         case .claim(let claim):
             storage.claims[claim.id] = gone ? nil : claim
             return [gone ? .volumeGone(claim.id) : .volume(storage.volume(claim))]
@@ -133,10 +135,10 @@ extension WatchEventMapper.KnownObjects {
         }
     }
 
-    private func traced(_ read: WatchEventMapper.ParsedPod) -> Pod {
+    private func withOwnerInfo(_ read: WatchEventMapper.ParsedPod) -> Pod {
         var pod = read.pod
-        owners.trace(&pod, read.make)
-        owners.foresee(&pod, made: read.make.containers)
+        owners.resolveWorkload(&pod, read.make)
+        owners.predictReplacement(&pod, made: read.make.containers)
         return pod
     }
 
@@ -145,24 +147,24 @@ extension WatchEventMapper.KnownObjects {
         let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
         let own = earlier == present ? [] : pods(under: id)
-        let before = own.map(traced)
+        let before = own.map(withOwnerInfo)
         owners.controllers[id] = present
-        var told: [ClusterChange] = []
-        if let earlier, earlier.above != controller.above {
-            told = earlier.above.map { changes(of: $0, by: earlier.workload, gone: true) } ?? [.workloadGone(id)]
+        var reported: [ClusterChange] = []
+        if let earlier, earlier.parent != controller.parent {
+            reported = earlier.parent.map { changes(of: $0, by: earlier.workload, gone: true) } ?? [.workloadGone(id)]
         }
         let alone: ClusterChange = gone ? .workloadGone(id) : .workload(workload)
-        told += controller.above.map { changes(of: $0, by: controller.workload, gone: gone) } ?? [alone]
-        return told + zip(own.map(traced), before).filter { $0 != $1 }.map { .pod($0.0) }
+        reported += controller.parent.map { changes(of: $0, by: controller.workload, gone: gone) } ?? [alone]
+        return reported + zip(own.map(withOwnerInfo), before).filter { $0 != $1 }.map { .pod($0.0) }
     }
 
     /// The pods that the controller makes itself or by another, in the order of their names.
     private func pods(under id: WorkloadID) -> [WatchEventMapper.ParsedPod] {
         pods[id.namespace, default: [:]].values.filter { read in
             guard let owner = read.pod.owner else { return false }
-            let maker = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
+            let ownerID = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
             // A ReplicaSet that has not been seen yet is taken for a Deployment's by its name.
-            return maker == id || owners.controllers[maker].map { $0.above == id } ?? owner.name.hasPrefix(id.name)
+            return ownerID == id || owners.controllers[ownerID].map { $0.parent == id } ?? owner.name.hasPrefix(id.name)
         }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
 
@@ -176,17 +178,17 @@ extension WatchEventMapper.KnownObjects {
     }
 
     /// Claims come and go with pods, and mostly say what is known of their pod already.
-    mutating func recount() -> [ClusterChange] {
+    mutating func recountDevices() -> [ClusterChange] {
         let counted = DeviceCounter.devices(devices)
-        defer { self.counted = counted }
-        return counted == self.counted ? [] : [.devices(counted)]
+        defer { self.deviceCounts = counted }
+        return counted == self.deviceCounts ? [] : [.devices(counted)]
     }
 
     /// An upgrade replaces API servers one by one.
     mutating func changes(by pods: [String: APIServerPod]) -> [ClusterChange] {
-        let told = pods.compactMapValues { $0.behaviour(nil) }.filter { servers[$0.key] != $0.value }
-        servers.merge(told) { $1 }
-        return told.sorted { $0.key < $1.key }.map { .serverBehaviour(node: $0.key, $0.value) }
+        let reported = pods.compactMapValues { $0.effectiveVersion(nil) }.filter { servers[$0.key] != $0.value }
+        servers.merge(reported) { $1 }
+        return reported.sorted { $0.key < $1.key }.map { .effectiveServerVersion(node: $0.key, $0.value) }
     }
 
     /// Elections are renewed every few seconds, and won by another node rarely.
@@ -204,7 +206,7 @@ extension WatchEventMapper.KnownObjects {
 }
 
 extension Set {
-    fileprivate mutating func hold(_ element: Element, _ isThere: Bool) {
-        if isThere { insert(element) } else { remove(element) }
+    fileprivate mutating func setMembership(_ element: Element, _ isMember: Bool) {
+        if isMember { insert(element) } else { remove(element) }
     }
 }

@@ -8,11 +8,11 @@ struct WatchedKind: Sendable, Hashable {
     var isOptional = false
     /// Serves a finding of the plan, or tells of single pods behind one Service or of room for new volumes: it is listed with
     /// all others and not watched.
-    var isHint = false
+    var isListOnly = false
     /// Only some clusters have this API.
     var mayBeAbsent = false
 
-    var isOfDevices: Bool { type.apiVersion.hasPrefix("resource.k8s.io/") }
+    var isDeviceKind: Bool { type.apiVersion.hasPrefix("resource.k8s.io/") }
 
     var path: String {
         let root = type.apiVersion == "v1" ? "/api/v1" : "/apis/\(type.apiVersion)"
@@ -34,10 +34,10 @@ struct WatchedKind: Sendable, Hashable {
             kind("PodDisruptionBudget", policyVersion, "poddisruptionbudgets"),
             kind("Node", "v1", "nodes"),
             kind("Pod", "v1", "pods"),
-        ] + optional + hints
+        ] + optional + listOnlyKinds
     }
 
-    private static var hints: [WatchedKind] {
+    private static var listOnlyKinds: [WatchedKind] {
         let kinds = [
             ("Service", "v1", "services"),
             ("ValidatingWebhookConfiguration", "admissionregistration.k8s.io/v1", "validatingwebhookconfigurations"),
@@ -49,7 +49,7 @@ struct WatchedKind: Sendable, Hashable {
         ]
         return kinds.map { kind, apiVersion, plural in
             let type = ObjectType(kind: kind, apiVersion: apiVersion)
-            return WatchedKind(type: type, plural: plural, isOptional: true, isHint: true)
+            return WatchedKind(type: type, plural: plural, isOptional: true, isListOnly: true)
         } + [verticalAutoscalers, quotas]
     }
 
@@ -57,7 +57,7 @@ struct WatchedKind: Sendable, Hashable {
         type: ObjectType(kind: "VerticalPodAutoscaler", apiVersion: "autoscaling.k8s.io/v1"),
         plural: "verticalpodautoscalers",
         isOptional: true,
-        isHint: true,
+        isListOnly: true,
         mayBeAbsent: true
     )
 
@@ -66,7 +66,7 @@ struct WatchedKind: Sendable, Hashable {
         type: ObjectType(kind: "ResourceQuota", apiVersion: "v1"),
         plural: "resourcequotas",
         isOptional: true,
-        isHint: true
+        isListOnly: true
     )
 
     static func deviceTaintRules(_ version: String) -> WatchedKind {
@@ -85,7 +85,7 @@ struct WatchedKind: Sendable, Hashable {
     }
 
     /// Kinds that tell from where volumes can be reached.
-    static var ofStorage: [WatchedKind] {
+    static var storageKinds: [WatchedKind] {
         optional.filter { ["PersistentVolume", "StorageClass", "CSINode"].contains($0.type.kind) }
     }
 

@@ -7,7 +7,7 @@ import Support
 struct DeletedNodeMetadata {
     static let name = "evenkeel-nodes"
     /// The oldest go first: a ConfigMap holds no more than a mebibyte.
-    private static let limit = 300
+    private static let maxEntries = 300
 
     private struct Entry: Codable {
         var deletedAt: Instant
@@ -20,13 +20,13 @@ struct DeletedNodeMetadata {
 
     func traits(of node: String) -> CustomNodeMetadata? { map.data[node].flatMap(Self.entry)?.traits }
 
-    mutating func keep(_ traits: CustomNodeMetadata, of node: String, at now: Instant) throws {
+    mutating func store(_ traits: CustomNodeMetadata, of node: String, at now: Instant) throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let entry = Entry(deletedAt: now, traits: traits)
         map.data[node] = String(decoding: try encoder.encode(entry), as: UTF8.self)
-        guard map.data.count > Self.limit else { return }
-        let oldest = map.data.min { Self.age($0) < Self.age($1) }
+        guard map.data.count > Self.maxEntries else { return }
+        let oldest = map.data.min { Self.deletionTime($0) < Self.deletionTime($1) }
         if let oldest { map.data[oldest.key] = nil }
     }
 
@@ -34,7 +34,7 @@ struct DeletedNodeMetadata {
         tryOrLog { try JSONDecoder().decode(Entry.self, from: Data(text.utf8)) }
     }
 
-    private static func age(_ element: Labels.Element) -> Instant {
+    private static func deletionTime(_ element: Labels.Element) -> Instant {
         entry(element.value)?.deletedAt ?? Instant(milliseconds: 0)
     }
 }

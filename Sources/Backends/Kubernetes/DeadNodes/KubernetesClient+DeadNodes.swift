@@ -11,29 +11,30 @@ extension KubernetesClient: PoweredOffNodeAPI {
         annotation: "evenkeel.io/out-of-service-by"
     )
     /// The first release whose controllers heed the taint without a feature gate.
-    private static let release = Version(major: 1, minor: 26)
+    private static let firstOutOfServiceRelease = Version(major: 1, minor: 26)
 
-    package func objection(toMarkingIn cluster: Cluster) -> String? {
-        guard let version = cluster.serverVersion, version < Self.release else { return nil }
-        return "this cluster is older than Kubernetes \(Self.release) and does not know the out-of-service taint"
+    package func markingUnsupportedReason(in cluster: Cluster) -> String? {
+        guard let version = cluster.serverVersion, version < Self.firstOutOfServiceRelease else { return nil }
+        return
+            "this cluster is older than Kubernetes \(Self.firstOutOfServiceRelease) and does not know the out-of-service taint"
     }
 
-    package func markOff(_ node: String, owner: String) async throws {
-        try await longPersistence.run {
-            guard let seen = try await self.node(node, as: Self.outOfService), seen.place == nil else { return }
+    package func markOutOfService(_ node: String, owner: String) async throws {
+        try await writeRetryPolicy.run {
+            guard let seen = try await self.node(node, as: Self.outOfService), seen.taintIndex == nil else { return }
             try await self.taint(seen, owner: owner)
         }
     }
 
-    package func unmarkOff(_ node: String, owner: String) async throws {
-        try await longPersistence.run {
+    package func unmarkOutOfService(_ node: String, owner: String) async throws {
+        try await writeRetryPolicy.run {
             guard let seen = try await self.node(node, as: Self.outOfService), seen.owner == owner else { return }
             try await self.untaint(seen)
         }
     }
 
     /// Where attached volumes may not be read, none are counted.
-    package func remains(on node: String) async throws -> (pods: [Pod], volumes: Int) {
+    package func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int) {
         (try await podsLeft(on: node), try await attachedVolumes(of: node) ?? 0)
     }
 
@@ -58,8 +59,8 @@ extension KubernetesClient: PoweredOffNodeAPI {
         let path = "/apis/storage.k8s.io/v1/volumeattachments"
         let request = APITransport.Request(path: path, purpose: "list volumeattachments")
         do {
-            return try await longPersistence.run {
-                try await self.existing(request) { cursor in
+            return try await writeRetryPolicy.run {
+                try await self.getIfExists(request) { cursor in
                     var count = 0
                     try cursor.object(at: "items") { cursor in
                         try cursor.array { cursor in

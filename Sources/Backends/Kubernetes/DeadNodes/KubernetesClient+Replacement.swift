@@ -7,26 +7,26 @@ import Support
 extension KubernetesClient: NodeReplacementAPI {
     private static let notReadyKey = "node.kubernetes.io/not-ready"
 
-    package func inherit(from node: String, by heir: String) async throws -> [String] {
-        let traits = try await traits(of: node, for: heir)
-        return try await longPersistence.run {
-            let seen = try await self.present(heir)
+    package func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String] {
+        let traits = try await traits(of: node, for: replacementNode)
+        return try await writeRetryPolicy.run {
+            let seen = try await self.requireNode(replacementNode)
             let missing = traits.missing(on: seen.node, annotations: seen.annotations)
             if missing.isEmpty { return [] }
             // Whoever takes the taint of a new node away writes the whole list as it was before.
             if seen.node.ready, seen.node.taints.contains(where: { $0.key == Self.notReadyKey }) {
-                let line = "\(heir): has just become Ready, and its controller has not taken that in yet"
-                throw RequestFailure(error: .unreachable(line), mayPass: true)
+                let line = "\(replacementNode): has just become Ready, and its controller has not taken that in yet"
+                throw RequestFailure(error: .unreachable(line), isRetryable: true)
             }
-            try await self.change(heir, at: seen.node.resourceVersion, seen.changes(adding: missing))
+            try await self.applyJSONPatch(replacementNode, at: seen.node.resourceVersion, seen.changes(adding: missing))
             return missing.lines
         }
     }
 
     /// What `inherit` would bring, without doing it.
-    package func inheritance(from node: String, for heir: String) async throws -> CustomNodeMetadata {
-        let traits = try await traits(of: node, for: heir)
-        let seen = try await longPersistence.run { try await self.present(heir) }
+    package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+        let traits = try await traits(of: node, for: replacementNode)
+        let seen = try await writeRetryPolicy.run { try await self.requireNode(replacementNode) }
         return traits.missing(on: seen.node, annotations: seen.annotations)
     }
 
@@ -41,11 +41,11 @@ extension KubernetesClient: NodeReplacementAPI {
     }
 
     /// - Returns: false where another node has the name by now.
-    private func deleteNode(_ name: String, where isMeant: (Node) -> Bool) async throws -> Bool {
-        try await longPersistence.run {
-            guard let seen = try await self.annotated(name) else { return true }
-            guard isMeant(seen.node) else { return false }
-            try await self.keep(seen)
+    private func deleteNode(_ name: String, where matches: (Node) -> Bool) async throws -> Bool {
+        try await writeRetryPolicy.run {
+            guard let seen = try await self.annotatedNode(name) else { return true }
+            guard matches(seen.node) else { return false }
+            try await self.saveMetadata(seen)
             let preconditions =
                 "{\"uid\":\(quoted(seen.node.uid)),\"resourceVersion\":\(quoted(seen.node.resourceVersion))}"
             let request = APITransport.Request(
@@ -55,49 +55,49 @@ extension KubernetesClient: NodeReplacementAPI {
                 json: "{\"apiVersion\":\"v1\",\"kind\":\"DeleteOptions\",\"preconditions\":\(preconditions)}"
             )
             try await self.requireLease()
-            try await self.write(request, absenceIsFine: true)
+            try await self.write(request, ignoringNotFound: true)
             return true
         }
     }
 
-    private func keep(_ seen: NodeWithAllAnnotations) async throws {
-        try await longPersistence.run {
-            var kept = DeletedNodeMetadata(try await self.storedMap(DeletedNodeMetadata.name))
-            if kept.traits(of: seen.node.name) == seen.traits { return }
-            try kept.keep(seen.traits, of: seen.node.name, at: self.time.now)
+    private func saveMetadata(_ seen: NodeWithAllAnnotations) async throws {
+        try await writeRetryPolicy.run {
+            var saved = DeletedNodeMetadata(try await self.storedConfigMap(DeletedNodeMetadata.name))
+            if saved.traits(of: seen.node.name) == seen.traits { return }
+            try saved.store(seen.traits, of: seen.node.name, at: self.time.now)
             try await self.requireLease()
-            try await self.write(kept.map.request)
+            try await self.write(saved.map.writeRequest)
         }
     }
 
     /// What `heir` gets from the node, without the labels by which volumes find their node: the data would not follow them.
-    private func traits(of node: String, for heir: String) async throws -> CustomNodeMetadata {
+    private func traits(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         var collector = ObjectCollector()
-        for kind in WatchedKind.ofStorage {
-            collector.merge(try await list(kind, longPersistence).collector)
+        for kind in WatchedKind.storageKinds {
+            collector.merge(try await list(kind, writeRetryPolicy).collector)
         }
-        return try await givenTraits(of: node, for: heir).without(labels: collector.storage.nodeKeys)
+        return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)
     }
 
     /// A node that comes back under its own name has nothing yet; what it had was kept.
-    private func givenTraits(of node: String, for heir: String) async throws -> CustomNodeMetadata {
-        try await longPersistence.run {
-            if node != heir, let seen = try await self.annotated(node) { return seen.traits }
-            let kept = DeletedNodeMetadata(try await self.storedMap(DeletedNodeMetadata.name))
-            if let traits = kept.traits(of: node) { return traits }
+    private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
+        try await writeRetryPolicy.run {
+            if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }
+            let saved = DeletedNodeMetadata(try await self.storedConfigMap(DeletedNodeMetadata.name))
+            if let traits = saved.traits(of: node) { return traits }
             throw ClusterAPIError.unexpected(
                 "\(node): nothing is kept of it: only nodes that Evenkeel itself has deleted are remembered"
             )
         }
     }
 
-    private func present(_ name: String) async throws -> NodeWithAllAnnotations {
-        if let seen = try await annotated(name) { return seen }
+    private func requireNode(_ name: String) async throws -> NodeWithAllAnnotations {
+        if let seen = try await annotatedNode(name) { return seen }
         throw ClusterAPIError.unexpected("\(name): is not in the cluster: wait until the machine has joined")
     }
 
-    private func annotated(_ name: String) async throws -> NodeWithAllAnnotations? {
-        try await existing(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
+    private func annotatedNode(_ name: String) async throws -> NodeWithAllAnnotations? {
+        try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
             try NodeWithAllAnnotations(json: &$0)
         }
     }
@@ -132,7 +132,7 @@ private struct NodeWithAllAnnotations {
         let whole = present.isEmpty ? ["{\"op\":\"add\",\"path\":\"\(path)\",\"value\":{}}"] : []
         return whole
             + new.sorted { $0.key < $1.key }.map { key, value in
-                "{\"op\":\"add\",\"path\":\"\(path)/\(pointer(key))\",\"value\":\(quoted(value))}"
+                "{\"op\":\"add\",\"path\":\"\(path)/\(jsonPointerEscaped(key))\",\"value\":\(quoted(value))}"
             }
     }
 
@@ -141,8 +141,8 @@ private struct NodeWithAllAnnotations {
         let whole = node.taints.isEmpty ? ["{\"op\":\"add\",\"path\":\"/spec/taints\",\"value\":[]}"] : []
         return whole
             + taints.map { taint in
-                let place = node.taints.firstIndex { $0.key == taint.key && $0.effect == taint.effect }
-                let (operation, index) = place.map { ("replace", "\($0)") } ?? ("add", "-")
+                let existingIndex = node.taints.firstIndex { $0.key == taint.key && $0.effect == taint.effect }
+                let (operation, index) = existingIndex.map { ("replace", "\($0)") } ?? ("add", "-")
                 return "{\"op\":\"\(operation)\",\"path\":\"/spec/taints/\(index)\",\"value\":\(taint.json)}"
             }
     }

@@ -3,16 +3,16 @@ import ClusterModel
 extension Array where Element: Equatable {
     /// Of objects of one name, keeps the last; answers the names of those that differed.
     mutating func keepLatest<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
-        var places: [Name: Int] = [:]
+        var positions: [Name: Int] = [:]
         var different: [Name] = []
         var kept: [Element] = []
         for object in self {
             let name = object[keyPath: name]
-            if let place = places[name] {
-                if kept[place] != object { different.append(name) }
-                kept[place] = object
+            if let position = positions[name] {
+                if kept[position] != object { different.append(name) }
+                kept[position] = object
             } else {
-                places[name] = kept.count
+                positions[name] = kept.count
                 kept.append(object)
             }
         }
@@ -51,7 +51,7 @@ extension [Pod] {
 
     /// By pod: the place of its namespace among all, in their order.
     private var ranksOfNamespaces: [UInt32] {
-        let starts = indices.filter { $0 == 0 || !self[$0].isKnownTwin(of: self[$0 - 1]) }
+        let starts = indices.filter { $0 == 0 || !self[$0].sharesTemplate(with: self[$0 - 1]) }
         let names = Set(starts.map { self[$0].id.namespace }).sorted()
         let numbers = Dictionary(uniqueKeysWithValues: zip(names, UInt32(0)...))
         var ranks: [UInt32] = []
@@ -77,15 +77,15 @@ extension [Pod] {
         withUnsafeMutableBufferPointer { pods in
             for start in pods.indices where sources[start] != start {
                 let first = pods.moveElement(from: start)
-                var place = start
-                while Int(sources[place]) != start {
-                    let source = Int(sources[place])
-                    pods.initializeElement(at: place, to: pods.moveElement(from: source))
-                    sources[place] = UInt32(place)
-                    place = source
+                var position = start
+                while Int(sources[position]) != start {
+                    let source = Int(sources[position])
+                    pods.initializeElement(at: position, to: pods.moveElement(from: source))
+                    sources[position] = UInt32(position)
+                    position = source
                 }
-                pods.initializeElement(at: place, to: first)
-                sources[place] = UInt32(place)
+                pods.initializeElement(at: position, to: first)
+                sources[position] = UInt32(position)
             }
         }
     }
@@ -93,7 +93,7 @@ extension [Pod] {
     private mutating func dropEarlierOnes() -> [PodID] {
         var earlier: [Int] = []
         var different: [PodID] = []
-        for index in indices.dropFirst() where self[index - 1].isNamed(like: self[index]) {
+        for index in indices.dropFirst() where self[index - 1].hasSameID(as: self[index]) {
             earlier.append(index - 1)
             if self[index - 1] != self[index] { different.append(self[index].id) }
         }

@@ -15,8 +15,8 @@ extension EvictionRisk {
 
 extension PodTemplate {
     /// A pod that is made with its node's name passes by the scheduler, and so by every cordon.
-    var hindrance: EvictionRisk? {
-        guard namesNode else { return nil }
+    var evictionRisk: EvictionRisk? {
+        guard hasNodeName else { return nil }
         return .forbidden(
             why: "its template names the node (spec.nodeName), so it comes back there at once, cordoned or not",
             fix: "use a nodeSelector in place of nodeName, or scale it to 0 for the maintenance"

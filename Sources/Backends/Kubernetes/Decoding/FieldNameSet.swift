@@ -58,13 +58,13 @@ extension JSONCursor {
     /// Reads something with selectors in it; where one has an operator that nobody here knows, passes over the whole.
     ///
     /// - Returns: the operator, if there is such a one.
-    mutating func readOrPass(_ read: (inout JSONCursor) throws -> Void) throws -> String? {
+    mutating func readOrSkip(_ read: (inout JSONCursor) throws -> Void) throws -> String? {
         let start = self
         do {
             try read(&self)
             return nil
         } catch let error as JSONError {
-            guard case .unknownOperator(let word) = error.fault else { throw error }
+            guard case .unknownOperator(let word) = error.kind else { throw error }
             self = start
             try skip()
             return word

@@ -5,10 +5,10 @@ extension ObjectCollector {
     consuming func cluster() -> Cluster {
         var all = consume self
         all.findMissingImages()
-        let owners = all.informedOwners
-        all.tracePods(owners)
+        let owners = all.ownersWithNodeFeatures
+        all.resolvePodOwners(owners)
         all.keepLatest()
-        all.noteOddities()
+        all.noteInconsistencies()
         let names = Set(all.nodes.map(\.name))
         var cluster = Cluster(
             nodes: all.nodes,
@@ -25,26 +25,26 @@ extension ObjectCollector {
             serverVersion: all.server?.release
         )
         cluster.storageKeys = all.storage.nodeKeys
-        cluster.storageRoom = all.storage.room(on: all.nodes, with: all.pods)
+        cluster.storageCapacity = all.storage.capacity(on: all.nodes, with: all.pods)
         cluster.lastReport = all.lastReport
         cluster.emulatedVersion = all.emulatedVersion
-        cluster.serverBehaviours = all.serverPods.compactMapValues { $0.behaviour(all.server?.release) }
-            .merging(all.statedServers) { $1 }
-        cluster.memberVersions = all.memberVersions
+        cluster.effectiveServerVersions = all.serverPods.compactMapValues { $0.effectiveVersion(all.server?.release) }
+            .merging(all.snapshotServerVersions) { $1 }
+        cluster.memberVersions = all.etcdVersions
         cluster.apiHosts = all.apiHosts
-        cluster.storeHosts = all.serverPods.values.reduce(into: []) { $0.formUnion($1.storeHosts) }
-        if cluster.nodes.contains(where: \.isOfMicroK8s) { cluster.store = Cluster.dqlite }
-        cluster.evidence = all.evidence
-        cluster.namesReplacedAt = all.namesReplacedAt
+        cluster.datastoreHosts = all.serverPods.values.reduce(into: []) { $0.formUnion($1.etcdHosts) }
+        if cluster.nodes.contains(where: \.isMicroK8sControlPlane) { cluster.datastore = Cluster.dqlite }
+        cluster.upgradeCheckData = all.evidence
+        cluster.anonymizedAt = all.namesReplacedAt
         cluster.webhooks = all.servedWebhooks
         cluster.quotas = all.sortedQuotas
         cluster.autoscalers = all.autoscalers
         cluster.dependents = all.dependents.filter { host, _ in cluster.nodes.contains { $0.names.contains(host) } }
-        cluster.partners = PeerWorkloadGroupFinder.find(behind: all.services, in: cluster)
+        cluster.serviceGroups = PeerWorkloadGroupFinder.find(behind: all.services, in: cluster)
         OperatorPeerWorkloadGroups.join(in: &cluster)
         cluster.servedDaemonSets = ServiceIndex(all.services).daemonSets(in: cluster)
-        let open = all.openServices
-        cluster.entrances = ServiceIndex(all.services.filter { open.contains($0.key) }).daemonSets(in: cluster)
+        let open = all.externalServices
+        cluster.exposedDaemonSets = ServiceIndex(all.services.filter { open.contains($0.key) }).daemonSets(in: cluster)
         LeaderWorkerSets.join(in: &cluster)
         return cluster
     }
@@ -73,36 +73,36 @@ extension ObjectCollector {
     }
 
     /// The owners, told what the nodes can do.
-    var informedOwners: ControllerIndex {
+    var ownersWithNodeFeatures: ControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
         owners.resizesPods = versions.isEmpty || versions.contains { $0 >= Version(major: 1, minor: 33) }
         return owners
     }
 
-    private mutating func tracePods(_ owners: ControllerIndex) {
-        let changesNextPods = owners.changesNextPods
+    private mutating func resolvePodOwners(_ owners: ControllerIndex) {
+        let changesNextPods = owners.changesReplacements
         // The first of a row of twins, as it was read.
         var first: Pod?
         for index in pods.indices {
-            if let first, pods[index].isKnownTwin(of: first) {
-                pods[index].become(twinOf: pods[index - 1])
-                let isMadeAlike = makes[index].containers === makes[index - 1].containers
-                if isMadeAlike, pods[index].comesBackLike(pods[index - 1]) { continue }
+            if let first, pods[index].sharesTemplate(with: first) {
+                pods[index].shareTemplate(with: pods[index - 1])
+                let isMadeAlike = podOrigins[index].containers === podOrigins[index - 1].containers
+                if isMadeAlike, pods[index].hasSameReplacement(pods[index - 1]) { continue }
             } else {
                 first = pods[index]
-                owners.trace(&pods[index], makes[index])
+                owners.resolveWorkload(&pods[index], podOrigins[index])
             }
-            let made = makes[index].containers
-            if changesNextPods || made != nil { owners.foresee(&pods[index], made: made) }
+            let made = podOrigins[index].containers
+            if changesNextPods || made != nil { owners.predictReplacement(&pods[index], made: made) }
         }
-        makes = []
+        podOrigins = []
     }
 
     /// Those of which it is known what is behind them, if anything.
     private var servedWebhooks: [AdmissionWebhook] {
         webhooks.compactMap { webhook in
-            guard let service = webhook.service, tells(of: service) else { return nil }
+            guard let service = webhook.service, knowsWhetherExists(of: service) else { return nil }
             return AdmissionWebhook(
                 name: webhook.name,
                 configuration: webhook.configuration,
@@ -117,7 +117,7 @@ extension ObjectCollector {
     }
 
     /// A source without any services may still tell that the namespace of this one is gone.
-    private func tells(of service: PodID) -> Bool {
+    private func knowsWhetherExists(of service: PodID) -> Bool {
         !services.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
 
@@ -127,7 +127,7 @@ extension ObjectCollector {
         for id in budgets.keepLatest(by: \.id) { notes.insert(.duplicate(object: "PodDisruptionBudget \(id)")) }
     }
 
-    private mutating func noteOddities() {
+    private mutating func noteInconsistencies() {
         for id in owners.cycles { notes.insert(.ownerCycle(id)) }
         let names = Set(nodes.map(\.name))
         for index in pods.indices {
@@ -138,33 +138,33 @@ extension ObjectCollector {
 
     /// A list of several kinds does not say which were asked for. Who takes namespaces and controllers along has asked for
     /// everything, as every cluster has both, and what is not there is not in the cluster.
-    private var isOfEverything: Bool {
+    private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: ObjectType.controllers)
     }
 
     private var missingKinds: Set<Cluster.ObjectKind> {
-        var missing: Set<Cluster.ObjectKind> = hidesPods ? [.pods] : []
+        var missing: Set<Cluster.ObjectKind> = hasPartialPods ? [.pods] : []
         if kinds.isDisjoint(with: ObjectType.controllers) { missing.insert(.workloads) }
-        if !kinds.contains("PodDisruptionBudget"), !isOfEverything { missing.insert(.budgets) }
+        if !kinds.contains("PodDisruptionBudget"), !hasAllKinds { missing.insert(.budgets) }
         if !kinds.contains("Namespace") { missing.insert(.namespaces) }
         let lacksVolumes = !kinds.contains("PersistentVolume") && storage.claims.values.contains(where: \.isBound)
         if lacksVolumes || !kinds.contains("PersistentVolumeClaim") { missing.insert(.volumes) }
         // Many a cluster has no driver that attaches volumes.
-        if !kinds.contains("CSINode"), haveDriversToAttach { missing.insert(.volumeLimits) }
+        if !kinds.contains("CSINode"), usesAttachedVolumes { missing.insert(.volumeLimits) }
         return missing
     }
 
-    private var haveDriversToAttach: Bool {
+    private var usesAttachedVolumes: Bool {
         let isClaimed = storage.volumes.values.contains { $0.driver != nil }
-        return pods.contains { isClaimed && !$0.claims.isEmpty || !$0.ownVolumes.isEmpty }
+        return pods.contains { isClaimed && !$0.claims.isEmpty || !$0.inlineVolumes.isEmpty }
     }
 }
 
 extension Pod {
     /// Whether its controller makes the same pod again, as it does for its twin.
-    fileprivate func comesBackLike(_ twin: Pod) -> Bool {
+    fileprivate func hasSameReplacement(_ twin: Pod) -> Bool {
         // A StatefulSet brings new revisions in by the pods' numbers.
-        !twin.isReplacedByAnother && owner?.kind != "StatefulSet" && isFinished == twin.isFinished
+        !twin.hasDifferentReplacement && owner?.kind != "StatefulSet" && isFinished == twin.isFinished
             && terminating == twin.terminating
     }
 }

@@ -2,11 +2,11 @@ import ClusterModel
 
 /// The document is JSON, but holds no Kubernetes object.
 enum NotKubernetesObjectError: Error {
-    case foreign
+    case unrecognized
     /// What the API makes for people.
     case table
     /// The API server's answer to who asked for objects.
-    case refusal(String)
+    case errorStatus(String)
 }
 
 extension ObjectCollector {
@@ -18,7 +18,7 @@ extension ObjectCollector {
         var items: JSONCursor?
         var server: JSONCursor?
         /// What a watch says has happened, and to what.
-        var change = ""
+        var eventType = ""
         var changed: JSONCursor?
         var message = ""
         /// A list goes on in another page.
@@ -30,24 +30,24 @@ extension ObjectCollector {
     /// kubectl writes a list's items before its kind, the API after it; items are read in the first pass wherever the
     /// kind is known by then, or the items say their own.
     mutating func readDocument(_ cursor: inout JSONCursor, _ shared: ParseCache, depth: Int = 0) throws {
-        if depth > Self.deepest { throw cursor.error("lists within lists, deeper than \(Self.deepest)") }
+        if depth > Self.maxDepth { throw cursor.error("lists within lists, deeper than \(Self.maxDepth)") }
         guard try cursor.peek() == .object else { return try readArray(&cursor, shared, depth) }
         let start = cursor
-        var heading = DocumentHeader()
-        try cursor.object { try readMember($1, &$0, of: &heading, from: start, shared, depth) }
-        let type = heading.type
-        if type.kind.isEmpty { return try readUnnamed(heading, from: start, shared, depth) }
+        var header = DocumentHeader()
+        try cursor.object { try readMember($1, &$0, of: &header, from: start, shared, depth) }
+        let type = header.type
+        if type.kind.isEmpty { return try readWithoutKind(header, from: start, shared, depth) }
         if type.kind == "Table" { throw NotKubernetesObjectError.table }
-        if type.kind == "Status" { throw NotKubernetesObjectError.refusal(heading.message) }
-        if let item = type.item, item.isKnown { kinds.insert(item.kind) }
-        if type.item?.kind == "Pod" {
+        if type.kind == "Status" { throw NotKubernetesObjectError.errorStatus(header.message) }
+        if let item = type.itemType, item.isKnown { kinds.insert(item.kind) }
+        if type.itemType?.kind == "Pod" {
             gaps.podLists += 1
-            if heading.hasMore { gaps.hasMorePods = true }
+            if header.hasMore { gaps.hasMorePods = true }
         }
         // A taken snapshot says it beside its items.
-        if type.kind == "List", var server = heading.server { self.server = try APIServerVersion(json: &server) }
-        if var items = heading.items { return try readItems(&items, of: type.item, shared, depth) }
-        if heading.hasItems || type.isList { return }
+        if type.kind == "List", var server = header.server { self.server = try APIServerVersion(json: &server) }
+        if var items = header.items { return try readItems(&items, of: type.itemType, shared, depth) }
+        if header.hasItems || type.isList { return }
         var again = start
         try read(type, &again, shared)
     }
@@ -55,38 +55,38 @@ extension ObjectCollector {
     private mutating func readMember(
         _ key: JSONStringSlice,
         _ cursor: inout JSONCursor,
-        of heading: inout DocumentHeader,
+        of header: inout DocumentHeader,
         from start: JSONCursor,
         _ shared: ParseCache,
         _ depth: Int
     ) throws {
         switch key {
-        case "kind": heading.type.kind = try cursor.text()
-        case "apiVersion": heading.type.apiVersion = try cursor.text()
+        case "kind": header.type.kind = try cursor.text()
+        case "apiVersion": header.type.apiVersion = try cursor.text()
         case "metadata":
             guard try cursor.peek() == .object else { return try cursor.skip() }
-            try cursor.object(at: "continue") { heading.hasMore = try $0.spanIfText()?.text.isEmpty == false }
+            try cursor.object(at: "continue") { header.hasMore = try $0.spanIfText()?.text.isEmpty == false }
         case "items":
-            heading.hasItems = true
-            if try heading.type.item != nil || Self.namesKinds(cursor) {
-                return try readItems(&cursor, of: heading.type.item, shared, depth)
+            header.hasItems = true
+            if try header.type.itemType != nil || Self.itemsHaveKinds(cursor) {
+                return try readItems(&cursor, of: header.type.itemType, shared, depth)
             }
-            heading.items = cursor
+            header.items = cursor
             try cursor.skip()
         // What `kubectl version` and `/version` say is no object.
         case "serverVersion", "gitVersion":
-            heading.server = key.is("gitVersion") ? start : cursor
+            header.server = key.is("gitVersion") ? start : cursor
             try cursor.skip()
-        case "type": heading.change = try cursor.spanIfText()?.text ?? ""
-        case "message": heading.message = try cursor.spanIfText()?.text ?? ""
+        case "type": header.eventType = try cursor.spanIfText()?.text ?? ""
+        case "message": header.message = try cursor.spanIfText()?.text ?? ""
         case "object":
-            heading.changed = cursor
+            header.changed = cursor
             try cursor.skip()
         case "namesReplacedAt": namesReplacedAt = try cursor.spanIfText().flatMap { Instant(text: $0.text) }
         case "deprecatedAPIs", "notListed": try readFindings(&cursor, areAPIs: key.is("deprecatedAPIs"))
         case "missingImages": try readMissingImages(&cursor)
-        case "apiServers": statedServers = try readVersions(&cursor)
-        case "etcdMembers": memberVersions = try readVersions(&cursor)
+        case "apiServers": snapshotServerVersions = try readVersions(&cursor)
+        case "etcdMembers": etcdVersions = try readVersions(&cursor)
         case "upgradeEvidence": evidence.merge(try PreUpgradeClusterFacts(json: &cursor))
         default: try cursor.skip()
         }
@@ -120,22 +120,24 @@ extension ObjectCollector {
     }
 
     /// What does not say its kind: a version, the news of a watch, and objects as client libraries write them.
-    private mutating func readUnnamed(
-        _ heading: DocumentHeader,
+    private mutating func readWithoutKind(
+        _ header: DocumentHeader,
         from start: JSONCursor,
         _ shared: ParseCache,
         _ depth: Int
     ) throws {
-        if var server = heading.server {
+        if var server = header.server {
             self.server = try APIServerVersion(json: &server)
-        } else if var changed = heading.changed {
-            if heading.change == "DELETED" { throw start.error("a watch that saw objects go: take a list instead") }
+        } else if var changed = header.changed {
+            if header.eventType == "DELETED" { throw start.error("a watch that saw objects go: take a list instead") }
             try readDocument(&changed, shared, depth: depth + 1)
-        } else if var items = heading.items {
-            guard try Self.holdsObjects(items) else { throw NotKubernetesObjectError.foreign }
+        } else if var items = header.items {
+            guard try Self.holdsObjects(items) else { throw NotKubernetesObjectError.unrecognized }
             try readItems(&items, of: nil, shared, depth)
-        } else if !heading.hasItems {
-            guard let type = try ObjectType(byFieldsOfObjectAt: start) else { throw NotKubernetesObjectError.foreign }
+        } else if !header.hasItems {
+            guard let type = try ObjectType(byFieldsOfObjectAt: start) else {
+                throw NotKubernetesObjectError.unrecognized
+            }
             var again = start
             try read(type, &again, shared)
         }
@@ -143,7 +145,9 @@ extension ObjectCollector {
 
     /// A bare array, as `jq .items` prints it.
     private mutating func readArray(_ cursor: inout JSONCursor, _ shared: ParseCache, _ depth: Int) throws {
-        guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else { throw NotKubernetesObjectError.foreign }
+        guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else {
+            throw NotKubernetesObjectError.unrecognized
+        }
         try readItems(&cursor, of: nil, shared, depth)
     }
 
@@ -157,14 +161,14 @@ extension ObjectCollector {
     }
 
     /// Whether the first item of the array says what it is.
-    private static func namesKinds(_ cursor: JSONCursor) throws -> Bool {
+    private static func itemsHaveKinds(_ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         guard try ahead.peek() == .array else { return false }
         try ahead.take("[")
         return ahead.takeIf("]") ? false : try ObjectType(ofObjectAt: ahead) != nil
     }
 
-    private static let deepest = 16
+    private static let maxDepth = 16
 
     private mutating func readItems(
         _ cursor: inout JSONCursor,
@@ -177,7 +181,7 @@ extension ObjectCollector {
             guard let type = own else { return try cursor.skip() }
             if type.isList { return try readDocument(&cursor, shared, depth: depth + 1) }
             try read(type, &cursor, shared)
-            shared.pass(cursor)
+            shared.releasePages(cursor)
         }
     }
 }

@@ -13,7 +13,7 @@ struct ObjectCollector: Sendable {
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
     /// By pod, until they are put in order.
-    var makes: [PodSpecAtCreation] = []
+    var podOrigins: [PodSpecAtCreation] = []
     var owners = ControllerIndex()
     var budgets: [DisruptionBudget] = []
     var storage = StorageObjects()
@@ -32,14 +32,14 @@ struct ObjectCollector: Sendable {
     /// By node.
     var serverPods: [String: APIServerPod] = [:]
     /// What a taken snapshot says in place of their images.
-    var statedServers: [String: Version] = [:]
+    var snapshotServerVersions: [String: Version] = [:]
     /// By node; see ``Cluster/memberVersions``.
-    var memberVersions: [String: Version] = [:]
+    var etcdVersions: [String: Version] = [:]
     var webhooks: [FailClosedWebhook] = []
     /// What services select.
     var services: [PodID: Labels] = [:]
     /// Those that can be reached from outside of the cluster.
-    var openServices: Set<PodID> = []
+    var externalServices: Set<PodID> = []
     /// See ``Cluster/dependents``.
     var dependents: [String: Set<String>] = [:]
     /// See ``Cluster/autoscalers``.
@@ -52,7 +52,7 @@ struct ObjectCollector: Sendable {
     /// Of a snapshot.
     var gaps = SnapshotCompleteness()
     /// Only a part of the cluster's pods is there.
-    var hidesPods = false
+    var hasPartialPods = false
     var evidence = PreUpgradeClusterFacts()
     /// When a taken snapshot's names were replaced.
     var namesReplacedAt: Instant?
@@ -120,8 +120,8 @@ struct ObjectCollector: Sendable {
         if written.apiVersion.isEmpty { return nil }
         let api = APIVersion(written.apiVersion, written.kind)
         if ReleaseTable.kubernetes.removal(of: api) != nil {
-            let place = head.namespace.isEmpty ? head.name : "\(head.namespace)/\(head.name)"
-            evidence.writtenAPIs[api, default: []].insert("\(written.kind) \(place)")
+            let qualifiedName = head.namespace.isEmpty ? head.name : "\(head.namespace)/\(head.name)"
+            evidence.writtenAPIs[api, default: []].insert("\(written.kind) \(qualifiedName)")
         }
         return written.apiVersion
     }
@@ -133,37 +133,37 @@ struct ObjectCollector: Sendable {
             images[node.name] = listed
             evidence.readAnnotations(of: node, json: start)
             lastReport = [lastReport, shared.lastReport].compactMap(\.self).max()
-        case .pod(let pod, let make):
-            _ = devices.putUser(pod, make.deviceClaims)
+        case .pod(let pod, let origin):
+            _ = devices.putUser(pod, origin.deviceClaims)
             pods.append(pod)
-            makes.append(make)
-            for kind in make.removedVolumes { evidence.uses[kind, default: []].insert("pod \(pod.id)") }
+            podOrigins.append(origin)
+            for kind in origin.removedVolumes { evidence.uses[kind, default: []].insert("pod \(pod.id)") }
             if pod.isMirror { evidence.readStaticPod(pod, json: start) }
             if let server = APIServerPod(pod, json: start), let node = pod.node { serverPods[node] = server }
-            if let version = pod.memberVersion(json: start), let node = pod.node { memberVersions[node] = version }
+            if let version = pod.etcdVersion(json: start), let node = pod.node { etcdVersions[node] = version }
         case .budget(let budget): budgets.append(budget)
         case .controller(let controller):
             let id = controller.workload.id
-            note("\(id)", owners.controllers.updateValue(controller, forKey: id), controller)
+            noteDuplicate("\(id)", owners.controllers.updateValue(controller, forKey: id), controller)
             evidence.readTemplate(of: id, json: start)
         case .claim(let claim):
             let name = "PersistentVolumeClaim \(claim.id)"
-            note(name, storage.claims.updateValue(claim, forKey: claim.id), claim)
+            noteDuplicate(name, storage.claims.updateValue(claim, forKey: claim.id), claim)
         case .volume(let volume):
             let name = "PersistentVolume \(volume.name)"
-            note(name, storage.volumes.updateValue(volume, forKey: volume.name), volume)
+            noteDuplicate(name, storage.volumes.updateValue(volume, forKey: volume.name), volume)
             if let host = volume.host { dependents[host, default: []].insert(name) }
-            if let kind = volume.removed { evidence.uses[kind, default: []].insert(name) }
+            if let kind = volume.removedType { evidence.uses[kind, default: []].insert(name) }
         case .storageClass(let found):
-            note("StorageClass \(found.name)", storage.classes.updateValue(found, forKey: found.name), found)
+            noteDuplicate("StorageClass \(found.name)", storage.classes.updateValue(found, forKey: found.name), found)
         case .storageDriver(let driver):
-            if driver.reportsRoom { storage.reportingDrivers.insert(driver.name) }
+            if driver.reportsCapacity { storage.capacityReportingDrivers.insert(driver.name) }
             storage.attachingDrivers[driver.name] = driver.attaches
         case .storagePool(let pool): storage.pools[pool.id] = pool
         case .revision(let revision): owners.revisions[revision.id] = revision.template
         case .volumeLimits(let limits):
             volumeLimits[limits.node] = limits.counts
-            storage.driverPlaces.formUnion(limits.places)
+            storage.driverTopologyKeys.formUnion(limits.topologyKeys)
         case .podGroup(let group): owners.put(group, gone: false)
         case .device(let object): devices.put(object, gone: false)
         case .namespace(let name, let labels, let uid):
@@ -176,15 +176,15 @@ struct ObjectCollector: Sendable {
         case .webhooks(_, let found): webhooks += found
         case .service(let service):
             services[service.id] = service.labels
-            if service.isOpen { openServices.insert(service.id) }
-            for host in service.hosts { dependents[host, default: []].insert("Service \(service.id)") }
+            if service.isExternal { externalServices.insert(service.id) }
+            for host in service.externalIPs { dependents[host, default: []].insert("Service \(service.id)") }
         case .recommendation(let recommendation): owners.put(recommendation)
         case .autoscaler(let autoscaler): autoscalers[autoscaler.workload] = autoscaler.name
         case .quota(let quota): if quota.mayRefusePods { quotas.append(quota) }
         }
     }
 
-    private mutating func note<Object: Equatable>(_ name: String, _ earlier: Object?, _ object: Object) {
+    private mutating func noteDuplicate<Object: Equatable>(_ name: String, _ earlier: Object?, _ object: Object) {
         if let earlier, earlier != object { notes.insert(.duplicate(object: name)) }
     }
 
@@ -194,7 +194,7 @@ struct ObjectCollector: Sendable {
         images.merge(other.images) { _, last in last }
         missingImages.merge(other.missingImages) { _, last in last }
         pods += other.pods
-        makes += other.makes
+        podOrigins += other.podOrigins
         budgets += other.budgets
         owners.merge(other.owners)
         volumeLimits.merge(other.volumeLimits) { _, last in last }
@@ -202,8 +202,8 @@ struct ObjectCollector: Sendable {
         storage.claims.merge(other.storage.claims) { _, last in last }
         storage.volumes.merge(other.storage.volumes) { _, last in last }
         storage.classes.merge(other.storage.classes) { _, last in last }
-        storage.driverPlaces.formUnion(other.storage.driverPlaces)
-        storage.reportingDrivers.formUnion(other.storage.reportingDrivers)
+        storage.driverTopologyKeys.formUnion(other.storage.driverTopologyKeys)
+        storage.capacityReportingDrivers.formUnion(other.storage.capacityReportingDrivers)
         storage.attachingDrivers.merge(other.storage.attachingDrivers) { _, last in last }
         storage.pools.merge(other.storage.pools) { _, last in last }
         namespaces.merge(other.namespaces) { _, last in last }
@@ -212,11 +212,11 @@ struct ObjectCollector: Sendable {
         apiHosts.formUnion(other.apiHosts)
         server = other.server ?? server
         serverPods.merge(other.serverPods) { _, last in last }
-        statedServers.merge(other.statedServers) { _, last in last }
-        memberVersions.merge(other.memberVersions) { _, last in last }
+        snapshotServerVersions.merge(other.snapshotServerVersions) { _, last in last }
+        etcdVersions.merge(other.etcdVersions) { _, last in last }
         webhooks += other.webhooks
         services.merge(other.services) { _, last in last }
-        openServices.formUnion(other.openServices)
+        externalServices.formUnion(other.externalServices)
         dependents.merge(other.dependents) { $0.union($1) }
         autoscalers.merge(other.autoscalers) { $1 }
         quotas += other.quotas

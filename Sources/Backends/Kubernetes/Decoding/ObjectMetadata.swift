@@ -20,15 +20,15 @@ struct ObjectMetadata {
     var owner: OwnerReference?
 
     /// An object that names no namespace is in `default`.
-    var home: String { namespace.isEmpty ? "default" : namespace }
+    var namespaceOrDefault: String { namespace.isEmpty ? "default" : namespace }
 
-    var id: PodID { PodID(namespace: home, name: name) }
+    var id: PodID { PodID(namespace: namespaceOrDefault, name: name) }
 
     /// Which annotations are kept: they can be long, and most are nobody's business here.
     enum AnnotationFilter {
         case all
         case one(String)
-        case those([String])
+        case only([String])
         case none
     }
 
@@ -39,12 +39,13 @@ struct ObjectMetadata {
     ) throws {
         try cursor.object { cursor, key in
             switch key {
-            case "name": name = try shared.own(.name, &cursor) { try $0.text() }
+            case "name": name = try shared.variableField(.name, &cursor) { try $0.text() }
             case "namespace": namespace = try shared.text(&cursor) ?? ""
-            case "uid": uid = try shared.own(.uid, &cursor) { try $0.text() }
-            case "resourceVersion": resourceVersion = try shared.own(.text, &cursor) { try $0.text() }
+            case "uid": uid = try shared.variableField(.uid, &cursor) { try $0.text() }
+            case "resourceVersion": resourceVersion = try shared.variableField(.text, &cursor) { try $0.text() }
             case "generation": generation = try cursor.integer() ?? 0
-            case "labels": labels = try shared.own(.labels, &cursor) { try shared.labels.value(&$0) { try $0.map() } }
+            case "labels":
+                labels = try shared.variableField(.labels, &cursor) { try shared.labels.value(&$0) { try $0.map() } }
             case "annotations": try readAnnotations(&cursor, shared, wanted)
             case "deletionTimestamp":
                 let moment = try cursor.scalar()
@@ -66,8 +67,8 @@ struct ObjectMetadata {
         switch wanted {
         case .all: annotations = try cursor.map()
         case .none: try cursor.skip()
-        case .one(let name): try readAnnotations(&cursor, shared, .those([name]))
-        case .those(let names):
+        case .one(let name): try readAnnotations(&cursor, shared, .only([name]))
+        case .only(let names):
             try cursor.object { cursor, key in
                 if let name = names.first(where: key.is) {
                     annotations[name] = try cursor.scalar()

@@ -1,6 +1,6 @@
 extension ObjectType {
     /// Fields that only objects of one kind have; the first that is there tells.
-    private static let tellingFields = [
+    private static let identifyingFields = [
         ("spec.containers", "Pod"), ("status.nodeInfo", "Node"), ("status.allocatable", "Node"),
         ("status.disruptionsAllowed", "PodDisruptionBudget"), ("spec.minAvailable", "PodDisruptionBudget"),
         ("spec.maxUnavailable", "PodDisruptionBudget"), ("spec.serviceName", "StatefulSet"),
@@ -24,7 +24,8 @@ extension ObjectType {
                 try cursor.skip()
             }
         }
-        guard fields.contains("metadata"), let found = Self.tellingFields.first(where: { fields.contains($0.0) }) else {
+        guard fields.contains("metadata"), let found = Self.identifyingFields.first(where: { fields.contains($0.0) })
+        else {
             return nil
         }
         self.init(kind: found.1)

@@ -31,7 +31,7 @@ struct ObjectType: Hashable, Sendable {
     var isList: Bool { kind.hasSuffix("List") }
 
     /// What the items of a list of this kind are, unless each says its own.
-    var item: ObjectType? {
+    var itemType: ObjectType? {
         guard isList, kind != "List" else { return nil }
         return ObjectType(kind: String(kind.dropLast(4)), apiVersion: apiVersion)
     }

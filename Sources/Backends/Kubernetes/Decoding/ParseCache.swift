@@ -19,39 +19,43 @@ final class ParseCache {
     /// When one of the nodes has reported last.
     private(set) var lastReport: Instant?
     /// One of them says whether it is Ready.
-    var saysReadiness = false
+    var hasNodeReadiness = false
     /// Those of the pod before: pods of one workload mostly come one after another.
-    private var recent: SharedContainerSpecs?
+    private var previousContainers: SharedContainerSpecs?
 
     func containers(_ footprint: PodResourceSpec, areAsAdmitted: Bool) -> SharedContainerSpecs {
-        if let recent, recent.areAsAdmitted == areAsAdmitted, recent.footprint == footprint { return recent }
+        if let previousContainers, previousContainers.areAsAdmitted == areAsAdmitted,
+            previousContainers.footprint == footprint
+        {
+            return previousContainers
+        }
         let containers = SharedContainerSpecs(footprint, areAsAdmitted: areAsAdmitted)
-        recent = containers
+        previousContainers = containers
         return containers
     }
 
     /// The pod before.
-    private var stencil: PodParseCache?
+    private var previousPod: PodParseCache?
     /// What is known so far of the pod that is being read.
-    private var draft: PodParseCache?
+    private var currentPod: PodParseCache?
 
     init(pages: MappedPageReleaser? = nil) { self.pages = pages }
 
     /// Reads a pod of a list. If it has the same template as the pod before, only its name, node and times are read.
     func pod(_ cursor: inout JSONCursor) throws -> (Pod, PodSpecAtCreation) {
-        if let twin = try stencil?.twin(at: &cursor, self) { return twin }
-        draft = PodParseCache(cursor)
-        defer { draft = nil }
+        if let equivalent = try previousPod?.equivalentPod(at: &cursor, self) { return equivalent }
+        currentPod = PodParseCache(cursor)
+        defer { currentPod = nil }
         var reading = ParsedPodSpec()
         let start = cursor
         var pod = try Pod(json: &cursor, self, &reading)
-        if pod.duties == nil {
+        if pod.components == nil {
             let isInHostNetwork = reading.footprint.isInHostNetwork
             let duties = ControlPlane.Components(pod, isInHostNetwork: isInHostNetwork, json: start)
-            if let duties { pod.duties = duties }
+            if let duties { pod.components = duties }
         }
-        let hasFolders = pod.hasEmptyDir || reading.rights.hasHostPath
-        if hasFolders, pod.role != .stays {
+        let hasFolders = pod.hasEmptyDir || reading.security.hasHostPath
+        if hasFolders, pod.drainBehavior != .stays {
             let folders = LocalDataVolumes(ofPodAt: start)
             pod.hasEmptyDir = folders.hasEmptyDir
             if let folder = folders.hostFolder { pod.hostFolder = folder }
@@ -60,25 +64,25 @@ final class ParseCache {
         // The names of these volumes' claims are made of the pod's; of static pods the commands tell something, too.
         // Only pods of one template surely mount their folders alike.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
-        let mayHaveTwins = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
-        stencil = mayHaveTwins ? draft?.finished(pod, make, at: cursor) : nil
+        let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
+        previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
         return (pod, make)
     }
 
     /// Reads what another pod may have otherwise and yet be a twin of this one.
-    func own<Value>(
+    func variableField<Value>(
         _ part: PodParseCache.PerPodField,
         _ cursor: inout JSONCursor,
         _ read: (inout JSONCursor) throws -> Value
     ) rethrows -> Value {
         let start = cursor.offset
         let value = try read(&cursor)
-        draft?.leaveOut(from: start, to: cursor.offset, part)
+        currentPod?.addVariableRange(from: start, to: cursor.offset, part)
         return value
     }
 
     /// Passes over what decides nothing.
-    func skip(_ cursor: inout JSONCursor) throws { try own(.nothing, &cursor) { try $0.skip() } }
+    func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
     /// Passes over a field that is not read; see ``JSONCursor/skip(_:knowing:)``.
     func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: FieldNameSet) throws -> String? {
@@ -87,12 +91,14 @@ final class ParseCache {
         return nil
     }
 
-    func noteReport(_ moment: JSONStringSlice?) { lastReport = [lastReport, moment?.instant].compactMap(\.self).max() }
+    func noteHeartbeat(_ moment: JSONStringSlice?) {
+        lastReport = [lastReport, moment?.instant].compactMap(\.self).max()
+    }
 
-    func noteReadySince(_ moment: JSONStringSlice) { draft?.name(moment, .readySince) }
+    func noteReadySince(_ moment: JSONStringSlice) { currentPod?.assignField(moment, .readySince) }
 
     /// Says that most of what lies before the cursor is not needed any more.
-    func pass(_ cursor: JSONCursor) { pages?.release(before: cursor.offset) }
+    func releasePages(_ cursor: JSONCursor) { pages?.release(before: cursor.offset) }
 
     /// A text that many objects hold, such as a namespace or a node's name.
     func text(_ cursor: inout JSONCursor) throws -> String? { try texts.value(&cursor) { try $0.scalar() } }

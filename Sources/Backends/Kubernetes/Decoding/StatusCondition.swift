@@ -5,9 +5,9 @@ struct StatusCondition {
     private(set) var reason: JSONStringSlice?
     private(set) var message: JSONStringSlice?
     /// When its status was another one last.
-    private(set) var changed: JSONStringSlice?
+    private(set) var lastTransitionTime: JSONStringSlice?
     /// When it was looked at last; nodes say so.
-    private(set) var reported: JSONStringSlice?
+    private(set) var lastHeartbeatTime: JSONStringSlice?
 
     /// Its type.
     var name: String { type?.text ?? "" }
@@ -27,9 +27,9 @@ struct StatusCondition {
                 case "status": condition.isTrue = try cursor.spanIfText()?.is("True") ?? false
                 case "reason": condition.reason = try cursor.spanIfText()
                 case "lastTransitionTime":
-                    condition.changed = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
-                case "message": condition.message = try shared.own(.nothing, &cursor) { try $0.spanIfText() }
-                case "lastHeartbeatTime": condition.reported = try cursor.spanIfText()
+                    condition.lastTransitionTime = try shared.variableField(.ignored, &cursor) { try $0.spanIfText() }
+                case "message": condition.message = try shared.variableField(.ignored, &cursor) { try $0.spanIfText() }
+                case "lastHeartbeatTime": condition.lastHeartbeatTime = try cursor.spanIfText()
                 default: try shared.skip(&cursor)
                 }
             }

@@ -86,9 +86,9 @@ struct ServiceSelector {
     var id: PodID
     var labels: Labels = [:]
     /// It can be reached from outside of the cluster.
-    var isOpen = false
+    var isExternal = false
     /// Addresses of machines at which people reach it (`externalIPs`).
-    var hosts: [String] = []
+    var externalIPs: [String] = []
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
         var head = ObjectMetadata()
@@ -110,7 +110,7 @@ struct ServiceSelector {
             }
         }
         id = head.id
-        (self.labels, self.hosts) = (labels, hosts)
-        isOpen = type == "LoadBalancer" || type == "NodePort"
+        (self.labels, self.externalIPs) = (labels, hosts)
+        isExternal = type == "LoadBalancer" || type == "NodePort"
     }
 }

@@ -31,7 +31,7 @@ struct DRAObjectIndex: Sendable {
     var isEmpty: Bool { classes.isEmpty && slices.isEmpty && users.isEmpty }
 
     /// Without claims, what could not be read about devices changes no plan.
-    var areClaimed: Bool { !users.isEmpty || !claims.isEmpty }
+    var hasClaims: Bool { !users.isEmpty || !claims.isEmpty }
 
     mutating func put(_ object: DRAObject, gone: Bool) {
         switch object {

@@ -4,11 +4,11 @@ import ClusterModel
 struct DeviceCapacitySelector: Hashable, Sendable {
     private let domain: String
     private let name: String
-    private let order: String
+    private let comparison: String
     /// In thousandths.
     private let amount: Int64
 
-    private static let orders = [">=", "<=", "==", ">", "<"]
+    private static let comparisons = [">=", "<=", "==", ">", "<"]
 
     /// Nil for any other expression.
     init?(_ expression: Substring) {
@@ -16,16 +16,16 @@ struct DeviceCapacitySelector: Hashable, Sendable {
         guard text.take("device.capacity["), let domain = text.takeQuoted(), text.take("]."),
             let name = text.takeName(), text.take(".compareTo(quantity("),
             let amount = text.takeQuoted().flatMap({ QuantityParser.milli($0) }), text.take("))"),
-            let order = Self.orders.first(where: { text.take($0) }), text.take("0"), text.isEmpty
+            let order = Self.comparisons.first(where: { text.take($0) }), text.take("0"), text.isEmpty
         else { return nil }
-        (self.domain, self.name, self.order, self.amount) = (domain, name, order, amount)
+        (self.domain, self.name, self.comparison, self.amount) = (domain, name, order, amount)
     }
 
     /// What a driver says without a domain is in its own.
     func isMet(by device: DeviceSlice.Device, of driver: String) -> Bool {
-        let own = domain == driver ? device.amounts[name] : nil
-        guard let size = device.amounts["\(domain)/\(name)"] ?? own else { return false }
-        return switch order {
+        let own = domain == driver ? device.capacities[name] : nil
+        guard let size = device.capacities["\(domain)/\(name)"] ?? own else { return false }
+        return switch comparison {
         case ">=": size >= amount
         case "<=": size <= amount
         case "==": size == amount
@@ -43,10 +43,10 @@ private struct CELScanner {
 
     var isEmpty: Bool { text.allSatisfy(\.isWhitespace) }
 
-    mutating func take(_ word: String) -> Bool {
+    mutating func take(_ token: String) -> Bool {
         let rest = text.drop(while: \.isWhitespace)
-        guard rest.hasPrefix(word) else { return false }
-        text = rest.dropFirst(word.count)
+        guard rest.hasPrefix(token) else { return false }
+        text = rest.dropFirst(token.count)
         return true
     }
 
@@ -57,9 +57,9 @@ private struct CELScanner {
     }
 
     mutating func takeQuoted() -> String? {
-        guard let mark = text.first, "\"'".contains(mark) else { return nil }
+        guard let quote = text.first, "\"'".contains(quote) else { return nil }
         let rest = text.dropFirst()
-        guard let end = rest.firstIndex(of: mark), !rest[..<end].contains("\\") else { return nil }
+        guard let end = rest.firstIndex(of: quote), !rest[..<end].contains("\\") else { return nil }
         text = rest[rest.index(after: end)...]
         return String(rest[..<end])
     }

@@ -60,12 +60,12 @@ struct AllocatedDevice: Hashable, Sendable {
     var request: String
     var device: DeviceID
     /// Somebody looks at it, and takes it from nobody.
-    var isForAdmin: Bool
+    var hasAdminAccess: Bool
 
     init(_ fields: [String: String]) {
         request = fields["request"] ?? ""
         device = DeviceID(driver: fields["driver"] ?? "", pool: fields["pool"] ?? "", name: fields["device"] ?? "")
-        isForAdmin = fields["adminAccess"] == "true"
+        hasAdminAccess = fields["adminAccess"] == "true"
     }
 }
 

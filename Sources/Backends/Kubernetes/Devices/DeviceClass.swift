@@ -44,10 +44,10 @@ struct DeviceClass: Hashable, Sendable {
 struct DeviceFilter: Hashable, Sendable {
     /// Nil accepts every driver.
     private var driver: String?
-    private var amounts: [DeviceCapacitySelector] = []
+    private var capacitySelectors: [DeviceCapacitySelector] = []
     private var expressions: [String] = []
     /// Nil where every device of the driver will do.
-    private var traits: [String: String]?
+    private var attributes: [String: String]?
 
     /// - Parameter example: a device that the request has; nil where it has none.
     /// - Returns: nil where nobody here can tell.
@@ -56,7 +56,7 @@ struct DeviceFilter: Hashable, Sendable {
             if let driver = Self.driver(in: part) {
                 self.driver = driver
             } else if let amount = DeviceCapacitySelector(part) {
-                amounts.append(amount)
+                capacitySelectors.append(amount)
             } else {
                 expressions.append(String(part))
             }
@@ -64,19 +64,19 @@ struct DeviceFilter: Hashable, Sendable {
         if selectors != nil, expressions.isEmpty { return }
         guard let example else { return nil }
         driver = example.id.driver
-        traits = mentioned(example.device.traits)
+        attributes = mentionedAttributes(example.device.attributes)
     }
 
     func accepts(_ device: DeviceSlice.Device, of driver: String) -> Bool {
         if let own = self.driver, own != driver { return false }
-        guard amounts.allSatisfy({ $0.isMet(by: device, of: driver) }) else { return false }
-        return traits.map { $0 == mentioned(device.traits) } ?? true
+        guard capacitySelectors.allSatisfy({ $0.isMet(by: device, of: driver) }) else { return false }
+        return attributes.map { $0 == mentionedAttributes(device.attributes) } ?? true
     }
 
     /// Those that the expressions name. Without expressions, or where one goes over all that a device has, all of them.
-    private func mentioned(_ traits: [String: String]) -> [String: String] {
-        let goesOverAll = expressions.contains { text in Self.macros.contains { text.contains($0) } }
-        if expressions.isEmpty || goesOverAll { return traits }
+    private func mentionedAttributes(_ traits: [String: String]) -> [String: String] {
+        let usesMacro = expressions.contains { text in Self.macros.contains { text.contains($0) } }
+        if expressions.isEmpty || usesMacro { return traits }
         return traits.filter { trait in
             let name = trait.key.split(separator: "/").last ?? ""
             return expressions.contains { $0.contains(name) }
@@ -95,10 +95,10 @@ struct DeviceFilter: Hashable, Sendable {
 
     /// Reads `device.driver == "NAME"`.
     private static func driver(in expression: Substring) -> String? {
-        let words = expression.split { $0 == " " || $0 == "\n" }
-        guard words.count == 3, words[0] == "device.driver", words[1] == "==" else { return nil }
-        let name = words[2].dropFirst().dropLast()
-        let isText = ["\"", "'"].contains { words[2] == "\($0)\(name)\($0)" }
+        let tokens = expression.split { $0 == " " || $0 == "\n" }
+        guard tokens.count == 3, tokens[0] == "device.driver", tokens[1] == "==" else { return nil }
+        let name = tokens[2].dropFirst().dropLast()
+        let isText = ["\"", "'"].contains { tokens[2] == "\($0)\(name)\($0)" }
         return isText && !name.contains { "\"'\\".contains($0) } ? String(name) : nil
     }
 }

@@ -10,7 +10,7 @@ struct DeviceCounter {
     /// The devices of the newest generation of their pools.
     private var devices: [DeviceID: DeviceSlice.Device] = [:]
     private var users: [ClaimID: Int] = [:]
-    private var numbers: [DeviceFilter: Int] = [:]
+    private var filterIndices: [DeviceFilter: Int] = [:]
     private var names: [String] = []
     /// Further names of the same devices, by filter.
     private var aliases: [Int: [String]] = [:]
@@ -74,28 +74,28 @@ struct DeviceCounter {
         for request in claim.requests {
             let held = claim.allocation.first { $0.request == request.name }?.device
             let example = held.flatMap { id in devices[id].map { (id, $0) } }
-            if let example, !example.1.isWhole || example.1.node == nil {
+            if let example, !example.1.isExclusive || example.1.node == nil {
                 return "its device \(example.0.name) of \(example.0.driver) is shared"
             }
             let known = objects.classes[request.deviceClass]
             guard let filter = DeviceFilter(known.map { $0.selectors + request.selectors }, example: example) else {
                 return "nobody can tell which devices its ResourceClaim \(claim.id) accepts"
             }
-            wanted[number(of: filter, request.deviceClass), default: 0] += request.count
+            wanted[filterIndex(of: filter, request.deviceClass), default: 0] += request.count
         }
         return nil
     }
 
     private mutating func add(_ resource: String, for filter: DeviceFilter) {
-        let number = number(of: filter, resource)
+        let number = filterIndex(of: filter, resource)
         if names[number] != resource { aliases[number, default: []].append(resource) }
     }
 
     private func allNames(of filter: Int) -> [String] { [names[filter]] + aliases[filter, default: []] }
 
-    private mutating func number(of filter: DeviceFilter, _ name: String) -> Int {
-        if let known = numbers[filter] { return known }
-        numbers[filter] = names.count
+    private mutating func filterIndex(of filter: DeviceFilter, _ name: String) -> Int {
+        if let known = filterIndices[filter] { return known }
+        filterIndices[filter] = names.count
         let same = names.count { $0 == name || $0.hasPrefix("\(name) (") }
         names.append(same == 0 ? name : "\(name) (\(same + 1))")
         return names.count - 1
@@ -114,25 +114,30 @@ struct DeviceCounter {
 
 extension DeviceCounter {
     private func result() -> DeviceInventory {
-        let filters = numbers.sorted { $0.value < $1.value }.map(\.key)
-        var kin = filters.indices.map { Set([$0]) }
+        let filters = filterIndices.sorted { $0.value < $1.value }.map(\.key)
+        var overlapping = filters.indices.map { Set([$0]) }
         var offers: [String: [String: Int64]] = [:]
         let taken = takenByOthers()
         for (id, device) in devices {
             let accepting = filters.indices.filter { filters[$0].accepts(device, of: id.driver) }
-            for filter in accepting { kin[filter].formUnion(accepting) }
-            guard let node = device.node, device.isWhole, !device.isTainted, !taken.contains(id) else { continue }
+            for filter in accepting { overlapping[filter].formUnion(accepting) }
+            guard let node = device.node, device.isExclusive, !device.isTainted, !taken.contains(id) else { continue }
             if objects.taintRules.values.contains(where: { $0.taints(id) }) { continue }
             for name in accepting.flatMap(allNames) { offers[node, default: [:]][name, default: 0] += 1 }
         }
         let claims = wanted.mapValues { wanted in
             var claims: [String: Int64] = [:]
             for (filter, count) in wanted {
-                for name in kin[filter].flatMap(allNames) { claims[name, default: 0] += count }
+                for name in overlapping[filter].flatMap(allNames) { claims[name, default: 0] += count }
             }
             return claims
         }
-        return DeviceInventory(offers: offers, claims: claims, uncounted: uncounted, areKnown: !objects.slices.isEmpty)
+        return DeviceInventory(
+            capacity: offers,
+            claims: claims,
+            uncounted: uncounted,
+            areKnown: !objects.slices.isEmpty
+        )
     }
 
     /// Devices of claims that are not counted with a pod.
@@ -145,6 +150,6 @@ extension DeviceCounter {
             }
         )
         let others = objects.claims.values.filter { !counted.contains($0.id) }
-        return Set(others.flatMap { $0.allocation.filter { !$0.isForAdmin }.map(\.device) })
+        return Set(others.flatMap { $0.allocation.filter { !$0.hasAdminAccess }.map(\.device) })
     }
 }

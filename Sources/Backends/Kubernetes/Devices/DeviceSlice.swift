@@ -21,11 +21,11 @@ struct DeviceSlice: Hashable, Sendable {
         /// Nil where several nodes reach it.
         var node: String?
         /// What selectors may ask for, by name, as JSON.
-        var traits: [String: String] = [:]
+        var attributes: [String: String] = [:]
         /// Its capacity by name, in thousandths.
-        var amounts: [String: Int64] = [:]
+        var capacities: [String: Int64] = [:]
         /// It is whole, and goes to one claim at a time.
-        var isWhole = true
+        var isExclusive = true
         /// Its driver, or somebody else, keeps new claims away.
         var isTainted = false
     }
@@ -70,21 +70,21 @@ extension DeviceSlice.Device {
         // `v1beta1` has the details one level deeper.
         case "basic": try cursor.object { try read($1, &$0) }
         case "nodeName": node = try cursor.scalar()
-        case "attributes": try cursor.object { traits[$1.text] = try $0.json() }
+        case "attributes": try cursor.object { attributes[$1.text] = try $0.json() }
         case "capacity":
             try cursor.object { cursor, key in
                 var ahead = cursor
                 if try ahead.peek() == .object {
-                    try ahead.object(at: "value") { amounts[key.text] = QuantityParser.milli(try $0.text()) }
+                    try ahead.object(at: "value") { capacities[key.text] = QuantityParser.milli(try $0.text()) }
                 }
-                traits[key.text] = try cursor.json()
+                attributes[key.text] = try cursor.json()
             }
         case "consumesCounters":
             try cursor.array { cursor in
-                isWhole = false
+                isExclusive = false
                 try cursor.skip()
             }
-        case "allowMultipleAllocations": if try cursor.boolean() { isWhole = false }
+        case "allowMultipleAllocations": if try cursor.boolean() { isExclusive = false }
         case "taints":
             let effects = try cursor.list { try $0.map()["effect"] }
             isTainted = effects.contains { $0 != "None" }

@@ -7,21 +7,21 @@ import Support
 extension KubernetesClient: HealthSource {
     package func healthReport() async throws -> HealthReport {
         var report = HealthReport()
-        try await look("the health checks", &report) { try await self.readChecks(&$0) }
-        try await look("the deprecated APIs in use, and etcd's size", &report) { report in
+        try await readSection("the health checks", &report) { try await self.readChecks(&$0) }
+        try await readSection("the deprecated APIs in use, and etcd's size", &report) { report in
             (report.deprecated, report.databaseBytes) = try await self.metrics()
         }
-        try await look("the nodes' conditions", &report) { $0.conditions = try await self.nodeConditions() }
-        try await look("the pods' states", &report) { $0.pods = try await self.podTroubles() }
-        let link = try await transport.link()
-        report.serverCertificateEnds = await link.endOfCertificate()
-        report.clientCertificateEnds = try await clientCertificateEnd()
+        try await readSection("the nodes' conditions", &report) { $0.conditions = try await self.nodeConditions() }
+        try await readSection("the pods' states", &report) { $0.pods = try await self.podProblems() }
+        let link = try await transport.currentClient()
+        report.serverCertificateExpiry = await link.certificateExpiry()
+        report.clientCertificateExpiry = try await clientCertificateExpiry()
         return report
     }
 
     /// Nil where this client has no certificate of its own.
-    package func clientCertificateEnd() async throws -> Instant? {
-        try await transport.link().config.certificate.flatMap { try KubeconfigTLS.end(of: $0) }
+    package func clientCertificateExpiry() async throws -> Instant? {
+        try await transport.currentClient().config.certificate.flatMap { try KubeconfigTLS.expiry(of: $0) }
     }
 
     /// The deprecated APIs that somebody has used since the server started.
@@ -49,8 +49,8 @@ extension KubernetesClient: HealthSource {
         let request = APITransport.Request(path: path, purpose: "get configmaps")
         var evidence = PreUpgradeClusterFacts()
         do {
-            _ = try await persistence.run {
-                try await self.existing(request) { cursor in
+            _ = try await retryPolicy.run {
+                try await self.getIfExists(request) { cursor in
                     evidence.readConfiguration(cursor)
                     try cursor.skip()
                 }
@@ -68,8 +68,8 @@ extension KubernetesClient: HealthSource {
         let request = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         do {
             return try await transport.exchange(request).status < 500
-        } catch let setback as RequestFailure {
-            throw setback.error
+        } catch let failure as RequestFailure {
+            throw failure.error
         }
     }
 
@@ -86,14 +86,14 @@ extension KubernetesClient: HealthSource {
         do {
             if try await transport.exchange(readiness).isSuccess { return }
             let answer = try await transport.exchange(read)
-            if answer.status >= 500 { throw APIStatus(answer).setback(read, at: transport.server) }
-        } catch let setback as RequestFailure {
-            throw setback.error
+            if answer.status >= 500 { throw APIStatus(answer).failure(read, at: transport.server) }
+        } catch let failure as RequestFailure {
+            throw failure.error
         }
     }
 
-    private func look(
-        _ what: String,
+    private func readSection(
+        _ section: String,
         _ report: inout HealthReport,
         _ body: (inout HealthReport) async throws -> Void
     ) async throws {
@@ -103,7 +103,7 @@ extension KubernetesClient: HealthSource {
             // A server that has not even told its health is not worth further requests.
             throw ClusterAPIError.unreachable(text)
         } catch let error as ClusterAPIError {
-            report.unseen.append("\(what): \(error)")
+            report.skippedChecks.append("\(section): \(error)")
         }
     }
 
@@ -111,14 +111,14 @@ extension KubernetesClient: HealthSource {
     private func readChecks(_ report: inout HealthReport) async throws {
         for path in ["/readyz", "/livez"] {
             let request = APITransport.Request(path: "\(path)?verbose", purpose: "get \(path)")
-            let (answer, asked) = try await persistence.run {
+            let (answer, receivedAt) = try await retryPolicy.run {
                 (try await self.transport.exchange(request), self.time.now)
             }
             if let date = answer.headers["date"].flatMap({ Self.instant(httpDate: $0) }) {
-                report.clockSkew = date.since(asked)
+                report.clockSkew = date.since(receivedAt)
             }
             guard answer.isSuccess || answer.status == 500 else {
-                throw APIStatus(answer).setback(request, at: transport.server).error
+                throw APIStatus(answer).failure(request, at: transport.server).error
             }
             let lines = String(decoding: answer.bytes, as: UTF8.self).split(separator: "\n")
             for check in lines.compactMap({ HealthCheck(line: $0) }) {
@@ -134,18 +134,18 @@ extension KubernetesClient: HealthSource {
     /// Reads an HTTP date, as `Wed, 25 Nov 2026 10:00:00 GMT`.
     static func instant(httpDate text: String) -> Instant? {
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
-        let words = text.split(separator: " ")
-        guard words.count == 6, let month = months.firstIndex(of: String(words[2])) else { return nil }
+        let fields = text.split(separator: " ")
+        guard fields.count == 6, let month = months.firstIndex(of: String(fields[2])) else { return nil }
         let number = month < 9 ? "0\(month + 1)" : "\(month + 1)"
-        return Instant(text: "\(words[3])-\(number)-\(words[1])T\(words[4])Z")
+        return Instant(text: "\(fields[3])-\(number)-\(fields[1])T\(fields[4])Z")
     }
 
     private func metrics() async throws -> ([DeprecatedAPI], Int64?) {
         let request = APITransport.Request(path: "/metrics", purpose: "get /metrics")
-        return try await persistence.run {
+        return try await retryPolicy.run {
             var found: Set<DeprecatedAPI> = []
             var bytes: Int64?
-            let refusal = try await self.transport.stream(request, opened: {}) { line in
+            let errorResponse = try await self.transport.stream(request, opened: {}) { line in
                 let text = String(decoding: line, as: UTF8.self)
                 if let api = DeprecatedAPI(metric: text) { found.insert(api) }
                 // One for each of etcd's endpoints.
@@ -153,8 +153,8 @@ extension KubernetesClient: HealthSource {
                 return true
             }
             // A server that has no metrics at all is not reported, like any other API that it does not have.
-            if let refusal, refusal.status != 404 {
-                throw APIStatus(refusal).setback(request, at: self.transport.server)
+            if let errorResponse, errorResponse.status != 404 {
+                throw APIStatus(errorResponse).failure(request, at: self.transport.server)
             }
             return (found.sorted { ($0.name, $0.removedIn) < ($1.name, $1.removedIn) }, bytes)
         }
@@ -170,9 +170,9 @@ extension KubernetesClient: HealthSource {
         }
     }
 
-    private func podTroubles() async throws -> [PodProblem] {
+    private func podProblems() async throws -> [PodProblem] {
         try await pages(of: "/api/v1/pods", "list pods") {
-            try ObjectHealthStatus(json: &$0).trouble.map { [$0] } ?? []
+            try ObjectHealthStatus(json: &$0).problem.map { [$0] } ?? []
         }
     }
 

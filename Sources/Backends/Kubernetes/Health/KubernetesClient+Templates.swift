@@ -6,16 +6,18 @@ import Support
 
 /// Pods that a server refuses to make do not come back once they have left, and their controllers may not say so.
 extension KubernetesClient {
-    private static let makers = [
+    private static let templateKinds = [
         ("Deployment", "deployments"), ("StatefulSet", "statefulsets"), ("DaemonSet", "daemonsets"),
     ]
 
-    package func tryTemplates() async throws -> PodDryRunResult {
+    package func dryRunPodTemplates() async throws -> PodDryRunResult {
         var trial = PodDryRunResult()
-        for (kind, plural) in Self.makers {
+        for (kind, plural) in Self.templateKinds {
             for (workload, pod) in try await pods(of: kind, plural) {
                 trial.tried += 1
-                if let reason = try await refusal(of: pod, in: workload.namespace) { trial.refused[workload] = reason }
+                if let reason = try await rejectionReason(of: pod, in: workload.namespace) {
+                    trial.refused[workload] = reason
+                }
             }
         }
         return trial
@@ -24,9 +26,9 @@ extension KubernetesClient {
     /// A pod of each workload of a kind, as JSON.
     private func pods(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
         let request = APITransport.Request(path: "/apis/apps/v1/\(plural)", purpose: "list \(plural)")
-        let bytes = try await persistence.run {
+        let bytes = try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
-            guard answer.isSuccess else { throw APIStatus(answer).setback(request, at: self.transport.server) }
+            guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
             return answer.bytes
         }
         let list = tryOrLog { try JSONSerialization.jsonObject(with: Data(bytes)) as? [String: Any] }
@@ -57,20 +59,20 @@ extension KubernetesClient {
     /// Why the server would not make the pod; nil where it would.
     ///
     /// - Throws: `ControlError.refused` where nobody here may make pods.
-    private func refusal(of pod: String, in namespace: String) async throws -> String? {
+    private func rejectionReason(of pod: String, in namespace: String) async throws -> String? {
         let request = APITransport.Request(
             method: .POST,
             path: "/api/v1/namespaces/\(namespace)/pods?dryRun=All",
             purpose: "create pods in namespace \(namespace)",
             json: pod
         )
-        return try await persistence.run {
+        return try await retryPolicy.run {
             let answer = try await self.transport.exchange(request)
             if answer.isSuccess { return nil }
             let status = APIStatus(answer)
-            let mayNot = status.code == 403 && status.message.contains("cannot create resource")
-            if mayNot || status.code == 401 || status.code >= 429 && !status.isDenial {
-                throw status.setback(request, at: self.transport.server)
+            let isForbidden = status.code == 403 && status.message.contains("cannot create resource")
+            if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial {
+                throw status.failure(request, at: self.transport.server)
             }
             // The pod that leaves makes room for it.
             return status.message.contains("exceeded quota") ? nil : status.message

@@ -67,7 +67,7 @@ struct ObjectHealthStatus {
     }
 
     /// What is wrong with the pod; nil where nothing is.
-    var trouble: PodProblem? {
+    var problem: PodProblem? {
         if head.isTerminating { return nil }
         if let waiting, waiting.reason == "CrashLoopBackOff" {
             let kind = PodProblem.Kind.crashLooping(container: waiting.name, restarts: restarts)

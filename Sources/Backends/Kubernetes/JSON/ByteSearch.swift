@@ -5,8 +5,8 @@ extension UnsafeBufferPointer<UInt8> {
     private static var wordSize: Int { 8 }
     /// What the C library compares at once; a difference in it is then searched word by word.
     private static var blockSize: Int { 128 }
-    private static var ones: UInt64 { 0x0101_0101_0101_0101 }
-    private static var highs: UInt64 { 0x8080_8080_8080_8080 }
+    private static var lowBits: UInt64 { 0x0101_0101_0101_0101 }
+    private static var highBits: UInt64 { 0x8080_8080_8080_8080 }
 
     /// Where the string that begins at `start` has its closing quotation mark; nil where it has none.
     @inline(__always)
@@ -14,7 +14,8 @@ extension UnsafeBufferPointer<UInt8> {
         var index = start
         while index <= count - Self.wordSize {
             let word = word(at: index)
-            let hits = Self.places(of: UInt8(ascii: "\""), in: word) | Self.places(of: UInt8(ascii: "\\"), in: word)
+            let hits =
+                Self.matchMask(of: UInt8(ascii: "\""), in: word) | Self.matchMask(of: UInt8(ascii: "\\"), in: word)
             if hits != 0 {
                 index += hits.trailingZeroBitCount / 8
                 return self[index] == UInt8(ascii: "\"") ? (index, false) : (endOfEscapedString(from: index), true)
@@ -46,7 +47,7 @@ extension UnsafeBufferPointer<UInt8> {
         var index = start
         while index <= count - Self.wordSize {
             let word = word(at: index)
-            let others = ((word & ~Self.highs) &+ (0x7F - 0x20) &* Self.ones | word) & Self.highs
+            let others = ((word & ~Self.highBits) &+ (0x7F - 0x20) &* Self.lowBits | word) & Self.highBits
             if others != 0 { return index + others.trailingZeroBitCount / 8 }
             index += Self.wordSize
         }
@@ -55,7 +56,7 @@ extension UnsafeBufferPointer<UInt8> {
     }
 
     /// How many bytes from `one` on are the same as those from `other` on, up to `limit`.
-    func sameLength(_ one: Int, _ other: Int, upTo limit: Int) -> Int {
+    func commonPrefixLength(_ one: Int, _ other: Int, upTo limit: Int) -> Int {
         guard let baseAddress else { return 0 }
         let limit = Swift.min(limit, count - Swift.max(one, other))
         let (first, second) = (UnsafeRawPointer(baseAddress + one), UnsafeRawPointer(baseAddress + other))
@@ -83,7 +84,7 @@ extension UnsafeBufferPointer<UInt8> {
             all |= UInt64(self[index])
             index += 1
         }
-        return all & Self.highs == 0
+        return all & Self.highBits == 0
     }
 
     /// Little-endian: the first byte is the lowest.
@@ -95,9 +96,9 @@ extension UnsafeBufferPointer<UInt8> {
 
     /// Sets the high bit of the first byte that is `byte`; bits above it may be wrong.
     @inline(__always)
-    private static func places(of byte: UInt8, in word: UInt64) -> UInt64 {
-        let difference = word ^ (UInt64(byte) &* ones)
-        return (difference &- ones) & ~difference & highs
+    private static func matchMask(of byte: UInt8, in word: UInt64) -> UInt64 {
+        let difference = word ^ (UInt64(byte) &* lowBits)
+        return (difference &- lowBits) & ~difference & highBits
     }
 
     /// Good enough to tell stretches apart; whoever uses it compares the bytes as well.

@@ -23,14 +23,14 @@ extension JSONCursor {
     mutating func takeNull() throws(JSONError) -> Bool {
         skipSpace()
         guard offset < bytes.count, bytes[offset] == UInt8(ascii: "n") else { return false }
-        _ = try word()
+        _ = try literal()
         return true
     }
 
     /// A number or one of the words `true`, `false`, `null`.
-    mutating func word() throws(JSONError) -> UnsafeBufferPointer<UInt8> {
+    mutating func literal() throws(JSONError) -> UnsafeBufferPointer<UInt8> {
         let start = offset
-        while offset < bytes.count, !Self.endsWord(bytes[offset]) { offset += 1 }
+        while offset < bytes.count, !Self.endsLiteral(bytes[offset]) { offset += 1 }
         let word = UnsafeBufferPointer(rebasing: bytes[start..<offset])
         if let first = word.first, first == UInt8(ascii: "-") || first <= UInt8(ascii: "9") { return word }
         for known: StaticString in ["true", "false", "null"] {
@@ -45,7 +45,7 @@ extension JSONCursor {
     mutating func skip() throws(JSONError) {
         switch try peek() {
         case .string: _ = try span()
-        case .number, .boolean, .null: _ = try word()
+        case .number, .boolean, .null: _ = try literal()
         case .object, .array: try skipNested()
         }
     }
@@ -78,7 +78,7 @@ extension JSONCursor {
         throw error(.truncated)
     }
 
-    private static func endsWord(_ byte: UInt8) -> Bool {
+    private static func endsLiteral(_ byte: UInt8) -> Bool {
         byte <= 0x20 || byte == UInt8(ascii: ",") || byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]")
     }
 }

@@ -36,11 +36,11 @@ struct JSONCursor {
 
     func error(_ what: String) -> JSONError { error(.unexpected(what)) }
 
-    func error(_ fault: JSONError.Kind) -> JSONError {
+    func error(_ kind: JSONError.Kind) -> JSONError {
         let read = bytes[..<min(offset, bytes.count)]
         let line = read.reduce(1) { $1 == UInt8(ascii: "\n") ? $0 + 1 : $0 }
         let column = read.count - (read.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0) + 1
-        return JSONError(fault: fault, offset: read.count, line: line, column: column)
+        return JSONError(kind: kind, offset: read.count, line: line, column: column)
     }
 }
 
@@ -102,7 +102,7 @@ extension JSONCursor {
         case .null:
             _ = try takeNull()
             return nil
-        case .number, .boolean: return String(decoding: try word(), as: UTF8.self)
+        case .number, .boolean: return String(decoding: try literal(), as: UTF8.self)
         case .object, .array: throw error("a simple value was expected")
         }
     }

@@ -8,7 +8,7 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         case unknownOperator(String)
     }
 
-    var fault: Kind
+    var kind: Kind
     /// In bytes, from 0.
     var offset: Int
     /// From 1; the column counts bytes.
@@ -18,11 +18,11 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
     var subject: String?
 
     var description: String {
-        let place = subject.map { "\($0): " } ?? ""
-        return switch fault {
-        case .truncated: "\(place)truncated JSON at line \(line) column \(column)"
-        case .unknownOperator(let word): "\(place)unknown operator \(word) at line \(line) column \(column)"
-        case .unexpected(let what): "\(place)unexpected JSON at line \(line) column \(column): \(what)"
+        let prefix = subject.map { "\($0): " } ?? ""
+        return switch kind {
+        case .truncated: "\(prefix)truncated JSON at line \(line) column \(column)"
+        case .unknownOperator(let word): "\(prefix)unknown operator \(word) at line \(line) column \(column)"
+        case .unexpected(let what): "\(prefix)unexpected JSON at line \(line) column \(column): \(what)"
         }
     }
 }

@@ -1,5 +1,5 @@
 /// A name as a part of a JSON Pointer (RFC 6901).
-func pointer(_ name: String) -> String { name.replacing("~", with: "~0").replacing("/", with: "~1") }
+func jsonPointerEscaped(_ name: String) -> String { name.replacing("~", with: "~0").replacing("/", with: "~1") }
 
 /// A text as a JSON string, with its quotation marks.
 func quoted(_ text: String) -> String {

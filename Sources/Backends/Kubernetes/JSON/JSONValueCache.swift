@@ -10,9 +10,9 @@ struct JSONValueCache<Value> {
 
     private var entries: [Entry] = []
     /// Indices into `entries` by hash, open addressing; -1 for a free place.
-    private var places: [Int32] = []
+    private var slots: [Int32] = []
     /// Stretches that no two objects share must not fill the memory.
-    private static var limit: Int { 1 << 15 }
+    private static var maxEntries: Int { 1 << 15 }
 
     /// Reads the value at the cursor, or remembers what the same bytes were read as.
     mutating func value(_ cursor: inout JSONCursor, _ read: (inout JSONCursor) throws -> Value) throws -> Value {
@@ -27,34 +27,34 @@ struct JSONValueCache<Value> {
             return entries[known].value
         }
         let value = try read(&cursor)
-        if entries.count < Self.limit { insert(Entry(span: span, hash: hash, value: value)) }
+        if entries.count < Self.maxEntries { insert(Entry(span: span, hash: hash, value: value)) }
         return value
     }
 
     private func index(of span: UnsafeBufferPointer<UInt8>, _ hash: UInt64) -> Int? {
-        if places.isEmpty { return nil }
-        var place = Int(truncatingIfNeeded: hash) & (places.count - 1)
-        while places[place] >= 0 {
-            let index = Int(places[place])
+        if slots.isEmpty { return nil }
+        var slot = Int(truncatingIfNeeded: hash) & (slots.count - 1)
+        while slots[slot] >= 0 {
+            let index = Int(slots[slot])
             if entries[index].hash == hash, entries[index].span.equals(span) { return index }
-            place = (place + 1) & (places.count - 1)
+            slot = (slot + 1) & (slots.count - 1)
         }
         return nil
     }
 
     private mutating func insert(_ entry: Entry) {
         entries.append(entry)
-        if entries.count * 2 > places.count {
-            places = Array(repeating: -1, count: Swift.max(16, places.count * 2))
-            for index in entries.indices { settle(index) }
+        if entries.count * 2 > slots.count {
+            slots = Array(repeating: -1, count: Swift.max(16, slots.count * 2))
+            for index in entries.indices { assignSlot(index) }
         } else {
-            settle(entries.count - 1)
+            assignSlot(entries.count - 1)
         }
     }
 
-    private mutating func settle(_ index: Int) {
-        var place = Int(truncatingIfNeeded: entries[index].hash) & (places.count - 1)
-        while places[place] >= 0 { place = (place + 1) & (places.count - 1) }
-        places[place] = Int32(index)
+    private mutating func assignSlot(_ index: Int) {
+        var slot = Int(truncatingIfNeeded: entries[index].hash) & (slots.count - 1)
+        while slots[slot] >= 0 { slot = (slot + 1) & (slots.count - 1) }
+        slots[slot] = Int32(index)
     }
 }

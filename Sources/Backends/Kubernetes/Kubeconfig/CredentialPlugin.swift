@@ -12,13 +12,13 @@ package struct CredentialPlugin: Sendable, Hashable {
     package var environment: [String: String]
     package var apiVersion: String
     /// What a site says to whoever does not have the program.
-    package var hint: String?
+    package var installHint: String?
     /// What the program is told of the cluster, as JSON; nil where it does not ask for that.
     package var clusterInfo: String?
     /// The kubeconfig, for messages.
     package var source: String
     /// How long it may take.
-    package var limit: Duration = .seconds(60)
+    package var timeout: Duration = .seconds(60)
 
     /// Runs the program. It gets no terminal, as nobody may be there to answer: one that asks for a login is ended.
     ///
@@ -26,35 +26,35 @@ package struct CredentialPlugin: Sendable, Hashable {
     func run() async throws -> PluginCredential {
         let path = try executable()
         let answer = try await withThrowingTaskGroup(of: ProcessResult?.self) { group in
-            group.addTask { try await self.answer(of: path) }
+            group.addTask { try await self.runProcess(of: path) }
             group.addTask {
-                try await ContinuousClock().sleep(for: limit)
+                try await ContinuousClock().sleep(for: timeout)
                 return nil
             }
             defer { group.cancelAll() }
             return try await group.next() ?? nil
         }
         guard let answer else {
-            let what = "did not answer within \(limit.components.seconds) s"
-            throw refusal(what, "if it asks for a login, \(Self.login)")
+            let what = "did not answer within \(timeout.components.seconds) s"
+            throw failure(what, "if it asks for a login, \(Self.loginAdvice)")
         }
-        if answer.asksForLogin { throw refusal("asks for a login", Self.login) }
-        if let end = answer.failure { throw refusal(end, "run it by hand to see why") }
+        if answer.asksForLogin { throw failure("asks for a login", Self.loginAdvice) }
+        if let end = answer.failure { throw failure(end, "run it by hand to see why") }
         return try credential(in: Array(answer.output.utf8))
     }
 
-    private static let login = "log in first, for example with `kubectl get nodes`, then try again"
+    private static let loginAdvice = "log in first, for example with `kubectl get nodes`, then try again"
 
     private struct ProcessResult {
         var status: TerminationStatus
         var output: String
-        var lastWords: String
+        var lastErrorLine: String
         var asksForLogin: Bool
 
         /// How it ended; nil where all went well.
         var failure: String? {
             if status.isSuccess { return nil }
-            let words = lastWords.isEmpty ? "" : ": \(lastWords)"
+            let words = lastErrorLine.isEmpty ? "" : ": \(lastErrorLine)"
             return switch status {
             case .exited(let code): "ended with code \(code)\(words)"
             case .signaled(let signal): "was ended by signal \(signal)\(words)"
@@ -62,7 +62,7 @@ package struct CredentialPlugin: Sendable, Hashable {
         }
     }
 
-    private func answer(of path: String) async throws -> ProcessResult {
+    private func runProcess(of path: String) async throws -> ProcessResult {
         var options = PlatformOptions()
         // Without a terminal, and with all that it starts.
         options.createSession = true
@@ -79,25 +79,25 @@ package struct CredentialPlugin: Sendable, Hashable {
                 output: .string(limit: 1 << 20),
                 error: .sequence
             ) { execution in
-                var lastWords = ""
+                var lastErrorLine = ""
                 for try await line in execution.standardError.strings() {
                     if Self.asksForLogin(line) {
                         try execution.send(signal: .kill, toProcessGroup: true)
                         return (line, true)
                     }
-                    if !line.allSatisfy(\.isWhitespace) { lastWords = Self.oneLine(line) }
+                    if !line.allSatisfy(\.isWhitespace) { lastErrorLine = Self.oneLine(line) }
                 }
-                return (lastWords, false)
+                return (lastErrorLine, false)
             }
-            let (lastWords, asksForLogin) = result.closureResult
+            let (lastErrorLine, asksForLogin) = result.closureResult
             return ProcessResult(
                 status: result.terminationStatus,
                 output: result.standardOutput,
-                lastWords: lastWords,
+                lastErrorLine: lastErrorLine,
                 asksForLogin: asksForLogin
             )
         } catch let error as SubprocessError {
-            throw refusal("cannot be run (\(Self.oneLine("\(error)")))", "check the kubeconfig's exec entry")
+            throw failure("cannot be run (\(Self.oneLine("\(error)")))", "check the kubeconfig's exec entry")
         }
     }
 }
@@ -116,9 +116,9 @@ extension CredentialPlugin {
     /// A bare name is looked up as a shell does; anything else is a file.
     private func executable() throws -> String {
         let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
-        let places = command.contains("/") ? [command] : folders.map { "\($0)/\(command)" }
-        if let path = places.first(where: FileManager.default.isExecutableFile) { return path }
-        let advice = hint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
+        let candidates = command.contains("/") ? [command] : folders.map { "\($0)/\(command)" }
+        if let path = candidates.first(where: FileManager.default.isExecutableFile) { return path }
+        let advice = installHint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
         let isFile = command.contains("/")
         let fix = isFile ? "install it there, or correct the path" : "install it, or add its folder to PATH"
         throw RequestFailure(error: .refused("\(source): \(command) is not installed: \(advice ?? fix)"))
@@ -149,16 +149,16 @@ extension CredentialPlugin {
             }
         } catch {
             DebugLog.dropped(error)
-            throw refusal("did not answer with an ExecCredential", "run it by hand to see why")
+            throw failure("did not answer with an ExecCredential", "run it by hand to see why")
         }
         let credential = PluginCredential(fields)
         guard credential.token != nil || credential.certificate != nil else {
-            throw refusal("gave no token and no client certificate", "run it by hand to see why")
+            throw failure("gave no token and no client certificate", "run it by hand to see why")
         }
         return credential
     }
 
-    func refusal(_ what: String, _ fix: String) -> RequestFailure {
+    func failure(_ what: String, _ fix: String) -> RequestFailure {
         RequestFailure(error: .refused("\(source): the credential plugin \(command) \(what): \(fix)"))
     }
 }

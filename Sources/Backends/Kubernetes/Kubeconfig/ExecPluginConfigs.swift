@@ -15,7 +15,7 @@ enum ExecPluginConfigs {
                 let value = extensions.first(where: { $0["name"]?.string == name })?["extension"],
                 let data = tryOrLog({
                     try JSONSerialization.data(
-                        withJSONObject: plain(value.any),
+                        withJSONObject: jsonCompatible(value.any),
                         options: [.sortedKeys, .fragmentsAllowed]
                     )
                 })
@@ -26,11 +26,11 @@ enum ExecPluginConfigs {
     }
 
     /// What JSON has no words for becomes text.
-    private static func plain(_ value: Any) -> Any {
+    private static func jsonCompatible(_ value: Any) -> Any {
         switch value {
         case let object as [AnyHashable: Any]:
-            Dictionary(object.map { ("\($0.key)", plain($0.value)) }, uniquingKeysWith: { $1 })
-        case let list as [Any]: list.map(plain)
+            Dictionary(object.map { ("\($0.key)", jsonCompatible($0.value)) }, uniquingKeysWith: { $1 })
+        case let list as [Any]: list.map(jsonCompatible)
         case is String, is Bool, is Int, is Double, is NSNull: value
         default: "\(value)"
         }

@@ -7,7 +7,7 @@ package struct Kubeconfig: Sendable, Hashable {
     package var context: String
     /// An http or https URL.
     package var server: String
-    package var authority: PEMData?
+    package var certificateAuthority: PEMData?
     package var skipsVerification: Bool
     /// The name that the server's certificate is made out to, where it is not the URL's.
     package var serverName: String?
@@ -55,11 +55,11 @@ package struct Kubeconfig: Sendable, Hashable {
     ///   - context: nil for the current-context.
     package static func read(
         text: String,
-        from place: String,
+        from location: String,
         context: String? = nil
     ) throws(KubeconfigError) -> Kubeconfig {
-        let file = try parse(text, place)
-        return try KubeconfigResolver(files: [(place, file)], isRemote: true).resolve(context: context)
+        let file = try parse(text, location)
+        return try KubeconfigResolver(files: [(location, file)], isRemote: true).resolve(context: context)
     }
 
     /// The service account of the pod that this program runs in; nil outside of a cluster.
@@ -79,7 +79,7 @@ package struct Kubeconfig: Sendable, Hashable {
         return Kubeconfig(
             context: "in-cluster",
             server: "https://\(host.contains(":") ? "[\(host)]" : host):\(port)",
-            authority: PEMData(pem: String(decoding: data, as: UTF8.self), source: authority),
+            certificateAuthority: PEMData(pem: String(decoding: data, as: UTF8.self), source: authority),
             skipsVerification: false,
             tokenFile: "\(folder)/token"
         )
@@ -87,21 +87,21 @@ package struct Kubeconfig: Sendable, Hashable {
 
     private static func read(_ path: String) throws(KubeconfigError) -> KubeconfigFile {
         guard let data = tryOrLog({ try UserInputFile.contents(of: path) }) else {
-            throw KubeconfigError.broken(path, why: "it cannot be read")
+            throw KubeconfigError.invalid(path, why: "it cannot be read")
         }
         guard let text = TextFileDecoder.decode(data) else {
-            throw KubeconfigError.broken(path, why: "it is not UTF-8 text")
+            throw KubeconfigError.invalid(path, why: "it is not UTF-8 text")
         }
         return try parse(text, path)
     }
 
-    private static func parse(_ text: String, _ place: String) throws(KubeconfigError) -> KubeconfigFile {
+    private static func parse(_ text: String, _ location: String) throws(KubeconfigError) -> KubeconfigFile {
         do {
             var file = try YAMLDecoder().decode(KubeconfigFile.self, from: text)
             if let root = try Yams.compose(yaml: text) { file.pluginConfigs = ExecPluginConfigs.read(root) }
             return file
         } catch {
-            throw KubeconfigError.broken(place, why: KubeconfigError.line(of: error))
+            throw KubeconfigError.invalid(location, why: KubeconfigError.summary(of: error))
         }
     }
 }
@@ -115,7 +115,7 @@ extension Kubeconfig {
     }
 
     /// A URL as people may see it: a login that stands in it is left out.
-    static func shown(_ url: String) -> String {
+    static func redacted(_ url: String) -> String {
         guard let slashes = url.range(of: "://") else { return url }
         let rest = url[slashes.upperBound...]
         let host = rest.prefix { !"/?#".contains($0) }
@@ -129,8 +129,8 @@ extension Kubeconfig {
         if let serverName { fields.append("\"tls-server-name\":\(quoted(serverName))") }
         if let proxy { fields.append("\"proxy-url\":\(quoted(proxy))") }
         if let pluginConfig { fields.append("\"config\":\(pluginConfig)") }
-        if let authority {
-            let data = Data(authority.pem.utf8).base64EncodedString()
+        if let certificateAuthority {
+            let data = Data(certificateAuthority.pem.utf8).base64EncodedString()
             fields.append("\"certificate-authority-data\":\(quoted(data))")
         }
         return "{\(fields.joined(separator: ","))}"

@@ -3,21 +3,21 @@ import Yams
 /// Why a kubeconfig is of no use.
 package enum KubeconfigError: Error, Hashable, Sendable {
     case missing(String)
-    case broken(String, why: String)
+    case invalid(String, why: String)
     case noCurrentContext(String, known: [String])
     case unknown(String, kind: String, name: String, known: [String])
     /// `instead` is what can be used.
     case unsupported(String, what: String, instead: String = "a client certificate or a token")
     case unreadable(String, file: String)
     /// A kubeconfig on another machine that leans on more than its own text.
-    case notWhole(String, what: String)
+    case notSelfContained(String, what: String)
 
-    static func line(of error: any Error) -> String {
+    static func summary(of error: any Error) -> String {
         if case DecodingError.keyNotFound(let key, _) = error { return "\(key.stringValue) is missing" }
         // The text of the line may be a token or a key.
         if case DecodingError.dataCorrupted(let context) = error, let cause = context.underlyingError as? YamlError {
-            let fault = YAMLSyntaxError(cause)
-            return fault.line.map { "line \($0): \(fault.problem)" } ?? fault.problem
+            let yamlError = YAMLSyntaxError(cause)
+            return yamlError.line.map { "line \($0): \(yamlError.problem)" } ?? yamlError.problem
         }
         return "it is no kubeconfig"
     }
@@ -27,7 +27,7 @@ extension KubeconfigError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .missing(let path): "\(path): there is no such kubeconfig: name one with --kubeconfig or $KUBECONFIG"
-        case .broken(let path, let why): "\(path): \(why): compare it with one that kubectl accepts"
+        case .invalid(let path, let why): "\(path): \(why): compare it with one that kubectl accepts"
         case .noCurrentContext(let path, let known):
             "\(path): it has no current-context: choose one with --context (there are: \(Self.list(known)))"
         case .unknown(let path, let kind, let name, let known):
@@ -35,7 +35,7 @@ extension KubeconfigError: CustomStringConvertible {
         case .unsupported(let path, let what, let instead): "\(path): \(what) is not supported: use \(instead)"
         case .unreadable(let path, let file):
             "\(path): \(file), which it names, cannot be read: is it there, and readable?"
-        case .notWhole(let path, let what):
+        case .notSelfContained(let path, let what):
             "\(path): it names \(what), and only its own text is read there: "
                 + "name one that `kubectl config view --raw --flatten` wrote"
         }

@@ -17,103 +17,110 @@ struct KubeconfigResolver {
         let found = try find(name, "context", \.contexts, \.name)
         let context = try read(found.entry.context, of: found.path) ?? KubeconfigFile.ContextEntry()
         guard let clusterName = context.cluster else {
-            throw KubeconfigError.broken(found.path, why: "context \u{201C}\(name)\u{201D} names no cluster")
+            throw KubeconfigError.invalid(found.path, why: "context \u{201C}\(name)\u{201D} names no cluster")
         }
-        let (named, place) = try find(clusterName, "cluster", \.clusters, \.name)
-        guard let cluster = try read(named.cluster, of: place) else {
-            throw KubeconfigError.broken(place, why: "cluster \u{201C}\(clusterName)\u{201D} has no value")
+        let (named, configPath) = try find(clusterName, "cluster", \.clusters, \.name)
+        guard let cluster = try read(named.cluster, of: configPath) else {
+            throw KubeconfigError.invalid(configPath, why: "cluster \u{201C}\(clusterName)\u{201D} has no value")
         }
-        try check(cluster, place)
+        try check(cluster, configPath)
         var config = Kubeconfig(
             context: name,
             server: cluster.server,
-            authority: try material(cluster.authorityData, cluster.authorityFile, "certificate-authority", place),
+            certificateAuthority: try pemData(
+                cluster.authorityData,
+                cluster.authorityFile,
+                "certificate-authority",
+                configPath
+            ),
             skipsVerification: cluster.skipsVerification ?? false,
             serverName: cluster.serverName,
             proxy: cluster.proxy
         )
-        config.pluginConfig = files.first { $0.path == place }?.file.pluginConfigs[clusterName]
+        config.pluginConfig = files.first { $0.path == configPath }?.file.pluginConfigs[clusterName]
         if let user = context.user, !user.isEmpty { try addUser(user, to: &config) }
         config.withholdCredentialsWithoutTLS()
         return config
     }
 
     private func addUser(_ name: String, to config: inout Kubeconfig) throws(KubeconfigError) {
-        let (named, place) = try find(name, "user", \.users, \.name)
+        let (named, configPath) = try find(name, "user", \.users, \.name)
         // One without a value has no credentials.
-        let user = try read(named.user, of: place) ?? KubeconfigFile.UserEntry()
-        if let unsupported = user.unsupported { throw KubeconfigError.unsupported(place, what: unsupported) }
-        if isRemote, user.exec != nil { throw KubeconfigError.notWhole(place, what: "a program that gives tokens") }
-        config.certificate = try material(user.certificateData, user.certificateFile, "client-certificate", place)
-        config.key = try material(user.keyData, user.keyFile, "client-key", place)
+        let user = try read(named.user, of: configPath) ?? KubeconfigFile.UserEntry()
+        if let unsupported = user.unsupported { throw KubeconfigError.unsupported(configPath, what: unsupported) }
+        if isRemote, user.exec != nil {
+            throw KubeconfigError.notSelfContained(configPath, what: "a program that gives tokens")
+        }
+        config.certificate = try pemData(user.certificateData, user.certificateFile, "client-certificate", configPath)
+        config.key = try pemData(user.keyData, user.keyFile, "client-key", configPath)
         if (config.certificate == nil) != (config.key == nil) {
             let missing = config.key == nil ? "client-key" : "client-certificate"
-            throw KubeconfigError.broken(place, why: "user \u{201C}\(name)\u{201D} has no \(missing)")
+            throw KubeconfigError.invalid(configPath, why: "user \u{201C}\(name)\u{201D} has no \(missing)")
         }
         if let file = user.tokenFile, !file.isEmpty {
             // Whoever writes the file may replace the token in it, so it counts more than a fixed one.
-            _ = try text(file, place)
-            config.tokenFile = absolute(file, place)
+            _ = try text(file, configPath)
+            config.tokenFile = absolute(file, configPath)
         } else if let token = user.token, !token.isEmpty {
             config.token = token
         }
-        let isKnown = config.token != nil || config.tokenFile != nil || config.certificate != nil
-        if let exec = user.exec, !isKnown {
-            var plugin = plugin(exec, place)
+        let hasCredentials = config.token != nil || config.tokenFile != nil || config.certificate != nil
+        if let exec = user.exec, !hasCredentials {
+            var plugin = plugin(exec, configPath)
             if exec.provideClusterInfo == true { plugin.clusterInfo = config.clusterInfo }
             config.plugin = plugin
         }
     }
 
-    private func plugin(_ exec: KubeconfigFile.ExecConfig, _ place: String) -> CredentialPlugin {
+    private func plugin(_ exec: KubeconfigFile.ExecConfig, _ configPath: String) -> CredentialPlugin {
         // A bare name is looked up as a shell does; anything else is a file.
-        let command = exec.command.contains("/") ? absolute(exec.command, place) : exec.command
+        let command = exec.command.contains("/") ? absolute(exec.command, configPath) : exec.command
         return CredentialPlugin(
             command: command,
             arguments: exec.args ?? [],
             environment: Dictionary((exec.env ?? []).map { ($0.name, $0.value) }, uniquingKeysWith: { $1 }),
             apiVersion: exec.apiVersion,
-            hint: exec.installHint,
-            source: place
+            installHint: exec.installHint,
+            source: configPath
         )
     }
 
     /// Nil for an entry without a value.
     private func read<Value>(
         _ entry: KubeconfigFile.LazilyValidatedEntry<Value>?,
-        of place: String
+        of configPath: String
     ) throws(KubeconfigError) -> Value? {
         do { return try entry?.value } catch {
-            throw KubeconfigError.broken(place, why: KubeconfigError.line(of: error))
+            throw KubeconfigError.invalid(configPath, why: KubeconfigError.summary(of: error))
         }
     }
 
-    private func check(_ cluster: KubeconfigFile.ClusterEntry, _ place: String) throws(KubeconfigError) {
-        if isRemote, cluster.proxy != nil { throw KubeconfigError.notWhole(place, what: "a proxy") }
-        if let proxy = cluster.proxy { try check(proxy: proxy, place) }
+    private func check(_ cluster: KubeconfigFile.ClusterEntry, _ configPath: String) throws(KubeconfigError) {
+        if isRemote, cluster.proxy != nil { throw KubeconfigError.notSelfContained(configPath, what: "a proxy") }
+        if let proxy = cluster.proxy { try check(proxy: proxy, configPath) }
         let url = URL(string: cluster.server)
         guard let scheme = url?.scheme, ["http", "https"].contains(scheme), url?.host() != nil else {
-            throw KubeconfigError.broken(
-                place,
-                why: "server \u{201C}\(Kubeconfig.shown(cluster.server))\u{201D} is no http or https URL"
+            throw KubeconfigError.invalid(
+                configPath,
+                why: "server \u{201C}\(Kubeconfig.redacted(cluster.server))\u{201D} is no http or https URL"
             )
         }
     }
 
     /// A password may stand in it, so it is not repeated.
-    private func check(proxy text: String, _ place: String) throws(KubeconfigError) {
+    private func check(proxy text: String, _ configPath: String) throws(KubeconfigError) {
         let url = URL(string: text)
         guard let scheme = url?.scheme, ["http", "socks5", "socks5h"].contains(scheme), url?.host() != nil else {
             let kind = url?.scheme.map { " with \($0)" } ?? ""
             throw KubeconfigError.unsupported(
-                place,
+                configPath,
                 what: "a proxy-url\(kind)",
                 instead: "one that begins with http:// or socks5://"
             )
         }
         if scheme != "http", url?.user() != nil {
             throw KubeconfigError.unsupported(
-                place,
+                configPath,
                 what: "a login at a SOCKS5 proxy",
                 instead: "a proxy that lets you in without one, or an http:// one"
             )
@@ -137,33 +144,36 @@ struct KubeconfigResolver {
     }
 
     /// PEM that stands in the kubeconfig itself, or in a file that it names.
-    private func material(
+    private func pemData(
         _ data: String?,
         _ file: String?,
         _ key: String,
-        _ place: String
+        _ configPath: String
     ) throws(KubeconfigError) -> Kubeconfig.PEMData? {
         if let data, !data.isEmpty {
             guard let decoded = Data(base64Encoded: data, options: .ignoreUnknownCharacters) else {
-                throw KubeconfigError.broken(place, why: "\(key)-data is no base64")
+                throw KubeconfigError.invalid(configPath, why: "\(key)-data is no base64")
             }
-            return Kubeconfig.PEMData(pem: String(decoding: decoded, as: UTF8.self), source: "\(place) (\(key)-data)")
+            return Kubeconfig.PEMData(
+                pem: String(decoding: decoded, as: UTF8.self),
+                source: "\(configPath) (\(key)-data)"
+            )
         }
         guard let file, !file.isEmpty else { return nil }
-        return Kubeconfig.PEMData(pem: try text(file, place), source: absolute(file, place))
+        return Kubeconfig.PEMData(pem: try text(file, configPath), source: absolute(file, configPath))
     }
 
-    private func text(_ file: String, _ place: String) throws(KubeconfigError) -> String {
-        if isRemote { throw KubeconfigError.notWhole(place, what: "the file \(file)") }
-        let path = absolute(file, place)
+    private func text(_ file: String, _ configPath: String) throws(KubeconfigError) -> String {
+        if isRemote { throw KubeconfigError.notSelfContained(configPath, what: "the file \(file)") }
+        let path = absolute(file, configPath)
         guard let data = FileManager.default.contents(atPath: path) else {
-            throw KubeconfigError.unreadable(place, file: path)
+            throw KubeconfigError.unreadable(configPath, file: path)
         }
         return String(decoding: data, as: UTF8.self)
     }
 
     /// Files are named relative to the kubeconfig that names them.
-    private func absolute(_ file: String, _ place: String) -> String {
-        URL(fileURLWithPath: file, relativeTo: URL(fileURLWithPath: place).deletingLastPathComponent()).path
+    private func absolute(_ file: String, _ configPath: String) -> String {
+        URL(fileURLWithPath: file, relativeTo: URL(fileURLWithPath: configPath).deletingLastPathComponent()).path
     }
 }

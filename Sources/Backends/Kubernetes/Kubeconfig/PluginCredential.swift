@@ -25,11 +25,11 @@ struct PluginCredential: Sendable {
     func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
 
     /// - Throws: `ControlError` where the certificate or its key cannot be read.
-    mutating func complete(from source: String) throws {
+    mutating func loadIdentity(from source: String) throws {
         guard let certificate else { return }
         let own = Kubeconfig.PEMData(pem: certificate, source: source)
         identity = try KubeconfigTLS.identity(own, Kubeconfig.PEMData(pem: key ?? "", source: source))
-        let end = try KubeconfigTLS.end(of: own)
+        let end = try KubeconfigTLS.expiry(of: own)
         expires = expires ?? end
     }
 }
@@ -38,8 +38,8 @@ struct PluginCredential: Sendable {
 actor PluginCredentialCache {
     private let plugin: CredentialPlugin
     private let time: any WallClock
-    private var present: PluginCredential?
-    private var asking: Task<PluginCredential, any Error>?
+    private var cached: PluginCredential?
+    private var pendingFetch: Task<PluginCredential, any Error>?
 
     init(_ plugin: CredentialPlugin, time: any WallClock) {
         self.plugin = plugin
@@ -48,26 +48,26 @@ actor PluginCredentialCache {
 
     /// The program runs once however many requests wait for it.
     func credential() async throws -> PluginCredential {
-        if let present, present.isFresh(at: time.now) { return present }
-        let task = asking ?? Task { [plugin] in try await Self.ask(plugin) }
-        asking = task
-        defer { asking = nil }
+        if let cached, cached.isFresh(at: time.now) { return cached }
+        let task = pendingFetch ?? Task { [plugin] in try await Self.fetch(plugin) }
+        pendingFetch = task
+        defer { pendingFetch = nil }
         let credential = try await task.value
-        present = credential
+        cached = credential
         return credential
     }
 
-    private static func ask(_ plugin: CredentialPlugin) async throws -> PluginCredential {
+    private static func fetch(_ plugin: CredentialPlugin) async throws -> PluginCredential {
         var credential = try await plugin.run()
-        do { try credential.complete(from: plugin.command) } catch {
+        do { try credential.loadIdentity(from: plugin.command) } catch {
             DebugLog.dropped(error)
-            throw plugin.refusal("gave a client certificate or key that is no PEM", "run it by hand to see why")
+            throw plugin.failure("gave a client certificate or key that is no PEM", "run it by hand to see why")
         }
         return credential
     }
 
     /// The server does not take it any more.
-    func forget(_ credential: PluginCredential) {
-        if present?.token == credential.token, present?.certificate == credential.certificate { present = nil }
+    func invalidate(_ credential: PluginCredential) {
+        if cached?.token == credential.token, cached?.certificate == credential.certificate { cached = nil }
     }
 }

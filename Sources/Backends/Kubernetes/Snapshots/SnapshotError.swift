@@ -5,14 +5,14 @@ package enum SnapshotError: Error, Hashable, Sendable {
     case empty(file: String)
     case unreadable(file: String, why: String)
     /// `why` says where in the file.
-    case broken(file: String, why: String)
+    case malformed(file: String, why: String)
     case notObjects(file: String)
     case format(UnsupportedFormat, file: String)
-    case lacks(kind: String, file: String)
+    case missingKind(kind: String, file: String)
     /// Pods of one would be planned onto nodes of another.
     case severalClusters(file: String)
     /// The API server refused what was asked of it.
-    case refusal(String, file: String)
+    case errorResponse(String, file: String)
 
     /// What a file is that holds no objects, or is packed in a way that is not read.
     package enum UnsupportedFormat: Hashable, Sendable {
@@ -20,16 +20,16 @@ package enum SnapshotError: Error, Hashable, Sendable {
         case zip
         case table
         /// What `kubectl describe` prints.
-        case description
+        case describeOutput
         /// A web page.
-        case page
+        case webPage
     }
 
     /// It is none, where others of a folder may be.
-    var isNoSnapshot: Bool {
+    var isNotSnapshot: Bool {
         switch self {
-        case .notObjects, .format, .empty, .refusal: true
-        case .missing, .emptyFolder, .unreadable, .broken, .lacks, .severalClusters: false
+        case .notObjects, .format, .empty, .errorResponse: true
+        case .missing, .emptyFolder, .unreadable, .malformed, .missingKind, .severalClusters: false
         }
     }
 }
@@ -45,29 +45,29 @@ extension SnapshotError: CustomStringConvertible {
             "\(folder): no *.json or *.yaml file is in this folder or below it: name one that holds a snapshot"
         case .empty(let file): "\(file): is empty: write it with `\(Self.command)`"
         case .unreadable(let file, let why): "\(file): cannot be read: \(why)"
-        case .broken(let file, let why): "\(file): \(why): write it anew with `\(Self.command)`"
+        case .malformed(let file, let why): "\(file): \(why): write it anew with `\(Self.command)`"
         case .notObjects(let file): "\(file): holds no Kubernetes objects: write it with `\(Self.command)`"
-        case .format(let format, let file): "\(file): \(format.remedy)"
-        case .refusal(let message, let file):
+        case .format(let format, let file): "\(file): \(format.explanation)"
+        case .errorResponse(let message, let file):
             "\(file): is no snapshot, but what the API server answered: \(message.isEmpty ? "a failure" : message)"
         case .severalClusters(let file):
             "\(file): has objects of more than one cluster, as kube-system has several UIDs: name the files of one"
-        case .lacks(let kind, let file):
+        case .missingKind(let kind, let file):
             "\(file): no \(kind.lowercased())s are in it: write it with `\(Self.command)`"
         }
     }
 }
 
 extension SnapshotError.UnsupportedFormat {
-    fileprivate var remedy: String {
+    fileprivate var explanation: String {
         switch self {
         case .zstandard:
             "is compressed with zstd: unpack it first, or pipe it in: `zstd -dc FILE | evenkeel … --snapshot -`"
         case .zip:
             "is a zip archive with a password, or packed in an unsupported format: unpack it, and name the folder"
         case .table: "is a table for people: write it as JSON, with `-o json`"
-        case .description: "is what `kubectl describe` prints for people: use `kubectl get … -o json`"
-        case .page: "is a web page, perhaps a login: check where the file came from"
+        case .describeOutput: "is what `kubectl describe` prints for people: use `kubectl get … -o json`"
+        case .webPage: "is a web page, perhaps a login: check where the file came from"
         }
     }
 }

@@ -2,7 +2,7 @@ import Foundation
 
 /// Which files hold a snapshot, in folders and archives as people and support tools leave them.
 enum SnapshotFiles {
-    private static let endings = [".json", ".yaml", ".yml"].flatMap { [$0, $0 + ".gz"] }
+    private static let extensions = [".json", ".yaml", ".yml"].flatMap { [$0, $0 + ".gz"] }
 
     /// The file itself, or all below a folder that may hold objects.
     static func files(at path: String) throws(SnapshotError) -> [String] {
@@ -27,6 +27,6 @@ enum SnapshotFiles {
     /// Hidden files are those of other programs.
     static func mayHoldObjects(_ name: String) -> Bool {
         let parts = name.split(separator: "/").drop { $0 == "." }
-        return !parts.contains { $0.hasPrefix(".") } && endings.contains(where: name.lowercased().hasSuffix)
+        return !parts.contains { $0.hasPrefix(".") } && extensions.contains(where: name.lowercased().hasSuffix)
     }
 }

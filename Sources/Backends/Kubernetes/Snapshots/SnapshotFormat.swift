@@ -15,11 +15,11 @@ enum SnapshotFormat: Hashable {
     case empty
 
     init(_ bytes: UnsafeBufferPointer<UInt8>) {
-        self = Self.packing(bytes) ?? Self.text(bytes)
+        self = Self.binaryFormat(bytes) ?? Self.textFormat(bytes)
     }
 
-    private static func packing(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat? {
-        if bytes.starts(with: Gzip.mark) { return .gzip }
+    private static func binaryFormat(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat? {
+        if bytes.starts(with: Gzip.magicBytes) { return .gzip }
         if bytes.starts(with: [0x28, 0xB5, 0x2F, 0xFD]) { return .other(.zstandard) }
         if bytes.starts(with: Array("PK\u{3}\u{4}".utf8)) { return .zip }
         if bytes.starts(with: [0xFF, 0xFE]) { return .utf16(.utf16LittleEndian) }
@@ -32,18 +32,18 @@ enum SnapshotFormat: Hashable {
     /// Some editors and shells begin UTF-8 with it.
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
     /// How many lines may stand before the objects.
-    private static let mostLines = 50
+    private static let maxLeadingLines = 50
 
-    private static func text(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat {
+    private static func textFormat(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat {
         var line = bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0
         var isFirst = true
-        for _ in 0..<mostLines {
-            let place = bytes.endOfSpace(from: line)
-            guard place < bytes.count else { return isFirst ? .empty : .unknown }
-            let start = bytes[line..<place].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? line
-            let words = String(decoding: bytes[place..<min(place + 40, bytes.count)], as: UTF8.self)
-            if let form = form(of: words, from: place, line: start, isFirst: isFirst) { return form }
-            guard let end = bytes[place...].firstIndex(of: UInt8(ascii: "\n")) else { return .unknown }
+        for _ in 0..<maxLeadingLines {
+            let offset = bytes.endOfSpace(from: line)
+            guard offset < bytes.count else { return isFirst ? .empty : .unknown }
+            let start = bytes[line..<offset].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? line
+            let prefix = String(decoding: bytes[offset..<min(offset + 40, bytes.count)], as: UTF8.self)
+            if let form = format(of: prefix, from: offset, line: start, isFirst: isFirst) { return form }
+            guard let end = bytes[offset...].firstIndex(of: UInt8(ascii: "\n")) else { return .unknown }
             isFirst = false
             line = end + 1
         }
@@ -51,18 +51,18 @@ enum SnapshotFormat: Hashable {
     }
 
     /// - Parameter words: how a line begins that is not empty.
-    private static func form(of words: String, from place: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
+    private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
         // A line of a log may begin with a bracket too.
         let isArray =
-            words.hasPrefix("[") && (isFirst || words.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
-        if words.hasPrefix("{") || isArray { return .json(at: place) }
-        if beginningsOfYAML.contains(where: words.hasPrefix) { return .yaml(at: line) }
-        if words.hasPrefix("NAME ") || words.hasPrefix("NAMESPACE ") { return .other(.table) }
-        if words.hasPrefix("Name: ") { return .other(.description) }
-        return isFirst && words.hasPrefix("<") ? .other(.page) : nil
+            prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
+        if prefix.hasPrefix("{") || isArray { return .json(at: offset) }
+        if yamlPrefixes.contains(where: prefix.hasPrefix) { return .yaml(at: line) }
+        if prefix.hasPrefix("NAME ") || prefix.hasPrefix("NAMESPACE ") { return .other(.table) }
+        if prefix.hasPrefix("Name: ") { return .other(.describeOutput) }
+        return isFirst && prefix.hasPrefix("<") ? .other(.webPage) : nil
     }
 
-    private static let beginningsOfYAML =
+    private static let yamlPrefixes =
         ["---", "%YAML"]
         + ["", "- "].flatMap { item in
             ["apiVersion:", "kind:", "items:", "metadata:"].map { item + $0 }

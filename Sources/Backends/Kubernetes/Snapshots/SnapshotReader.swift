@@ -40,21 +40,21 @@ package enum SnapshotReader {
                 do throws(SnapshotError) {
                     try read(file, standardInput, into: &collector)
                 } catch {
-                    guard file != path, error.isNoSnapshot else { throw error }
+                    guard file != path, error.isNotSnapshot else { throw error }
                     collector.notes.insert(.foreignFile(file))
                 }
             }
         }
         let name = paths.map { $0 == "-" ? "standard input" : $0 }.joined(separator: ", ")
-        if collector.nodes.isEmpty { throw SnapshotError.lacks(kind: "Node", file: name) }
-        if !collector.kinds.contains("Pod") { throw SnapshotError.lacks(kind: "Pod", file: name) }
+        if collector.nodes.isEmpty { throw SnapshotError.missingKind(kind: "Node", file: name) }
+        if !collector.kinds.contains("Pod") { throw SnapshotError.missingKind(kind: "Pod", file: name) }
         if collector.clusterIDs.count > 1 { throw SnapshotError.severalClusters(file: name) }
-        collector.fillGaps()
+        collector.assumeMissingStatus()
         return collector
     }
 
     /// In bytes, of what has no end that is known beforehand.
-    private static let longest = 4 << 30
+    private static let maxBytes = 4 << 30
 
     /// Ends early where the first lines hold no objects: some programs never stop to write.
     private static func content(of input: FileHandle, _ file: String) throws -> Data {
@@ -66,8 +66,8 @@ package enum SnapshotReader {
                 let form = part.withUnsafeBytes { SnapshotFormat($0.bindMemory(to: UInt8.self)) }
                 if form == .unknown { throw SnapshotError.notObjects(file: file) }
             }
-            if data.count > longest {
-                throw SnapshotError.broken(file: file, why: "is longer than \(longest >> 30) GiB")
+            if data.count > maxBytes {
+                throw SnapshotError.malformed(file: file, why: "is longer than \(maxBytes >> 30) GiB")
             }
         }
         return data
@@ -79,7 +79,7 @@ package enum SnapshotReader {
         into collector: inout ObjectCollector
     ) throws(SnapshotError) {
         let file = path == "-" ? "standard input" : path
-        try naming(file) {
+        try mappingErrors(file) {
             if path == "-" {
                 let data = try content(of: standardInput, file)
                 try data.withUnsafeBytes { try read($0, file, into: &collector) }
@@ -90,19 +90,19 @@ package enum SnapshotReader {
     }
 
     /// Says of an error in which file it came up.
-    private static func naming(_ file: String, _ body: () throws -> Void) throws(SnapshotError) {
+    private static func mappingErrors(_ file: String, _ body: () throws -> Void) throws(SnapshotError) {
         do {
             try body()
         } catch let error as SnapshotError {
             throw error
         } catch NotKubernetesObjectError.table {
             throw .format(.table, file: file)
-        } catch NotKubernetesObjectError.refusal(let message) {
-            throw .refusal(message, file: file)
+        } catch NotKubernetesObjectError.errorStatus(let message) {
+            throw .errorResponse(message, file: file)
         } catch is NotKubernetesObjectError {
             throw .notObjects(file: file)
         } catch let error as JSONError {
-            throw .broken(file: file, why: "\(error)")
+            throw .malformed(file: file, why: "\(error)")
         } catch {
             throw .unreadable(file: file, why: error.localizedDescription)
         }
@@ -116,7 +116,7 @@ package enum SnapshotReader {
         into collector: inout ObjectCollector,
         layer: Int = 0
     ) throws {
-        if layer > 4 { throw SnapshotError.broken(file: file, why: "is packed too many times") }
+        if layer > 4 { throw SnapshotError.malformed(file: file, why: "is packed too many times") }
         let text = bytes.bindMemory(to: UInt8.self)
         func unpacked(_ content: [UInt8]) throws {
             try content.withUnsafeBytes { try read($0, file, into: &collector, layer: layer + 1) }
@@ -126,12 +126,12 @@ package enum SnapshotReader {
         case .yaml(let start): try unpacked(try json(ofYAML: text, from: start, file))
         case .utf16(let encoding):
             guard let text = String(data: Data(bytes), encoding: encoding) else {
-                throw SnapshotError.broken(file: file, why: "is no sound UTF-16")
+                throw SnapshotError.malformed(file: file, why: "is no sound UTF-16")
             }
             try unpacked(Array(text.utf8))
         case .gzip:
-            guard let content = tryOrLog({ try Gzip.unpackFile(bytes) }) else {
-                throw SnapshotError.broken(file: file, why: "is cut off, or no sound gzip")
+            guard let content = tryOrLog({ try Gzip.decompressFile(bytes) }) else {
+                throw SnapshotError.malformed(file: file, why: "is cut off, or no sound gzip")
             }
             try unpacked(content)
         case .tar: try readArchive(bytes, file, isZip: false, into: &collector, layer: layer + 1)
@@ -152,14 +152,14 @@ package enum SnapshotReader {
         var cursor = JSONCursor(bytes)
         cursor.offset = start
         let shared = ParseCache(pages: pages)
-        defer { if shared.saysReadiness { collector.gaps.saysReadiness = true } }
+        defer { if shared.hasNodeReadiness { collector.gaps.hasNodeReadiness = true } }
         try collector.readDocument(&cursor, shared)
-        cursor.skipRemarks(into: &collector)
+        cursor.skipTerminalOutput(into: &collector)
         while !cursor.isAtEnd() {
             do { try collector.readDocument(&cursor, shared) } catch is NotKubernetesObjectError {
-                throw SnapshotError.broken(file: file, why: "what stands behind the first objects is none")
+                throw SnapshotError.malformed(file: file, why: "what stands behind the first objects is none")
             }
-            cursor.skipRemarks(into: &collector)
+            cursor.skipTerminalOutput(into: &collector)
         }
     }
 
@@ -172,10 +172,10 @@ package enum SnapshotReader {
             let json = try YAMLToJSONConverter(String(decoding: bytes[start...], as: UTF8.self)).json
             if json.isEmpty { throw SnapshotError.notObjects(file: file) }
             return json
-        } catch let fault as YAMLSyntaxError {
+        } catch let yamlError as YAMLSyntaxError {
             let above = bytes[..<start].count { $0 == UInt8(ascii: "\n") }
-            let place = fault.line.map { " at line \($0 + above)" } ?? ""
-            throw SnapshotError.broken(file: file, why: "unexpected YAML\(place): \(fault.problem)")
+            let position = yamlError.line.map { " at line \($0 + above)" } ?? ""
+            throw SnapshotError.malformed(file: file, why: "unexpected YAML\(position): \(yamlError.problem)")
         }
     }
 
@@ -189,9 +189,9 @@ package enum SnapshotReader {
         func readFile(_ name: String, _ content: UnsafeRawBufferPointer) throws {
             let file = "\(archive), \(name)"
             do throws(SnapshotError) {
-                try naming(file) { try read(content, file, into: &collector, layer: layer) }
+                try mappingErrors(file) { try read(content, file, into: &collector, layer: layer) }
             } catch {
-                guard error.isNoSnapshot else { throw error }
+                guard error.isNotSnapshot else { throw error }
                 collector.notes.insert(.foreignFile(file))
             }
         }
@@ -201,12 +201,12 @@ package enum SnapshotReader {
             } else {
                 try TarArchive.forEachFile(in: bytes, where: SnapshotFiles.mayHoldObjects, readFile)
             }
-        } catch ZipArchive.ReadError.unreadable {
+        } catch ZipArchive.ReadError.unsupported {
             throw SnapshotError.format(.zip, file: archive)
         } catch is ZipArchive.ReadError {
-            throw SnapshotError.broken(file: archive, why: "is cut off, or no sound zip archive")
+            throw SnapshotError.malformed(file: archive, why: "is cut off, or no sound zip archive")
         } catch is TarArchive.MalformedArchiveError {
-            throw SnapshotError.broken(file: archive, why: "is cut off, or no sound tar archive")
+            throw SnapshotError.malformed(file: archive, why: "is cut off, or no sound tar archive")
         }
     }
 }
@@ -214,8 +214,8 @@ package enum SnapshotReader {
 extension JSONCursor {
     /// Behind the objects a terminal may have shown more: a prompt, what kubectl was refused, or, in a dump, what containers
     /// have written.
-    fileprivate mutating func skipRemarks(into collector: inout ObjectCollector) {
-        while !isAtEnd(), isAtRemark {
+    fileprivate mutating func skipTerminalOutput(into collector: inout ObjectCollector) {
+        while !isAtEnd(), isAtPlainText {
             if bytes[offset...].starts(with: "==== START logs".utf8) {
                 collector.gaps.isDump = true
                 repeat { skipLine() } while offset < bytes.count && !bytes[offset...].starts(with: "==== END logs".utf8)
@@ -229,7 +229,7 @@ extension JSONCursor {
     }
 
     /// A line of words: what is left of broken JSON begins with a sign.
-    private var isAtRemark: Bool {
+    private var isAtPlainText: Bool {
         switch bytes[offset] {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "$"),
             UInt8(ascii: "#"), UInt8(ascii: "`"), UInt8(ascii: "="):

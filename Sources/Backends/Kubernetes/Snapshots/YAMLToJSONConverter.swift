@@ -4,13 +4,13 @@ import Yams
 struct YAMLToJSONConverter {
     private(set) var json: [UInt8] = []
     /// An anchor that is used again and again can make a small file grow without end.
-    private let most: Int
+    private let maxBytes: Int
 
     /// A document of JSON for each that is not empty.
     ///
     /// - Throws: `YAMLFault`.
     init(_ text: String) throws {
-        most = 1 << 20 + 50 * text.utf8.count
+        maxBytes = 1 << 20 + 50 * text.utf8.count
         do {
             let parser = try Parser(yaml: text)
             while let document = try parser.nextRoot() {
@@ -24,7 +24,7 @@ struct YAMLToJSONConverter {
     }
 
     private mutating func write(_ node: Node) throws {
-        if json.count > most { throw YAMLSyntaxError(problem: "its anchors make it grow too large") }
+        if json.count > maxBytes { throw YAMLSyntaxError(problem: "its anchors make it grow too large") }
         switch node {
         case .scalar(let scalar): write(scalar)
         case .sequence(let sequence): try write(sequence, between: "[", "]") { try $0.write($1) }

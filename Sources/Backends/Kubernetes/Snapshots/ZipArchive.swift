@@ -7,7 +7,7 @@ enum ZipArchive {
         /// It ends too early, or its parts do not fit together.
         case damaged
         /// It has a password, or a file in it is packed otherwise than with deflate.
-        case unreadable
+        case unsupported
     }
 
     /// Calls `body` with the name and the bytes of each file for which `isWanted` holds.
@@ -28,12 +28,13 @@ enum ZipArchive {
     /// How many entries there are, and where they begin: a record at the end says it, perhaps before a comment.
     private static func directory(of bytes: UnsafeRawBufferPointer) throws -> (count: Int, offset: Int) {
         let first = max(0, bytes.count - 22 - 65_535)
-        for place in stride(from: bytes.count - 22, through: first, by: -1)
-        where bytes.number(at: place, bytes: 4) == 0x0605_4B50 {
-            guard let count = bytes.number(at: place + 10, bytes: 2), let start = bytes.number(at: place + 16, bytes: 4)
+        for position in stride(from: bytes.count - 22, through: first, by: -1)
+        where bytes.number(at: position, bytes: 4) == 0x0605_4B50 {
+            guard let count = bytes.number(at: position + 10, bytes: 2),
+                let start = bytes.number(at: position + 16, bytes: 4)
             else { break }
             // Larger ones have their figures elsewhere.
-            if count == 0xFFFF || start == 0xFFFF_FFFF { throw ReadError.unreadable }
+            if count == 0xFFFF || start == 0xFFFF_FFFF { throw ReadError.unsupported }
             return (count, start)
         }
         throw ReadError.damaged
@@ -51,8 +52,8 @@ enum ZipArchive {
         private var header: Int
 
         init(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws {
-            func number(_ place: Int, _ count: Int) throws -> Int {
-                guard let number = bytes.number(at: offset + place, bytes: count) else { throw ReadError.damaged }
+            func number(_ position: Int, _ count: Int) throws -> Int {
+                guard let number = bytes.number(at: offset + position, bytes: count) else { throw ReadError.damaged }
                 return number
             }
             guard try number(0, 4) == 0x0201_4B50 else { throw ReadError.damaged }
@@ -66,7 +67,7 @@ enum ZipArchive {
         }
 
         func withContent(_ bytes: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) throws -> Void) throws {
-            if isEncrypted || ![0, 8].contains(method) || size == 0xFFFF_FFFF { throw ReadError.unreadable }
+            if isEncrypted || ![0, 8].contains(method) || size == 0xFFFF_FFFF { throw ReadError.unsupported }
             guard let nameSize = bytes.number(at: header + 26, bytes: 2),
                 let moreSize = bytes.number(at: header + 28, bytes: 2)
             else { throw ReadError.damaged }

@@ -39,64 +39,68 @@ struct AgentCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             // A program that came with an order works in place of this one, also where it needs newer settings.
-            if !trial { renewal.start(arguments) }
+            if !trial { selfUpdate.execSelected(arguments) }
             let settings = try site.settings()
             let agent = try await agent(settings)
-            if trial { return try await agent.lookOnTrial() }
+            if trial { return try await agent.runTrial() }
             if trustClock { try agent.trustClock() }
             let machines = DeadMachineMonitor(site, agent.program, agent.maintenance)
             if once {
-                try await untilSignalled([{ try await lookOnce(agent, machines) }])
+                try await untilSignalled([{ try await checkOnce(agent, machines) }])
                 // A new program takes over, with the order that it came for.
-                return renewal.start(arguments)
+                return selfUpdate.execSelected(arguments)
             }
-            let pause = settings.orders.every
-            try await untilSignalled([{ try await look(again: pause, agent) }, machines.watch]) {
-                Console.note("evenkeel: checks for orders every \(DurationFormatter.text(pause)); Ctrl-C ends it")
+            let interval = settings.orders.pollInterval
+            try await untilSignalled([{ try await poll(every: interval, agent) }, machines.watch]) {
+                Console.printNote(
+                    "evenkeel: checks for orders every \(DurationFormatter.text(interval)); Ctrl-C ends it"
+                )
             }
         }
     }
 
     /// Neither of the two looks fails because the other one does.
-    private func lookOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
-        var failure = agent.cluster.trouble
-        do { if failure == nil { try await machines.look(once: true) } } catch {
+    private func checkOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
+        var failure = agent.cluster.connectionError
+        do { if failure == nil { try await machines.check(once: true) } } catch {
             try Task.checkCancellation()
             failure = "\(error)"
         }
-        try await agent.look()
+        try await agent.poll()
         if let failure { throw CommandError(failure) }
     }
 
     /// A network that is away, or a cluster, is no reason to end.
-    private func look(again pause: Duration, _ first: SiteAgent) async throws {
+    private func poll(every interval: Duration, _ first: SiteAgent) async throws {
         var agent = first
         while true {
             do {
-                if let trouble = agent.cluster.trouble { Console.note("evenkeel: \(trouble); tries again") }
-                try await agent.look()
-                renewal.start(arguments)
+                if let problem = agent.cluster.connectionError {
+                    Console.printNote("evenkeel: \(problem); tries again")
+                }
+                try await agent.poll()
+                selfUpdate.execSelected(arguments)
             } catch {
                 try Task.checkCancellation()
-                Console.note("evenkeel: \(error); tries again")
+                Console.printNote("evenkeel: \(error); tries again")
             }
-            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + pause)
+            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + interval)
             // While the settings are invalid, the agent takes orders and reports with the last valid ones.
             do { agent = try await self.agent(try site.settings(), known: agent.cluster) } catch {
                 try Task.checkCancellation()
-                Console.note("evenkeel: \(error); keeps its earlier settings")
+                Console.printNote("evenkeel: \(error); keeps its earlier settings")
             }
         }
     }
 
     private var arguments: [String] { Array(CommandLine.arguments.dropFirst()) }
 
-    private var renewal: SelfUpdate { service.renewal(at: site) }
+    private var selfUpdate: SelfUpdate { service.selfUpdate(at: site) }
 
     /// - Parameter known: the cluster as this process has seen it last.
     private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
         let orders = settings.orders
-        guard let from = orders.from, orders.signers != nil else {
+        guard let from = orders.source, orders.signers != nil else {
             throw CommandError(
                 "\(site.file): orders: `from` and `signers` are missing: say where orders come from, and who may sign",
                 code: .usage
@@ -113,13 +117,13 @@ struct AgentCommand: AsyncParsableCommand {
                 site,
                 settings,
                 cluster: name,
-                state: try service.runs(on: name)
+                state: try service.stateFolder(on: name)
             ),
             release: ProgramVersion.version,
             authorities: settings.ca,
             time: SystemWallClock()
         ) {
-            Console.note($0)
+            Console.printNote($0)
         }
     }
 
@@ -129,10 +133,10 @@ struct AgentCommand: AsyncParsableCommand {
             where !trial && !Task.isCancelled
         {
             let runs = site.localClusterName(settings).flatMap { name in
-                tryOrLog { try service.runs(on: ClusterName(name)) }
+                tryOrLog { try service.stateFolder(on: ClusterName(name)) }
             }
-            guard var last = try known ?? runs.flatMap(AgentClusterInfo.last(in:)) else { throw error }
-            last.trouble = "\(error)"
+            guard var last = try known ?? runs.flatMap(AgentClusterInfo.lastKnown(in:)) else { throw error }
+            last.connectionError = "\(error)"
             return last
         }
     }
@@ -145,7 +149,7 @@ struct AgentCommand: AsyncParsableCommand {
             name: settings.cluster ?? backend.clusterName,
             identity: identity,
             hasSnapshots: backend.snapshots != nil,
-            certificateEnds: try await backend.endOfClientCertificate()
+            certificateExpiry: try await backend.clientCertificateExpiry()
         )
     }
 }

@@ -26,7 +26,7 @@ extension ClusterOptions {
         defer { isConnecting.lower() }
         // Later on a run is at work on these machines, and tells what it does.
         let note: @Sendable (String) -> Void = { reason in
-            if isConnecting.isRaised { Console.note("note: \(reason); trying another route") }
+            if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
         }
         if let swarm = swarm(settings) {
             return try await connect(swarm, settings, access: access, passedOver: note)
@@ -47,7 +47,7 @@ extension ClusterOptions {
             ),
             startsFirst: settings.policy.startFirst,
             serverWait: serverWait,
-            passedOver: note
+            onFailover: note
         )
     }
 
@@ -95,12 +95,12 @@ extension ClusterOptions {
         let (loaded, path) = try localKubeconfig(settings)
         var config = loaded
         if config.skipsVerification {
-            Console.note(
+            Console.printNote(
                 "warning: \(path) skips the verification of \(config.server): another server could impersonate it"
             )
         }
         if config.proxy == nil, let server = URL(string: config.server) {
-            config.proxy = HTTPProxyResolver.named(for: server, in: ProcessInfo.processInfo.environment)
+            config.proxy = HTTPProxyResolver.proxyURL(for: server, in: ProcessInfo.processInfo.environment)
         }
         return config.routes(to: settings.kubernetes.endpoints)
     }
@@ -155,7 +155,7 @@ private final class AtomicFlag: Sendable {
 
 extension ClusterBackend {
     /// Only Kubernetes is reached with a client certificate; nil for none.
-    func endOfClientCertificate() async throws -> Instant? {
-        try await (self as? KubernetesClient)?.clientCertificateEnd()
+    func clientCertificateExpiry() async throws -> Instant? {
+        try await (self as? KubernetesClient)?.clientCertificateExpiry()
     }
 }

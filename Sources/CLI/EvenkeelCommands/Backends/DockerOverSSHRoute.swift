@@ -17,19 +17,23 @@ final class DockerOverSSHRoute: DockerRoute {
         self.target = target
         var options = options
         // Another manager may answer sooner than one that boots.
-        options.retry.attempts = 1
+        options.retry.maxAttempts = 1
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
     func open() async throws -> any DockerConnection {
         do {
-            return DockerOverSSHConnection(forwarding: try await shell.engine(of: target), shell: shell, target: target)
+            return DockerOverSSHConnection(
+                forwarding: try await shell.forwardDockerSocket(of: target),
+                shell: shell,
+                target: target
+            )
         } catch {
-            await shell.drop(target)
+            await shell.closeConnection(target)
             switch error {
             case let error as SSHError:
                 let line = "\(error)".hasPrefix(name) ? "\(error)" : "\(name): \(error)"
-                throw error.mayPassSoon ? ClusterAPIError.unreachable(line) : ClusterAPIError.refused(line)
+                throw error.isTransient ? ClusterAPIError.unreachable(line) : ClusterAPIError.refused(line)
             case let error as DockerAccessError: throw ClusterAPIError.unreachable("\(error)")
             default: throw error
             }
@@ -49,6 +53,6 @@ private struct DockerOverSSHConnection: DockerConnection {
     /// Whoever closes it has had no answer: the connection below may be as dead.
     func close() async {
         await forwarding.close()
-        await shell.drop(target)
+        await shell.closeConnection(target)
     }
 }

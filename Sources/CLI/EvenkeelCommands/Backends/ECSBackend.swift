@@ -8,7 +8,7 @@ import Support
 extension ClusterOptions {
     /// The ECS cluster of the settings, where the command line names no other cluster.
     func ecs(_ settings: Settings) -> ECSSettings? {
-        kubeconfig == nil && swarmVia == nil && settings.ecs.isGiven ? settings.ecs : nil
+        kubeconfig == nil && swarmVia == nil && settings.ecs.isConfigured ? settings.ecs : nil
     }
 
     func connect(_ ecs: ECSSettings, _ settings: Settings) async throws -> ECSCluster {
@@ -28,19 +28,19 @@ extension ClusterOptions {
         guard let endpoint = URL(string: written), endpoint.host() != nil else {
             throw CommandError("ecs.endpoint: \(written) is no URL: write it as https://HOST")
         }
-        let carrier = AWSHTTPTransport(authorities: settings.ca)
+        let transport = AWSHTTPTransport(authorities: settings.ca)
         let identity = AWSCredentialProvider(
             environment: environment,
             profile: profile,
-            isChosen: ecs.profile != nil,
-            carrier: carrier,
+            isProfileExplicit: ecs.profile != nil,
+            transport: transport,
             time: MonotonicWallClock()
         ) { try await LocalCommand.output(of: $0) }
         let api = ECSAPI(
             endpoint: endpoint,
             region: region,
-            identity: identity,
-            carrier: carrier,
+            credentialProvider: identity,
+            transport: transport,
             time: MonotonicWallClock()
         )
         return try await ECSCluster.connect(to: ecs.cluster ?? "default", by: api, time: MonotonicWallClock())
@@ -54,17 +54,17 @@ private struct AWSHTTPTransport: AWSTransport {
 
     private static let bodyLimit = 64 << 20
 
-    func carry(_ request: AWSRequest) async throws -> AWSResponse {
-        let proxy = HTTPProxyResolver.named(for: request.url, in: ProcessInfo.processInfo.environment)
+    func send(_ request: AWSRequest) async throws -> AWSResponse {
+        let proxy = HTTPProxyResolver.proxyURL(for: request.url, in: ProcessInfo.processInfo.environment)
         let message = HTTPRequest(
             HTTPRequest.Method(rawValue: request.method) ?? .GET,
             request.url.absoluteString,
             headers: request.headers.map { ($0.key, $0.value) } + [("User-Agent", "evenkeel")],
             body: request.body.isEmpty ? nil : Array(request.body),
-            limit: request.limit,
+            timeout: request.timeout,
             logLabel: HTTPLogLabel("ecs", purpose: request.headers["X-Amz-Target"] ?? "get credentials")
         )
-        let client = HTTPClient(.asking(trusting: authorities, by: proxy))
+        let client = HTTPClient(.forQueries(trusting: authorities, proxy: proxy))
         let answer = try await client.exchange(message, upTo: Self.bodyLimit)
         return AWSResponse(status: answer.status, body: Data(answer.bytes))
     }

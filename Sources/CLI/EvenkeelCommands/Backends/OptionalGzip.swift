@@ -4,7 +4,7 @@ import Kubernetes
 /// A file that people may have packed with gzip, as they pack snapshots.
 enum OptionalGzip {
     /// The bytes as they were before; those of any other file stay as they are.
-    static func unpacked(_ data: Data) throws -> [UInt8] {
-        data.starts(with: Gzip.mark) ? try data.withUnsafeBytes(Gzip.unpackFile) : Array(data)
+    static func decompressed(_ data: Data) throws -> [UInt8] {
+        data.starts(with: Gzip.magicBytes) ? try data.withUnsafeBytes(Gzip.decompressFile) : Array(data)
     }
 }

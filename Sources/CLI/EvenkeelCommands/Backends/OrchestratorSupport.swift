@@ -3,7 +3,7 @@ import Planning
 
 extension NonKubernetesOrchestrator {
     /// What is said of such a cluster.
-    fileprivate var words: String {
+    fileprivate var clusterPhrase: String {
         switch self {
         case .swarm: "is a Docker Swarm"
         case .compose: "has Compose hosts"
@@ -28,19 +28,19 @@ extension ClusterOptions {
     }
 
     /// - Throws: `CommandFailure` for what this cluster's orchestrator has no word for.
-    func requireSystem(for purpose: PlanRequest.PlanKind, _ settings: Settings) throws {
+    func requireSupport(for purpose: PlanRequest.PlanKind, _ settings: Settings) throws {
         guard let other = otherSystem(settings) else { return }
         switch purpose {
-        case .service: return
+        case .maintenance: return
         case .replace where other == .swarm: return
         case .replace:
             throw CommandError(
-                "`plan replace` is for Kubernetes and Docker Swarm, and this cluster \(other.words): use `evenkeel drain`",
+                "`plan replace` is for Kubernetes and Docker Swarm, and this cluster \(other.clusterPhrase): use `evenkeel drain`",
                 code: .usage
             )
         case .upgrade:
             throw CommandError(
-                "`plan upgrade` is for Kubernetes, and this cluster \(other.words): use `evenkeel plan maintenance`",
+                "`plan upgrade` is for Kubernetes, and this cluster \(other.clusterPhrase): use `evenkeel plan maintenance`",
                 code: .usage
             )
         }
@@ -49,10 +49,10 @@ extension ClusterOptions {
     /// - Throws: `CommandFailure` for an option that would change nothing on this cluster.
     func requireEffect(of options: [OrchestratorSpecificOption], _ settings: Settings) throws {
         guard let other = otherSystem(settings),
-            let option = options.first(where: { $0.systems.without.contains(other) })
+            let option = options.first(where: { $0.systems.unsupported.contains(other) })
         else { return }
         throw CommandError(
-            "\(option.name): is for \(option.systems.name), and this cluster \(other.words): remove this option",
+            "\(option.name): is for \(option.systems.name), and this cluster \(other.clusterPhrase): remove this option",
             code: .usage
         )
     }

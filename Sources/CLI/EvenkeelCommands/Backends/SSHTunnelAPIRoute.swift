@@ -12,7 +12,7 @@ import Synchronization
 /// connections to the server that it names are made from there.
 final class SSHTunnelAPIRoute: APIRoute {
     /// Where kubeadm, k3s and RKE2 leave the administrator's kubeconfig.
-    static let usualFiles = [
+    static let defaultKubeconfigPaths = [
         "/etc/kubernetes/admin.conf", "/etc/rancher/k3s/k3s.yaml", "/etc/rancher/rke2/rke2.yaml",
     ]
 
@@ -21,7 +21,7 @@ final class SSHTunnelAPIRoute: APIRoute {
     private let context: String?
     private let shell: SSHNodeShell
     /// It has led to a server before: what fails from then on may be a node that is at work on itself.
-    private let isProven = Atomic<Bool>(false)
+    private let hasConnected = Atomic<Bool>(false)
 
     var name: String { target.node }
 
@@ -31,27 +31,27 @@ final class SSHTunnelAPIRoute: APIRoute {
     init(_ target: NodeSSHTarget, file: String?, context: String?, _ options: SSHNodeShell.Options) {
         self.target = target
         self.context = context
-        files = file.map { [$0] } ?? Self.usualFiles
+        files = file.map { [$0] } ?? Self.defaultKubeconfigPaths
         var options = options
         // Another node may answer sooner than a busy one.
-        options.retry.attempts = 3
+        options.retry.maxAttempts = 3
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
     func open() async throws -> any APIConnection {
         do {
-            let door = try await openDoor()
-            isProven.store(true, ordering: .relaxed)
-            return door
+            let connection = try await openConnection()
+            hasConnected.store(true, ordering: .relaxed)
+            return connection
         } catch {
-            await shell.drop(target)
-            throw explain(error)
+            await shell.closeConnection(target)
+            throw classify(error)
         }
     }
 
     func close() async { await shell.close() }
 
-    private func openDoor() async throws -> SSHTunnelAPIConnection {
+    private func openConnection() async throws -> SSHTunnelAPIConnection {
         let (path, text) = try await shell.text(ofFirst: files, on: target)
         let config = try Kubeconfig.read(text: text, from: "\(path) on \(target.node)", context: context)
         guard let address = config.address else {
@@ -72,17 +72,17 @@ final class SSHTunnelAPIRoute: APIRoute {
 
     /// A machine that is being rebooted or upgraded refuses logins and lacks files for a while; a changed host key is
     /// another matter.
-    private func explain(_ error: any Error) -> any Error {
+    private func classify(_ error: any Error) -> any Error {
         let line: String
         switch error {
         case let error as SSHError:
             line = "\(error)".hasPrefix(target.node) ? "\(error)" : "\(target.node): \(error)"
-            if error.isTamperedHost { return ClusterAPIError.refused(line) }
-            if error.mayPassSoon { return ClusterAPIError.unreachable(line) }
+            if error.isHostKeyRejected { return ClusterAPIError.refused(line) }
+            if error.isTransient { return ClusterAPIError.unreachable(line) }
         case is NodeFileError, is KubeconfigError, is ClusterAPIError: line = "\(error)"
         default: return error
         }
-        return isProven.load(ordering: .relaxed) ? ClusterAPIError.unreachable(line) : ClusterAPIError.refused(line)
+        return hasConnected.load(ordering: .relaxed) ? ClusterAPIError.unreachable(line) : ClusterAPIError.refused(line)
     }
 }
 
@@ -97,12 +97,12 @@ struct SSHTunnelAPIConnection: APIConnection {
     var address: APIAddress? { APIAddress(host: "127.0.0.1", port: forwarding.port) }
     var name: String { "\(config.server) through \(target.node)" }
 
-    func isOpen() async -> Bool { await shell.answers(target) }
+    func isOpen() async -> Bool { await shell.isResponsive(target) }
     func takeFailure() -> String? { failure.take() }
 
     func close() async {
         await forwarding.close()
-        await shell.drop(target)
+        await shell.closeConnection(target)
     }
 }
 
@@ -133,7 +133,7 @@ final class LastForwardingFailure: Sendable {
 }
 
 extension SSHError {
-    fileprivate var isTamperedHost: Bool {
+    fileprivate var isHostKeyRejected: Bool {
         switch self {
         case .hostKeyMismatch, .hostKeyRevoked: true
         default: false
@@ -141,9 +141,10 @@ extension SSHError {
     }
 
     /// The machine may only be down just now.
-    var mayPassSoon: Bool {
+    var isTransient: Bool {
         switch self {
-        case .connectionRefused, .unreachable, .notDialled, .timedOut, .noBanner, .handshakeFailed, .connectionLost,
+        case .connectionRefused, .unreachable, .localSetupFailed, .timedOut, .noBanner, .handshakeFailed,
+            .connectionLost,
             .connectionClosed, .channelRefused, .commandTimedOut, .forwardingRefused:
             true
         default: false

@@ -7,7 +7,7 @@ extension ClusterOptions {
     /// How the command line, or else the settings, reach a Docker Swarm; nil where the cluster is none.
     func swarm(_ settings: Settings) -> SwarmSettings? {
         if let swarmVia { return SwarmSettings(via: swarmVia.split(separator: ",").map(String.init)) }
-        return kubeconfig == nil && settings.swarm.isGiven ? settings.swarm : nil
+        return kubeconfig == nil && settings.swarm.isConfigured ? settings.swarm : nil
     }
 
     /// - Parameter access: how the managers are reached; nil for what the options and the settings say.
@@ -25,7 +25,7 @@ extension ClusterOptions {
                 return DockerOverSSHRoute(target, try await engineOptions(access, settings))
             },
             time: MonotonicWallClock(),
-            passedOver: passedOver
+            onFailover: passedOver
         )
     }
 
@@ -34,7 +34,9 @@ extension ClusterOptions {
         _ settings: Settings,
         _ access: SSHAccessResolver?
     ) async throws -> [any DockerRoute] {
-        if !swarm.isGiven { throw CommandError("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage) }
+        if !swarm.isConfigured {
+            throw CommandError("--swarm-via: names no manager: write it as m1,m2,m3", code: .usage)
+        }
         if let socket = swarm.socket { return [LocalDockerEngine(socket: socket)] }
         var access = try access ?? SSHAccessResolver(settings, self)
         let targets = try swarm.via.map { try access.gateway($0, of: swarmVia == nil ? "swarm.via" : "--swarm-via") }

@@ -33,17 +33,17 @@ struct BoardCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let place = records.place
+            let location = records.location
             let reader = try DashboardJournalReader(
-                try place.file(),
+                try location.file(),
                 run: runID,
-                place: place,
+                location: location,
                 time: MonotonicWallClock()
             )
             try await reader.open()
             let board = try await DashboardServer.open(reader, at: listen)
             try await untilSignalled([{ try await board.run() }]) {
-                Console.note("evenkeel: open \(board.link) in a browser; Ctrl-C ends the page, not the run")
+                Console.printNote("evenkeel: open \(board.link) in a browser; Ctrl-C ends the page, not the run")
             }
         }
     }

@@ -13,18 +13,18 @@ actor DashboardJournalReader {
     private let journal: SQLiteJournal
     /// The run that was asked for; nil for the last one.
     private let runID: String?
-    private let place: JournalLocation
+    private let location: JournalLocation
     private let time: any WallClock
-    private var following: FollowedRun?
+    private var followedRun: FollowedRun?
     private var isLast = true
     /// What was put into the languages of the page: a thousand nodes say the same again and again.
     private var texts: [String: BilingualText] = [:]
 
-    private static let mostLines = 300
+    private static let maxLogLines = 300
 
     private struct FollowedRun {
-        var story: RunHistory
-        var place = JournalPosition()
+        var history: RunHistory
+        var journalPosition = JournalPosition()
         var bars: NodeGanttBars
         var health: [RunHealthSample.Subject: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
@@ -38,7 +38,7 @@ actor DashboardJournalReader {
         var run: String
         var events: Int
         var samples: Int
-        var standing: RunStatus?
+        var status: RunStatus?
         var process: Int?
         var moment: Int64
     }
@@ -49,9 +49,9 @@ actor DashboardJournalReader {
     ///   - file: the journal's.
     ///   - run: nil for the last one.
     ///   - place: how the journal was found, for the commands that are shown.
-    init(_ file: String, run: String?, place: JournalLocation, time: some WallClock) throws {
+    init(_ file: String, run: String?, location: JournalLocation, time: some WallClock) throws {
         journal = try SQLiteJournal.openForReading(path: file)
-        (runID, self.place, self.time) = (run, place, time)
+        (runID, self.location, self.time) = (run, location, time)
     }
 
     /// Finds the run again: there may be a later one.
@@ -59,31 +59,31 @@ actor DashboardJournalReader {
         let runs = try await journal.runs()
         let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
         isLast = record.id == runs.first?.id
-        if following?.story.record.id != record.id { following = try Self.begin(record) }
+        if followedRun?.history.record.id != record.id { followedRun = try Self.begin(record) }
     }
 
     private static func begin(_ record: RunRecord) throws -> FollowedRun {
         let plan = try LoadedPlan(of: record).plan
-        return FollowedRun(story: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
+        return FollowedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
     }
 
     // MARK: What is shown
 
     func state() async throws -> DashboardState {
         let following = try await current()
-        let (story, now) = (following.story, time.now)
+        let (history, now) = (following.history, time.now)
         let source = StateCacheKey(
-            run: story.record.id,
-            events: story.events.count,
+            run: history.record.id,
+            events: history.events.count,
             samples: following.samples,
-            standing: story.standing,
-            process: story.process,
+            status: history.status,
+            process: history.process,
             moment: now.milliseconds / 10_000
         )
         if let latest, latest.source == source { return latest.state }
         let report = status(following)
         let state = DashboardState(
-            head: head(report, following.story),
+            head: head(report, following.history),
             nodes: nodes(report, following.bars.bars(at: now), now: now),
             workloads: Self.workloads(following.health),
             log: following.log
@@ -97,18 +97,18 @@ actor DashboardJournalReader {
 
     /// The run's report as a page, once the run has come to its end.
     func report() async throws -> String? {
-        let story = try await current().story
-        guard [.finished, .aborted].contains(story.state) else { return nil }
-        let place = JournalLocation(state: StateFolder.folder(of: journal.file))
-        let objectives = try await place.objectives(of: try await place.settings())
-        let (ledger, period) = try await AvailabilityHistoryLoader(place, now: time.now).ledger(
-            run: .some(story.record.id),
+        let history = try await current().history
+        guard [.finished, .aborted].contains(history.state) else { return nil }
+        let location = JournalLocation(state: StateFolder.folder(of: journal.file))
+        let objectives = try await location.objectives(of: try await location.settings())
+        let (availability, period) = try await AvailabilityHistoryLoader(location, now: time.now).loadHistory(
+            run: .some(history.record.id),
             in: nil,
             zone: .current,
             lookingBack: objectives.map(\.objective.window).max()
         )
         return HTMLReportPage.render(
-            ledger.report(on: period, about: .everything, objectives: objectives),
+            availability.report(on: period, about: .everything, objectives: objectives),
             language: .en
         )
     }
@@ -116,25 +116,25 @@ actor DashboardJournalReader {
     // MARK: Reading on
 
     private func current() async throws -> FollowedRun {
-        if following == nil { try await open() }
-        guard var next = following else { throw UserError("\(journal.file): no run is recorded") }
-        let tail = try await journal.follow(next.story.record.id, from: &next.place)
-        if tail.isWhole {
-            let place = next.place
-            next = try Self.begin(next.story.record)
-            next.place = place
+        if followedRun == nil { try await open() }
+        guard var next = followedRun else { throw UserError("\(journal.file): no run is recorded") }
+        let tail = try await journal.follow(next.history.record.id, from: &next.journalPosition)
+        if tail.isFromStart {
+            let location = next.journalPosition
+            next = try Self.begin(next.history.record)
+            next.journalPosition = location
         }
-        next.story.add(tail.events)
-        next.story.look(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
+        next.history.add(tail.events)
+        next.history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
         next.bars.add(tail.events)
         for sample in tail.samples { next.health[sample.subject] = sample }
         next.samples += tail.samples.count
-        Self.note(tail.events, in: &next)
-        following = next
+        Self.appendLog(tail.events, in: &next)
+        followedRun = next
         return next
     }
 
-    private static func note(_ events: [RecordedEvent], in following: inout FollowedRun) {
+    private static func appendLog(_ events: [RecordedEvent], in following: inout FollowedRun) {
         let lines = RunLogFormatter(scope: .nodes)
         for entry in events where !following.refusals.repeats(entry.event) {
             for text in lines.shortTexts(for: entry.event) {
@@ -143,34 +143,34 @@ actor DashboardJournalReader {
                     DashboardState.LogLine(
                         number: following.lines,
                         at: entry.at.milliseconds,
-                        text: BilingualText(TerminalText.plain(text))
+                        text: BilingualText(TerminalText.sanitized(text))
                     )
                 )
             }
         }
-        following.log = following.log.suffix(mostLines)
+        following.log = following.log.suffix(maxLogLines)
     }
 
     private func status(_ following: FollowedRun) -> RunStatusReport {
-        RunStatusReport(following.story, SuggestedCommands(place: place, journal: journal.file))
+        RunStatusReport(following.history, SuggestedCommands(location: location, journal: journal.file))
     }
 
     // MARK: Parts of the state
 
-    private func head(_ report: RunStatusReport, _ story: RunHistory) -> DashboardState.RunHeader {
-        let left = RemainingTimeEstimator(estimate: story.plan.estimate, start: story.standing?.start)
+    private func head(_ report: RunStatusReport, _ history: RunHistory) -> DashboardState.RunHeader {
+        let left = RemainingTimeEstimator(estimate: history.plan.estimate, start: history.status?.start)
         return DashboardState.RunHeader(
             run: report.run,
             cluster: report.cluster,
-            title: BilingualText(story.plan.campaign.title),
+            title: BilingualText(history.plan.request.title),
             state: report.state.rawValue,
-            word: BilingualText(report.state.shown.word),
-            look: [.good: "good", .bad: "bad"][report.state.shown.style] ?? "warn",
+            stateLabel: BilingualText(report.state.label.word),
+            stateStyle: [.good: "good", .bad: "bad"][report.state.label.style] ?? "warn",
             reason: report.reason.map { BilingualText($0) },
-            startedAt: story.record.startedAt.milliseconds,
+            startedAt: history.record.startedAt.milliseconds,
             nodesDone: report.nodesDone,
             nodesTotal: report.nodesTotal,
-            left: left.text(at: time.now, done: report.nodesDone, of: report.nodesTotal).map { BilingualText($0) },
+            timeLeft: left.text(at: time.now, done: report.nodesDone, of: report.nodesTotal).map { BilingualText($0) },
             next: report.next
         )
     }
@@ -194,7 +194,7 @@ actor DashboardJournalReader {
                 node: node.node,
                 wave: node.wave,
                 phase: node.phase.rawValue,
-                state: text(node.phase.shown),
+                state: text(node.phase.label),
                 since: node.since.flatMap { Instant(text: $0)?.milliseconds },
                 text: text(node.explanation),
                 bars: bars[node.node, default: []].map { bar in
@@ -220,7 +220,7 @@ actor DashboardJournalReader {
                 name: "\(id.namespace)/\(id.name)",
                 ready: sample.healthy,
                 wanted: sample.wanted,
-                keep: keep[id],
+                minReady: keep[id],
                 isObserved: sample.observed
             )
         }.sorted { $0.name < $1.name }

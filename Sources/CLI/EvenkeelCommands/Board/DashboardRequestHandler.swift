@@ -10,11 +10,11 @@ struct DashboardRequestHandler: Sendable {
 
     /// The state as `evenkeel status --output json` prints it.
     private let status: @Sendable () async throws -> String
-    private let look: StateProvider
+    private let currentState: StateProvider
     /// The run's report as a page, once it is over; nil before.
     private let report: @Sendable () async throws -> String?
     private let time: any WallClock
-    private let watchers = ServerSentEventStreamTracker()
+    private let openStreams = ServerSentEventStreamTracker()
     /// Stands in the link, as other users of this machine reach the page too.
     private let secret: String
 
@@ -24,11 +24,13 @@ struct DashboardRequestHandler: Sendable {
     init(
         secret: String,
         time: some WallClock,
-        look: @escaping StateProvider,
+        currentState: @escaping StateProvider,
         status: @escaping @Sendable () async throws -> String,
         report: @escaping @Sendable () async throws -> String?
     ) {
-        (self.secret, self.time, self.look, self.status, self.report) = (secret, time, look, status, report)
+        (self.secret, self.time, self.currentState, self.status, self.report) = (
+            secret, time, currentState, status, report
+        )
     }
 
     /// Where the page is, after the server's address.
@@ -36,7 +38,7 @@ struct DashboardRequestHandler: Sendable {
 
     // MARK: Requests
 
-    func answer(to request: PageRequest) async -> PageResponse {
+    func respond(to request: PageRequest) async -> PageResponse {
         guard request.path.hasPrefix(path) else {
             return .plain("404 Not Found", "open the whole link that the program has printed: it ends in a secret\n")
         }
@@ -45,7 +47,7 @@ struct DashboardRequestHandler: Sendable {
             case "": page(try await report() ?? DashboardPage.text, "text/html; charset=utf-8")
             case "board.js": page(DashboardPage.script, "text/javascript; charset=utf-8")
             case "status": page(try await status(), "application/json")
-            case "events": PageResponse(type: "text/event-stream", fields: Self.fields) { try await follow($0) }
+            case "events": PageResponse(type: "text/event-stream", fields: Self.headers) { try await streamEvents($0) }
             default: .plain("404 Not Found", "there is nothing here\n")
             }
         } catch {
@@ -54,10 +56,10 @@ struct DashboardRequestHandler: Sendable {
     }
 
     private func page(_ text: String, _ type: String) -> PageResponse {
-        PageResponse(text, type: type, fields: Self.fields)
+        PageResponse(text, type: type, fields: Self.headers)
     }
 
-    private static let fields = [
+    private static let headers = [
         "Content-Security-Policy: default-src 'none'; style-src 'unsafe-inline'; script-src 'self'; connect-src 'self'; "
             + "img-src data:; frame-ancestors 'none'; base-uri 'none'; form-action 'none'",
         "Cache-Control: no-store", "Referrer-Policy: no-referrer", "X-Content-Type-Options: nosniff",
@@ -66,24 +68,24 @@ struct DashboardRequestHandler: Sendable {
     // MARK: Events
 
     /// Tells what is new until the run is over, and then gives its report.
-    private func follow(_ write: PageResponse.Write) async throws {
-        watchers.add(1)
-        defer { watchers.add(-1) }
+    private func streamEvents(_ write: PageResponse.Write) async throws {
+        openStreams.add(1)
+        defer { openStreams.add(-1) }
         // How soon a page asks again whose connection was lost.
         try await write("retry: 1000\n\n")
         var shown: DashboardState?
-        var spoken = time.now
+        var lastSentAt = time.now
         while true {
             // What happened before the end was asked for is still told.
-            let isEnding = watchers.areLeaving
-            let state = try await look()
+            let isEnding = openStreams.isClosing
+            let state = try await currentState()
             let now = time.now
             if let update = DashboardUpdate(to: state, from: shown, now: now.milliseconds) {
                 try await write("data: \(try Self.json(update))\n\n")
-                (shown, spoken) = (state, now)
-            } else if now.since(spoken) >= Self.heartbeat {
+                (shown, lastSentAt) = (state, now)
+            } else if now.since(lastSentAt) >= Self.heartbeat {
                 try await write(":\n\n")
-                spoken = now
+                lastSentAt = now
             }
             if let page = try await report() {
                 return try await write("event: report\ndata: \(try Self.json(page))\n\n")
@@ -95,9 +97,9 @@ struct DashboardRequestHandler: Sendable {
 
     /// Lets all pages have the last word, for three seconds at most.
     func end() async {
-        watchers.leave()
+        openStreams.close()
         let limit = time.now + .seconds(3)
-        while watchers.count > 0, time.now < limit { try? await time.sleep(until: time.now + .milliseconds(50)) }
+        while openStreams.count > 0, time.now < limit { try? await time.sleep(until: time.now + .milliseconds(50)) }
     }
 
     private static func json(_ value: some Encodable) throws -> String {
@@ -112,8 +114,8 @@ private final class ServerSentEventStreamTracker: Sendable {
     private let state = Mutex((count: 0, areLeaving: false))
 
     var count: Int { state.withLock(\.count) }
-    var areLeaving: Bool { state.withLock(\.areLeaving) }
+    var isClosing: Bool { state.withLock(\.areLeaving) }
 
     func add(_ number: Int) { state.withLock { $0.count += number } }
-    func leave() { state.withLock { $0.areLeaving = true } }
+    func close() { state.withLock { $0.areLeaving = true } }
 }

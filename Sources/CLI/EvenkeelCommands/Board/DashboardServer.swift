@@ -4,13 +4,13 @@ import Support
 
 /// A board and the address that it is served at.
 struct DashboardServer: Sendable {
-    let site: DashboardRequestHandler
+    let routes: DashboardRequestHandler
     private let listener: ReadOnlyHTTPServer.Listener
     /// What to open in a browser.
     let link: String
 
     /// People remember it, and `ssh -L` wants to know it.
-    static let usualPort = 7420
+    static let defaultPort = 7420
 
     /// - Parameter address: where to listen; nil for the usual port of this machine, or a free one if that is taken.
     static func open(_ reader: DashboardJournalReader, at address: String?) async throws -> DashboardServer {
@@ -18,7 +18,7 @@ struct DashboardServer: Sendable {
         let site = DashboardRequestHandler(
             secret: secret(),
             time: MonotonicWallClock(),
-            look: { try await reader.state() },
+            currentState: { try await reader.state() },
             status: { try await reader.status() },
             report: { try await reader.report() }
         )
@@ -27,11 +27,11 @@ struct DashboardServer: Sendable {
         // Nobody can open the address that stands for all of this machine.
         let name = ["0.0.0.0", "::"].contains(server.host) ? ProcessInfo.processInfo.hostName : server.host
         let host = name.contains(":") ? "[\(name)]" : name
-        return DashboardServer(site: site, listener: listener, link: "http://\(host):\(port)\(site.path)")
+        return DashboardServer(routes: site, listener: listener, link: "http://\(host):\(port)\(site.path)")
     }
 
     private static func server(at address: String?) throws -> ReadOnlyHTTPServer {
-        let address = address ?? "\(usualPort)"
+        let address = address ?? "\(defaultPort)"
         guard let server = ReadOnlyHTTPServer(address: address) else {
             throw CommandError("--listen \(address): is no address: write it as 0.0.0.0:7420", code: .usage)
         }
@@ -56,5 +56,5 @@ struct DashboardServer: Sendable {
     }
 
     /// Serves until it is cancelled.
-    func run() async throws { try await ReadOnlyHTTPServer.serve(listener) { await site.answer(to: $0) } }
+    func run() async throws { try await ReadOnlyHTTPServer.serve(listener) { await routes.respond(to: $0) } }
 }

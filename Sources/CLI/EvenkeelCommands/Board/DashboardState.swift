@@ -10,17 +10,26 @@ struct DashboardState: Hashable, Sendable {
         /// As `evenkeel status --output json` has it.
         var state: String
         /// As its screen has it: `HALTED`.
-        var word: BilingualText
+        var stateLabel: BilingualText
         /// `good`, `warn` or `bad`.
-        var look: String
+        var stateStyle: String
         var reason: BilingualText?
         var startedAt: Int64
         var nodesDone: Int
         var nodesTotal: Int
         /// `12 min left`.
-        var left: BilingualText?
+        var timeLeft: BilingualText?
         /// The command that somebody may need next.
         var next: String?
+
+        private enum CodingKeys: String, CodingKey {
+            case run, cluster, title, state
+            case stateLabel = "word"
+            case stateStyle = "look"
+            case reason, startedAt, nodesDone, nodesTotal
+            case timeLeft = "left"
+            case next
+        }
     }
 
     struct Node: Hashable, Sendable, Encodable {
@@ -50,9 +59,15 @@ struct DashboardState: Hashable, Sendable {
         var ready: Int
         var wanted: Int
         /// What its budgets keep at least; nil without one.
-        var keep: Int?
+        var minReady: Int?
         /// False where nobody can look just now.
         var isObserved: Bool
+
+        private enum CodingKeys: String, CodingKey {
+            case name, ready, wanted
+            case minReady = "keep"
+            case isObserved
+        }
     }
 
     struct LogLine: Hashable, Sendable, Encodable {
@@ -72,7 +87,7 @@ struct DashboardState: Hashable, Sendable {
 /// What is new on a board: all of it for a page that has just been opened, else what differs from what it shows.
 struct DashboardUpdate: Hashable, Sendable, Encodable {
     /// What the page shows so far is void.
-    var isWhole: Bool
+    var isFullState: Bool
     /// The moment of the state, so that a page can go by the clock of the machine that tells it.
     var now: Int64
     var head: DashboardState.RunHeader?
@@ -84,20 +99,25 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
     init?(to state: DashboardState, from shown: DashboardState?, now: Int64) {
         // Nodes and workloads only ever come on top within a run.
         let shown = shown?.head.run == state.head.run ? shown : nil
-        isWhole = shown == nil
+        isFullState = shown == nil
         self.now = now
         head = state.head == shown?.head ? nil : state.head
-        nodes = Self.new(state.nodes, shown?.nodes ?? [])
-        workloads = Self.new(state.workloads, shown?.workloads ?? [])
+        nodes = Self.changed(state.nodes, shown?.nodes ?? [])
+        workloads = Self.changed(state.workloads, shown?.workloads ?? [])
         let last = shown?.log.last?.number ?? 0
         log = state.log.filter { $0.number > last }
-        if !isWhole, head == nil, nodes.isEmpty, workloads.isEmpty, log.isEmpty { return nil }
+        if !isFullState, head == nil, nodes.isEmpty, workloads.isEmpty, log.isEmpty { return nil }
     }
 
-    private static func new<Entry: Hashable>(_ entries: [Entry], _ shown: [Entry]) -> [Entry] {
+    private static func changed<Entry: Hashable>(_ entries: [Entry], _ shown: [Entry]) -> [Entry] {
         // As a rule they stand in the same order.
         if entries.count == shown.count { return zip(entries, shown).filter { $0 != $1 }.map(\.0) }
         let known = Set(shown)
         return entries.filter { !known.contains($0) }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case isFullState = "isWhole"
+        case now, head, nodes, workloads, log
     }
 }

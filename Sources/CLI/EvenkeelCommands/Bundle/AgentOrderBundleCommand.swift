@@ -37,16 +37,16 @@ struct AgentOrderBundleCommand: AsyncParsableCommand {
                     "\(file): is not signed: run `evenkeel order sign \(ShellCommandText.quoted(file)) --key KEY` first"
                 )
             }
-            let files = order.carried
-            if files.isEmpty { Console.note("evenkeel: \(file): has no files, so you can also carry it as it is") }
+            let files = order.allFiles
+            if files.isEmpty { Console.printNote("evenkeel: \(file): has no files, so you can also carry it as it is") }
             let folder = try order.plan.map { try LoadedPlan(text: $0, named: file).plan.playbook?.uploadFolder }
-            let places = files.map {
+            let sources = files.map {
                 ($0, $0.path.hasPrefix("/") ? $0.path : "\(folder.flatMap(\.self) ?? ".")/\($0.path)")
             }
             let bytes = files.reduce(0) { $0 + $1.bytes }
-            if bytes > 100 << 20 { Console.note("evenkeel: writing \(ByteCount.text(UInt64(bytes)))") }
-            try AgentOrderBundle(path: output).write(source.text.file, places)
-            Console.result("\(output): order \(order.serial) with \(files.count.counted("file"))")
+            if bytes > 100 << 20 { Console.printNote("evenkeel: writing \(ByteCount.text(UInt64(bytes)))") }
+            try AgentOrderBundle(path: output).write(source.text.fileContents, sources)
+            Console.printResult("\(output): order \(order.serial) with \(files.count.counted("file"))")
         }
     }
 }

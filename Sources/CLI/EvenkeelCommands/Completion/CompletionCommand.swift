@@ -17,6 +17,6 @@ struct CompletionCommand: ParsableCommand {
         guard let shell = CompletionShell(rawValue: shell) else {
             throw ValidationError("\(shell): is not a supported shell: name bash, zsh or fish")
         }
-        Console.output(Evenkeel.completionScript(for: shell) + "\n")
+        Console.writeOutput(Evenkeel.completionScript(for: shell) + "\n")
     }
 }

@@ -58,7 +58,7 @@ struct DemoCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             if swarm { return try await SwarmDemo(runOptions: runOptions + LogDestination.childArguments).run() }
             let record = keep.map { URL(fileURLWithPath: $0).path }
-            if let record { try await Self.refuseOpenRun(in: record) }
+            if let record { try await Self.requireNoUnfinishedRun(in: record) }
             let folder = try DemoFolder()
             defer { folder.remove() }
             let sshd = try await DemoSSHServer.prepare(in: folder, addresses: (1...12).map { "127.0.77.\($0)" })
@@ -66,16 +66,16 @@ struct DemoCommand: AsyncParsableCommand {
                 cluster: .demo(seed: seed, startingAt: MonotonicWallClock().now),
                 speed: 2
             )
-            let tour = DemoWalkthrough(folder: folder, record: record, runOptions: runOptions)
+            let walkthrough = DemoWalkthrough(folder: folder, stateFolder: record, runOptions: runOptions)
             try await withThrowingTaskGroup(of: Void.self) { group in
                 defer { group.cancelAll() }
                 group.addTask { try await server.run() }
                 group.addTask { try await sshd.run() }
-                group.addTask { try await DemoKubeletVersionReporter(server: server, folder: folder).live() }
-                group.addTask { try await Self.interruption(keeping: record) }
+                group.addTask { try await DemoKubeletVersionReporter(server: server, folder: folder).run() }
+                group.addTask { try await Self.throwOnSignal(keeping: record) }
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
-                group.addTask { try await tour.walk() }
+                group.addTask { try await walkthrough.run() }
                 // The tour, unless something that it needs ends before.
                 try await group.next()
             }
@@ -88,14 +88,14 @@ struct DemoCommand: AsyncParsableCommand {
     }
 
     /// An interrupted demo leaves a run whose cluster is gone: it cannot be resumed, and would keep a new one from starting.
-    private static func refuseOpenRun(in record: String) async throws {
+    private static func requireNoUnfinishedRun(in record: String) async throws {
         guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
             let last = try await journal.runs().first
         else {
             return
         }
-        let story = try await RunHistory.read(last, from: journal, isLast: true)
-        if [.finished, .aborted].contains(story.state) { return }
+        let history = try await RunHistory.read(last, from: journal, isLast: true)
+        if [.finished, .aborted].contains(history.state) { return }
         throw CommandError(
             "--state-dir \(record): its last run has not come to its end: name another folder, or remove this one",
             code: .usage
@@ -103,8 +103,8 @@ struct DemoCommand: AsyncParsableCommand {
     }
 
     /// Ends the demo as a failure would, so that nothing is left behind.
-    static func interruption(keeping record: String?) async throws {
-        for await _ in await UnixSignalsSequence(trapping: endingSignals) {
+    static func throwOnSignal(keeping record: String?) async throws {
+        for await _ in await UnixSignalsSequence(trapping: terminationSignals) {
             let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
             throw CommandError("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
         }
@@ -115,24 +115,26 @@ struct DemoCommand: AsyncParsableCommand {
 struct DemoWalkthrough: Sendable {
     let folder: DemoFolder
     /// The folder that the run's record is kept in; nil if it goes with the demo.
-    let record: String?
+    let stateFolder: String?
     let runOptions: [String]
 
-    func walk() async throws {
-        Console.note("A simulated cluster of 12 nodes in 3 zones is up. This is what you would type:\n")
+    func run() async throws {
+        Console.printNote("A simulated cluster of 12 nodes in 3 zones is up. This is what you would type:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
-        let state = record.map { ["--state-dir", $0] } ?? []
+        let state = stateFolder.map { ["--state-dir", $0] } ?? []
         try await step(["plan", "upgrade"] + target + state + ["--save", "plan.json"])
         try await step(["run", "plan.json", "--board"] + runOptions + state)
         try await step(["report", "--output", "json"] + state, into: "report.json")
-        try folder.judge()
-        if let record {
-            Console.note("\nThe record is kept: \(ShellCommandText.command(["report", "--state-dir", record]))")
+        try folder.verifyReport()
+        if let stateFolder {
+            Console.printNote(
+                "\nThe record is kept: \(ShellCommandText.command(["report", "--state-dir", stateFolder]))"
+            )
         }
     }
 
     private func step(_ arguments: [String], into file: String? = nil) async throws {
-        if file == nil { Console.note("$ \(ShellCommandText.command(arguments))") }
+        if file == nil { Console.printNote("$ \(ShellCommandText.command(arguments))") }
         let output = file.map(folder.path)
         let words = LogDestination.childArguments + arguments
         let succeeded = try await DemoSubprocess.evenkeel(words, in: folder.root, output: output)

@@ -13,13 +13,13 @@ struct SwarmDemo {
         let folder = try DemoFolder()
         defer { folder.remove() }
         try LocalSwarmLab.write(to: folder.root)
-        let tour = [folder.path("tour.sh"), DemoSubprocess.ownPath] + runOptions
+        let tour = [folder.path("tour.sh"), DemoSubprocess.executablePath] + runOptions
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
-            group.addTask { try await DemoCommand.interruption(keeping: nil) }
+            group.addTask { try await DemoCommand.throwOnSignal(keeping: nil) }
             group.addTask {
                 let arguments = ["run", "--workers", "1", "--"] + tour
-                if try await !DemoSubprocess.show(folder.path("swarm.sh"), arguments, in: folder.root) {
+                if try await !DemoSubprocess.runInTerminal(folder.path("swarm.sh"), arguments, in: folder.root) {
                     throw CommandError("the demo ended early: its last lines say why")
                 }
             }

@@ -4,27 +4,27 @@ import NodeAccess
 
 /// Disks, clocks, certificates and etcd, as the machines tell of them.
 extension ClusterDiagnosis {
-    mutating func look(at machines: MachineHealthReport, _ now: Instant) {
+    mutating func addMachineFindings(from machines: MachineHealthReport, _ now: Instant) {
         if !machines.facts.isEmpty { notes.append("\(Self.count(machines.facts.count, "machine")) looked at over SSH") }
         for (node, facts) in machines.facts.sorted(by: { $0.key < $1.key }) {
-            lookAtDisks(node, facts)
-            lookAtClock(node, facts)
-            lookAtCertificates(node, facts, now)
+            checkDisks(node, facts)
+            checkClock(node, facts)
+            checkCertificates(node, facts, now)
         }
-        lookAtEtcd(machines.etcd.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
-        for text in machines.unseen {
+        checkEtcd(machines.etcd.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+        for text in machines.failedChecks {
             add("not-looked-at", .warning, "", text, "make it reachable, or look there yourself")
         }
         sort()
     }
 
     /// The kubelet's own limits: below 15 % it removes images, and below 10 % it evicts pods.
-    private mutating func lookAtDisks(_ node: String, _ facts: NodeFacts) {
+    private mutating func checkDisks(_ node: String, _ facts: NodeFacts) {
         for disk in facts.disks where disk.totalBytes > 0 {
             let percent = disk.freeBytes * 100 / disk.totalBytes
             let isShort = disk.freeBytes < 3 << 30
             guard percent < 15 || isShort else { continue }
-            let size = "\(Self.size(disk.freeBytes)) of \(Self.size(disk.totalBytes)) are free on \(disk.path)"
+            let size = "\(Self.sizeText(disk.freeBytes)) of \(Self.sizeText(disk.totalBytes)) are free on \(disk.path)"
             let meaning =
                 percent < 10
                 ? "the kubelet evicts pods below 10 %"
@@ -39,16 +39,16 @@ extension ClusterDiagnosis {
         }
     }
 
-    private mutating func lookAtClock(_ node: String, _ facts: NodeFacts) {
+    private mutating func checkClock(_ node: String, _ facts: NodeFacts) {
         // What the way there and back may have added is no skew.
-        let off = abs(facts.clockSkewMilliseconds) - facts.clockBlurMilliseconds
-        guard off > 1000 else { return }
-        let side = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"
-        let message = "its clock is about \(off) ms \(side) this machine's"
-        add("clock", off > 30_000 ? .broken : .warning, node, message, "synchronise both with NTP")
+        let skewMilliseconds = abs(facts.clockSkewMilliseconds) - facts.clockUncertaintyMilliseconds
+        guard skewMilliseconds > 1000 else { return }
+        let direction = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"
+        let message = "its clock is about \(skewMilliseconds) ms \(direction) this machine's"
+        add("clock", skewMilliseconds > 30_000 ? .broken : .warning, node, message, "synchronise both with NTP")
     }
 
-    private mutating func lookAtCertificates(_ node: String, _ facts: NodeFacts, _ now: Instant) {
+    private mutating func checkCertificates(_ node: String, _ facts: NodeFacts, _ now: Instant) {
         for certificate in facts.certificates {
             let days = certificate.expires.since(now).components.seconds / 86_400
             guard days < 30 else { continue }
@@ -65,15 +65,15 @@ extension ClusterDiagnosis {
     // MARK: etcd
 
     /// etcd's own limit where none is given: 2 GiB, and it takes no more writes.
-    private static let quota: Int64 = 2 << 30
+    private static let defaultEtcdQuota: Int64 = 2 << 30
 
-    private mutating func lookAtEtcd(_ reports: [(node: String, report: EtcdStatusReport)]) {
+    private mutating func checkEtcd(_ reports: [(node: String, report: EtcdStatusReport)]) {
         guard let first = reports.first(where: { !$0.report.members.isEmpty })?.report else { return }
         let members = first.members.filter { !$0.isLearner }
         let answering = Set(reports.map(\.report.id))
         notes.append(
             "etcd \(first.version): \(Self.count(members.count, "member")), "
-                + "\(Self.size(UInt64(max(0, first.databaseBytes)))) database"
+                + "\(Self.sizeText(UInt64(max(0, first.databaseBytes)))) database"
         )
         for member in first.members where !answering.contains(member.id) {
             add(
@@ -94,7 +94,7 @@ extension ClusterDiagnosis {
             let message = "\(members.count) members survive no more failures than \(members.count - 1) do"
             add("etcd-members", .warning, "etcd", message, "add a member, or remove one")
         }
-        lookAtLeaders(reports)
+        checkEtcdLeaders(reports)
         for alarm in Set(reports.flatMap(\.report.alarms)).sorted(by: { ($0.member, $0.name) < ($1.member, $1.name) }) {
             let fix =
                 alarm.name == "NOSPACE"
@@ -102,10 +102,10 @@ extension ClusterDiagnosis {
                 : "look at that member's log, then: etcdctl alarm disarm"
             add("etcd-alarm", .broken, alarm.member, "etcd has raised the alarm \(alarm.name)", fix)
         }
-        for (node, report) in reports { lookAtDatabase(node, report) }
+        for (node, report) in reports { checkEtcdDatabase(node, report) }
     }
 
-    private mutating func lookAtLeaders(_ reports: [(node: String, report: EtcdStatusReport)]) {
+    private mutating func checkEtcdLeaders(_ reports: [(node: String, report: EtcdStatusReport)]) {
         for (node, report) in reports where report.leader.isEmpty {
             let fix = "see that a majority of the members runs and that they reach each other on port 2380"
             add("etcd-leader", .broken, node, "its etcd member knows no leader", fix)
@@ -122,20 +122,26 @@ extension ClusterDiagnosis {
         }
     }
 
-    private mutating func lookAtDatabase(_ node: String, _ report: EtcdStatusReport) {
+    private mutating func checkEtcdDatabase(_ node: String, _ report: EtcdStatusReport) {
         let (size, used) = (report.databaseBytes, report.usedBytes)
-        let text = "\(Self.size(UInt64(max(0, size)))) (\(Self.size(UInt64(max(0, used)))) of it used)"
-        if size > Self.quota / 4 * 3 {
+        let text = "\(Self.sizeText(UInt64(max(0, size)))) (\(Self.sizeText(UInt64(max(0, used)))) of it used)"
+        if size > Self.defaultEtcdQuota / 4 * 3 {
             let message = "its etcd database has \(text); at its quota, 2 GiB unless set otherwise, etcd stops writing"
-            add("etcd-size", size > Self.quota / 20 * 19 ? .broken : .warning, node, message, Self.defragment)
+            add(
+                "etcd-size",
+                size > Self.defaultEtcdQuota / 20 * 19 ? .broken : .warning,
+                node,
+                message,
+                Self.defragmentFix
+            )
         } else if size > 256 << 20, used < size / 2 {
-            add("etcd-size", .note, node, "its etcd database has \(text)", Self.defragment)
+            add("etcd-size", .note, node, "its etcd database has \(text)", Self.defragmentFix)
         }
     }
 
-    private static let defragment = "defragment one member after the other, the leader last: etcdctl defrag"
+    private static let defragmentFix = "defragment one member after the other, the leader last: etcdctl defrag"
 
-    static func size(_ bytes: UInt64) -> String {
+    static func sizeText(_ bytes: UInt64) -> String {
         if bytes < 1 << 30 { return "\(bytes >> 20) MiB" }
         let tenths = bytes / 107_374_182
         return "\(tenths / 10).\(tenths % 10) GiB"

@@ -16,30 +16,30 @@ extension ClusterDiagnosis {
     }
 
     /// How many minors ahead it looks.
-    private static let horizon = 2
+    private static let minorsToCheck = 2
 
     /// What is an obstacle to `plan upgrade` for the next minor is broken here, unless it is waived. The rest is a warning.
     ///
     /// - Parameters:
     ///   - report: its deprecated APIs have findings of their own, and count as missing here.
     ///   - waivers: those that hold now.
-    mutating func lookAtNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
-        guard system == "Kubernetes", let server = cluster.presentVersion, server.major == 1 else { return }
+    mutating func checkNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
+        guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
         let check = ReleaseCheck(cluster, servers: Set(servers))
         let addOns = AddOnCheck(cluster, isManaged: servers.isEmpty)
         let isAllRead =
-            report.unseen.isEmpty && cluster.missedChecks.isEmpty && cluster.evidence.unreadParts.isEmpty
-            && cluster.evidence.unreadNodes.isEmpty
-        for minor in (server.minor + 1)...(server.minor + Self.horizon) {
+            report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty && cluster.upgradeCheckData.unreadParts.isEmpty
+            && cluster.upgradeCheckData.unreadNodes.isEmpty
+        for minor in (server.minor + 1)...(server.minor + Self.minorsToCheck) {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
             if isNext, EmulationFlags(in: cluster) != nil { missing += 1 }
             // Concerns of objects keep the API servers back.
-            var found = check.concernsOfObjects(from: minor - 1, kubelets: minor - 1, to: minor)
+            var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeIssueWithNodes(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
-                found += check.concerns(of: node, from: minor - 1, to: minor).map {
+                found += check.issues(of: node, from: minor - 1, to: minor).map {
                     UpgradeIssueWithNodes(concern: $0, nodes: [node.name])
                 }
             }
@@ -48,14 +48,14 @@ extension ClusterDiagnosis {
             for old in oldAddOns where !findings.contains(where: { $0.message == old.message }) {
                 add("next-release", .warning, "1.\(minor)", old.message, old.fix)
             }
-            let byFact = Dictionary(grouping: found.filter { $0.concern.weight != .informs }, by: \.concern.fact)
+            let byFact = Dictionary(grouping: found.filter { $0.concern.severity != .info }, by: \.concern.change)
             missing += byFact.count
-            let entries = byFact.values.map { same in
+            let entries = byFact.values.map { concernsOfFact in
                 Self.entry(
-                    for: same,
+                    for: concernsOfFact,
                     check,
                     minor: minor,
-                    isObstacle: isNext && same.contains { $0.stops(despite: waivers) }
+                    isObstacle: isNext && concernsOfFact.contains { $0.blocksUpgrade(despite: waivers) }
                 )
             }
             for entry in entries.sorted(by: { $0.message < $1.message }) {
@@ -68,7 +68,7 @@ extension ClusterDiagnosis {
             nextReleases.append(ReleaseReadiness(version: "1.\(minor)", missing: missing, fullyChecked: isFullyChecked))
         }
         notes.append(addOns.summary)
-        notes.append(readiness)
+        notes.append(readinessText)
     }
 
     /// A concern, and the nodes that it would keep out of a plan.
@@ -76,24 +76,25 @@ extension ClusterDiagnosis {
         var concern: UpgradeIssue
         var nodes: [String]
 
-        func stops(despite waivers: [Waiver]) -> Bool {
-            let waived = Set(waivers.filter { $0.rule == Finding.Rule(concern.fact) }.map(\.subject))
-            return concern.weight == .stops && !waived.contains(concern.fact.subject) && !waived.isSuperset(of: nodes)
+        func blocksUpgrade(despite waivers: [Waiver]) -> Bool {
+            let waived = Set(waivers.filter { $0.rule == Finding.Rule(concern.change) }.map(\.subject))
+            return concern.severity == .blocking && !waived.contains(concern.change.subject)
+                && !waived.isSuperset(of: nodes)
         }
     }
 
     /// - Parameter same: concerns of one fact, at least one.
     private static func entry(
-        for same: [UpgradeIssueWithNodes],
+        for concernsOfFact: [UpgradeIssueWithNodes],
         _ check: ReleaseCheck,
         minor: Int,
         isObstacle: Bool
     ) -> Entry {
-        let fact = same[0].concern.fact
+        let fact = concernsOfFact[0].concern.change
         let concerns =
-            fact.isOfAllMembers
-            ? [check.concern(fact, ofMembers: same.flatMap(\.nodes))]
-            : Set(same.map(\.concern)).sorted { $0.message < $1.message }
+            fact.affectsAllEtcdMembers
+            ? [check.issue(fact, ofMembers: concernsOfFact.flatMap(\.nodes))]
+            : Set(concernsOfFact.map(\.concern)).sorted { $0.message < $1.message }
         var message = concerns[0].message
         if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("other")) like it)" }
         if isObstacle {
@@ -110,13 +111,13 @@ extension ClusterDiagnosis {
     }
 
     /// The flag belongs to an open trial. After any other upgrade it keeps the cluster at the old minor unnoticed.
-    mutating func lookAtEmulation(_ cluster: Cluster) {
+    mutating func checkEmulatedVersion(_ cluster: Cluster) {
         guard let flags = EmulationFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {
             let message = "\(flags.summary): after the next upgrade it would still behave as \(flags.version)"
-            return add("emulated-version", .warning, "", message, EmulationFlags.removal)
+            return add("emulated-version", .warning, "", message, EmulationFlags.removalFix)
         }
-        let newer = cluster.nodes.filter { !$0.isVirtual && $0.kubeletVersion?.isOfLaterMinor(than: emulated) == true }
+        let newer = cluster.nodes.filter { !$0.isVirtual && $0.kubeletVersion?.hasLaterMinor(than: emulated) == true }
         let skew =
             newer.isEmpty ? "" : ", and the kubelet is newer than that on \(newer.map(\.name).joined(separator: ", "))"
         add(
@@ -125,12 +126,12 @@ extension ClusterDiagnosis {
             "",
             "\(flags.summary): it behaves as \(emulated)\(skew)",
             "if a trial is open, end it with `evenkeel run --finish-upgrade` or `evenkeel run --rollback`; otherwise "
-                + EmulationFlags.removal
+                + EmulationFlags.removalFix
         )
     }
 
     /// As `ready for 1.36; 2 things have to change before 1.37`.
-    private var readiness: String {
+    private var readinessText: String {
         nextReleases.map { release in
             guard release.missing == 0 else {
                 let verb = release.missing == 1 ? "has" : "have"

@@ -44,29 +44,29 @@ struct ClusterDiagnosis: Encodable {
         waivers: [Waiver] = [],
         at now: Instant
     ) {
-        (self.system, terms) = (system, cluster.terms)
+        (self.system, terms) = (system, cluster.wording)
         version = cluster.serverVersion.map { "\($0)" }
         nodes = cluster.nodes.count
         pods = cluster.pods.count
         checksPassed = report.checks.count(where: \.isPassed)
-        lookAtServer(report)
-        lookAtCertificates(report, now)
-        lookAtAPIs(report, cluster.serverVersion)
-        lookAtVersions(cluster)
-        lookAtEmulation(cluster)
-        lookAtNextReleases(cluster, report, waivers: waivers.filter { now < $0.expires })
-        lookAtNodes(report)
-        lookAtOffMarks(cluster)
-        lookAtCordons(cluster)
-        lookAtPods(report)
-        for trouble in report.troubles {
-            add(trouble.check, trouble.severity, trouble.subject, trouble.message, trouble.fix)
+        checkAPIServer(report)
+        checkCertificates(report, now)
+        checkDeprecatedAPIs(report, cluster.serverVersion)
+        checkVersionSkew(cluster)
+        checkEmulatedVersion(cluster)
+        checkNextReleases(cluster, report, waivers: waivers.filter { now < $0.expires })
+        checkNodes(report)
+        checkOutOfServiceTaints(cluster)
+        checkCordons(cluster)
+        checkPods(report)
+        for problem in report.problems {
+            add(problem.check, problem.severity, problem.subject, problem.message, problem.fix)
         }
-        lookAtBudgets(cluster, now)
-        for text in report.unseen {
+        checkDisruptionBudgets(cluster, now)
+        for text in report.skippedChecks {
             add("not-looked-at", .warning, "", text, "try again when the user has the right, and the server answers")
         }
-        for missed in cluster.missedChecks + cluster.evidence.missedChecks { add(missed) }
+        for missed in cluster.missedChecks + cluster.upgradeCheckData.missedChecks { add(missed) }
         sort()
     }
 
@@ -90,13 +90,13 @@ struct ClusterDiagnosis: Encodable {
         add("not-looked-at", .warning, "", "\(missed.message)", "\(missed.fix)")
     }
 
-    private mutating func lookAtServer(_ report: HealthReport) {
+    private mutating func checkAPIServer(_ report: HealthReport) {
         if let bytes = report.databaseBytes, bytes > 3 << 29 {
             add(
                 "etcd-size",
                 bytes > 2_040_109_465 ? .broken : .warning,
                 "etcd",
-                "the API server's etcd database has \(Self.size(UInt64(bytes))); at its quota, 2 GiB unless set "
+                "the API server's etcd database has \(Self.sizeText(UInt64(bytes))); at its quota, 2 GiB unless set "
                     + "otherwise, etcd stops writing",
                 "compact it, and defragment one member after the other, the leader last: etcdctl defrag"
             )
@@ -110,23 +110,23 @@ struct ClusterDiagnosis: Encodable {
         }
         guard let skew = report.clockSkew, abs(skew.components.seconds) > 5 else { return }
         let seconds = abs(skew.components.seconds)
-        let side = skew > .zero ? "ahead of" : "behind"
+        let direction = skew > .zero ? "ahead of" : "behind"
         add(
             "clock",
             seconds > 30 ? .broken : .warning,
             "API server",
-            "its clock is \(seconds) s \(side) this machine's: leases and certificates are judged by clocks",
+            "its clock is \(seconds) s \(direction) this machine's: leases and certificates are judged by clocks",
             "synchronise both with NTP"
         )
     }
 
-    private mutating func lookAtCertificates(_ report: HealthReport, _ now: Instant) {
+    private mutating func checkCertificates(_ report: HealthReport, _ now: Instant) {
         let certificates = [
             (
-                "the API server's certificate", report.serverCertificateEnds,
+                "the API server's certificate", report.serverCertificateExpiry,
                 "renew it, as `kubeadm certs renew apiserver` does"
             ),
-            ("your client certificate", report.clientCertificateEnds, "renew it, and copy the new kubeconfig"),
+            ("your client certificate", report.clientCertificateExpiry, "renew it, and copy the new kubeconfig"),
         ]
         for (name, end, fix) in certificates {
             guard let end else { continue }
@@ -142,7 +142,7 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    private mutating func lookAtAPIs(_ report: HealthReport, _ version: Version?) {
+    private mutating func checkDeprecatedAPIs(_ report: HealthReport, _ version: Version?) {
         // One without a date, such as v1 Endpoints, has users in every cluster: Kubernetes' own controllers.
         for api in report.deprecated {
             guard let removal = Version(api.removedIn) else { continue }
@@ -158,9 +158,9 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    private mutating func lookAtVersions(_ cluster: Cluster) {
+    private mutating func checkVersionSkew(_ cluster: Cluster) {
         guard let server = cluster.serverVersion else { return }
-        let allowed = cluster.upgradeWay.allowedLag(ofServer: server.minor)
+        let allowed = cluster.skewPolicy.allowedLag(ofServer: server.minor)
         for node in cluster.nodes where !node.isVirtual {
             guard let kubelet = node.kubeletVersion, let behind = server.minorsAhead(of: kubelet) else { continue }
             if behind < 0 {
@@ -181,9 +181,9 @@ struct ClusterDiagnosis: Encodable {
     }
 
     /// What speaks for a node.
-    private var agent: String { system == "Kubernetes" ? "kubelet" : "engine" }
+    private var nodeAgentName: String { system == "Kubernetes" ? "kubelet" : "engine" }
 
-    private mutating func lookAtNodes(_ report: HealthReport) {
+    private mutating func checkNodes(_ report: HealthReport) {
         for condition in report.conditions {
             let isReady = condition.type == "Ready"
             let text = condition.message.isEmpty ? "" : ": \(condition.message)"
@@ -193,15 +193,15 @@ struct ClusterDiagnosis: Encodable {
                 condition.node,
                 "\(condition.type) is \(condition.status)\(text)",
                 isReady
-                    ? "look at the machine and at its \(agent), or replace the machine"
+                    ? "look at the machine and at its \(nodeAgentName), or replace the machine"
                     : "free what it runs short of before pods move there"
             )
         }
     }
 
     /// Whoever took the machine for off may have been stopped before the taint was removed.
-    private mutating func lookAtOffMarks(_ cluster: Cluster) {
-        for node in cluster.nodes where node.ready && node.isMarkedOff {
+    private mutating func checkOutOfServiceTaints(_ cluster: Cluster) {
+        for node in cluster.nodes where node.ready && node.isOutOfService {
             add(
                 "out-of-service-taint",
                 .broken,
@@ -214,7 +214,7 @@ struct ClusterDiagnosis: Encodable {
     }
 
     /// One that somebody has forgotten keeps new pods away for good.
-    private mutating func lookAtCordons(_ cluster: Cluster) {
+    private mutating func checkCordons(_ cluster: Cluster) {
         for node in cluster.nodes where node.unschedulable {
             let owner = node.cordonOwner
             add(
@@ -227,39 +227,39 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    private mutating func lookAtPods(_ report: HealthReport) {
-        for trouble in report.pods {
-            let text = trouble.message.isEmpty ? "" : ": \(trouble.message)"
-            switch trouble.kind {
+    private mutating func checkPods(_ report: HealthReport) {
+        for problem in report.pods {
+            let text = problem.message.isEmpty ? "" : ": \(problem.message)"
+            switch problem.kind {
             case .pending:
                 let fix = "give it room, or remove it: what waits now competes with the pods that a drain moves"
-                add("pending-pod", .warning, "\(trouble.pod)", "it waits for a place\(text)", fix)
+                add("pending-pod", .warning, "\(problem.pod)", "it waits for a place\(text)", fix)
             case .crashLooping(let container, let restarts):
                 let message = "container \(container) has crashed \(restarts) times\(text)"
-                add("crash-loop", .warning, "\(trouble.pod)", message, "mend it first: a budget counts it as lost")
+                add("crash-loop", .warning, "\(problem.pod)", message, "mend it first: a budget counts it as lost")
             case .waiting(let container, let reason):
                 let message = "container \(container) waits: \(reason)\(text)"
                 add(
                     "waiting-container",
                     .warning,
-                    "\(trouble.pod)",
+                    "\(problem.pod)",
                     message,
                     "see that its image and its settings are there"
                 )
             case .unready:
                 let fix = "mend it first: a budget counts it as lost"
-                add("unhealthy-pod", .warning, "\(trouble.pod)", "it runs and is not healthy\(text)", fix)
+                add("unhealthy-pod", .warning, "\(problem.pod)", "it runs and is not healthy\(text)", fix)
             }
         }
     }
 
     /// Budgets are judged as the planner judges them; and where it finds no node that could leave, each of its reasons counts.
-    private mutating func lookAtBudgets(_ cluster: Cluster, _ now: Instant) {
+    private mutating func checkDisruptionBudgets(_ cluster: Cluster, _ now: Instant) {
         let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
         let planner = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(maxOut: .count(1)),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: now
         )
         let plan = planner.plan()

@@ -39,11 +39,11 @@ struct DoctorCommand: AsyncParsableCommand {
             var (cluster, system, report) = try await site.withBackend(settings) { backend in
                 var cluster = try await backend.snapshot()
                 let report = try await backend.health?.healthReport() ?? HealthReport(of: cluster)
-                if let found = try await backend.health?.configuration() { cluster.evidence.merge(found) }
+                if let found = try await backend.health?.configuration() { cluster.upgradeCheckData.merge(found) }
                 return (cluster, backend.system, report)
             }
             let machines = ssh ? try await machines(of: cluster, settings) : nil
-            if let machines { cluster.evidence.merge(machines.evidence.evidence) }
+            if let machines { cluster.upgradeCheckData.merge(machines.evidence.evidence) }
             var diagnosis = ClusterDiagnosis(
                 of: cluster,
                 in: system,
@@ -51,15 +51,15 @@ struct DoctorCommand: AsyncParsableCommand {
                 waivers: waivers,
                 at: MonotonicWallClock().now
             )
-            if let machines { diagnosis.look(at: machines, MonotonicWallClock().now) }
+            if let machines { diagnosis.addMachineFindings(from: machines, MonotonicWallClock().now) }
             switch output {
-            case .json: Console.result(try Console.json(diagnosis))
-            case .text: Console.screen(Self.colored(TerminalSafeText.of(diagnosis.text), color: Console.usesColor))
+            case .json: Console.printResult(try Console.json(diagnosis))
+            case .text: Console.printStyled(Self.colored(TerminalSafeText.of(diagnosis.text), color: Console.usesColor))
             }
             if diagnosis.findings.contains(where: { $0.severity == .broken }) {
                 throw ExitCode(ExitStatus.failed.rawValue)
             }
-            if output == .text { Console.result("\nNext, make a plan:  evenkeel plan maintenance") }
+            if output == .text { Console.printResult("\nNext, make a plan:  evenkeel plan maintenance") }
         }
     }
 
@@ -73,6 +73,9 @@ struct DoctorCommand: AsyncParsableCommand {
     }
 
     private func machines(of cluster: Cluster, _ settings: Settings) async throws -> MachineHealthReport {
-        try await MachineHealthReport.read(try SSHAccessResolver(settings, site).fleet(cluster.nodes), of: cluster)
+        try await MachineHealthReport.read(
+            try SSHAccessResolver(settings, site).parallelRunner(cluster.nodes),
+            of: cluster
+        )
     }
 }

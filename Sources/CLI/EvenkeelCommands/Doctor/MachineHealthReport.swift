@@ -10,30 +10,30 @@ struct MachineHealthReport: Sendable {
     /// What matters only when the machines get another version of Kubernetes.
     private(set) var evidence = PreUpgradeNodeConfigs()
     /// What could not be looked at, and why.
-    var unseen: [String]
+    var failedChecks: [String]
 
-    init(facts: [String: NodeFacts] = [:], etcd: [String: EtcdStatusReport] = [:], unseen: [String] = []) {
+    init(facts: [String: NodeFacts] = [:], etcd: [String: EtcdStatusReport] = [:], failedChecks: [String] = []) {
         self.facts = facts
         self.etcd = etcd
-        self.unseen = unseen
+        self.failedChecks = failedChecks
     }
 
     /// Asks every node for its facts, and some of them for their etcd.
-    static func read(_ fleet: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
-        let members = cluster.store == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
+    static func read(_ runner: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
+        let members = cluster.datastore == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
         let etcdNodes = members.union(cluster.possibleEtcdMembers)
         var report = MachineHealthReport()
-        let answers = await fleet.each { shell, target in
-            let facts = try await shell.facts(of: target, timeout: fleet.timeout)
-            let files = try await shell.componentFiles(of: target, timeout: fleet.timeout)
+        let answers = await runner.runOnEach { shell, target in
+            let facts = try await shell.facts(of: target, timeout: runner.timeout)
+            let files = try await shell.componentFiles(of: target, timeout: runner.timeout)
             guard etcdNodes.contains(target.node) else { return (facts, files, EtcdQueryResult.none) }
-            return (facts, files, try await EtcdGateway.ask(target, over: shell, timeout: fleet.timeout))
+            return (facts, files, try await EtcdGateway.query(target, over: shell, timeout: runner.timeout))
         }
         try Task.checkCancellation()
         for (target, outcome) in answers {
             switch outcome {
             case .failure(let error):
-                report.unseen.append("\(target.node) over SSH: \(error)")
+                report.failedChecks.append("\(target.node) over SSH: \(error)")
                 report.evidence.add(error, of: target.node)
             case .success((let facts, let files, let etcd)):
                 report.facts[target.node] = facts
@@ -41,12 +41,13 @@ struct MachineHealthReport: Sendable {
                 switch etcd {
                 case .none: break
                 case .report(let etcd): report.etcd[target.node] = etcd
-                case .failed(let why), .down(let why): report.unseen.append("etcd on \(target.node): \(why)")
+                case .failed(let reason), .down(let reason):
+                    report.failedChecks.append("etcd on \(target.node): \(reason)")
                 }
             }
         }
-        if report.etcd.isEmpty, !members.isEmpty, report.unseen.isEmpty {
-            report.unseen.append(
+        if report.etcd.isEmpty, !members.isEmpty, report.failedChecks.isEmpty {
+            report.failedChecks.append(
                 "etcd: none listens on the control-plane nodes: look at an external one by its own means"
             )
         }

@@ -8,9 +8,9 @@ struct PreUpgradeNodeConfigs: Sendable {
     private(set) var evidence = PreUpgradeClusterFacts()
 
     /// Asks every node how its kubelet is set up, and control-plane nodes for the files of their programs.
-    static func read(_ fleet: ParallelNodeRunner) async throws -> PreUpgradeNodeConfigs {
-        let answers = await fleet.each { shell, target in
-            try await shell.componentFiles(of: target, timeout: fleet.timeout)
+    static func read(_ runner: ParallelNodeRunner) async throws -> PreUpgradeNodeConfigs {
+        let answers = await runner.runOnEach { shell, target in
+            try await shell.componentFiles(of: target, timeout: runner.timeout)
         }
         try Task.checkCancellation()
         var found = PreUpgradeNodeConfigs()
@@ -27,13 +27,13 @@ struct PreUpgradeNodeConfigs: Sendable {
 
     mutating func add(_ files: ComponentConfigFiles, of node: String) {
         var arguments = files.kubelet.flatMap { line in
-            ComponentArgument.all(in: line.words, of: "kubelet", on: node, source: line.file)
+            ComponentArgument.parse(line.arguments, of: "kubelet", on: node, source: line.file)
         }
-        if let version = files.controlGroups {
-            let name = ComponentArgument.controlGroups
+        if let version = files.cgroupVersion {
+            let name = ComponentArgument.cgroupVersion
             arguments.append(ComponentArgument(component: "kubelet", name: name, value: "\(version)", node: node))
         }
-        if files.endsWithLastID {
+        if files.subordinateIDsReachMax {
             let source = "/etc/subuid or /etc/subgid"
             arguments.append(ComponentArgument(component: "kubelet", name: "subuid", node: node, source: source))
         }
@@ -42,10 +42,10 @@ struct PreUpgradeNodeConfigs: Sendable {
             arguments += ComponentConfigParser.arguments(in: file.text, on: node, source: file.path)
         }
         // The command line repeats what stands in a file, and the file says where to change it.
-        var told: Set<[String]> = []
+        var seen: Set<[String]> = []
         evidence.arguments += (arguments.filter { $0.source != nil } + arguments.filter { $0.source == nil }).filter {
-            told.insert([$0.component, $0.name, $0.value]).inserted
+            seen.insert([$0.component, $0.name, $0.value]).inserted
         }
-        evidence.seenNodes.insert(node)
+        evidence.inspectedNodes.insert(node)
     }
 }

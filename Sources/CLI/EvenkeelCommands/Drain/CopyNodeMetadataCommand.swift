@@ -28,11 +28,11 @@ struct CopyNodeMetadataCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             try await site.withBackend(try site.settings()) { backend in
-                let result = try await ReplacementNodeMetadataCopier(backend, dryRun: change.dryRun).inherit(
+                let result = try await ReplacementNodeMetadataCopier(backend, dryRun: change.dryRun).copyMetadata(
                     from: from ?? node,
-                    by: node
+                    to: node
                 )
-                try Console.result(result, as: change.output, text: result.text(dryRun: change.dryRun))
+                try Console.printResult(result, as: change.output, text: result.text(dryRun: change.dryRun))
             }
         }
     }

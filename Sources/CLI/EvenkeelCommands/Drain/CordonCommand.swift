@@ -34,8 +34,8 @@ struct CordonCommand: AsyncParsableCommand {
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
                 let states = try await ManualCordon(backend, dryRun: change.dryRun).cordon(nodes)
-                if !change.dryRun { await states.noteCordons(on: backend, settings, state: state) }
-                try Console.result(states, as: change.output, text: states.text)
+                if !change.dryRun { await states.recordCordons(on: backend, settings, state: state) }
+                try Console.printResult(states, as: change.output, text: states.text)
             }
         }
     }
@@ -78,7 +78,7 @@ struct UncordonCommand: AsyncParsableCommand {
     @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     /// Nil for a cordon without an owner, which scripts may still call `nobody`.
-    private var wanted: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
+    private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
@@ -87,13 +87,13 @@ struct UncordonCommand: AsyncParsableCommand {
                 let steps = tryOrLog { try SSHAccessResolver(settings, site) }.map {
                     RunningStepCheck($0, become: settings.ssh.become, sudoPassword: nil)
                 }
-                let hand = ManualCordon(backend, dryRun: change.dryRun, steps: steps)
-                let states = try await hand.uncordon(nodes, of: wanted)
-                if !change.dryRun, let wanted {
-                    await states.note(in: wanted, on: backend, settings, state: state)
+                let manualCordon = ManualCordon(backend, dryRun: change.dryRun, steps: steps)
+                let states = try await manualCordon.uncordon(nodes, of: cordonOwner)
+                if !change.dryRun, let cordonOwner {
+                    await states.recordUncordons(in: cordonOwner, on: backend, settings, state: state)
                 }
-                try Console.result(states, as: change.output, text: states.text)
-                let left = states.left
+                try Console.printResult(states, as: change.output, text: states.text)
+                let left = states.stillCordoned
                 if !left.isEmpty {
                     throw CommandError(
                         "left cordoned: \(left.joined(separator: ", ")): name the owner of the cordon with --owner"
@@ -104,7 +104,7 @@ struct UncordonCommand: AsyncParsableCommand {
                         "left cordoned, as a step still works there: \(states.busy.joined(separator: ", "))"
                     )
                 }
-                let closed = states.closed
+                let closed = states.stillOutOfService
                 if !closed.isEmpty {
                     throw CommandError(
                         "no ordinary pod can run on \(closed.joined(separator: ", ")): the out-of-service taint is still there"

@@ -11,14 +11,14 @@ extension CordonCommandResult {
     /// Records the nodes that were cordoned by hand: `status` names them, and reports count them as out of service.
     ///
     /// - Parameter state: the folder that was named for the record.
-    func noteCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
+    func recordCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
             let name = await ClusterName(of: backend, settings)
             let journal = try SQLiteJournal.open(drains: state, of: name)
             let now = MonotonicWallClock().now
             for node in nodes where node.changed {
                 let plan = Plan(
-                    campaign: PlanRequest(purpose: .replace(node: node.node, with: nil), awaitsUncordon: true),
+                    request: PlanRequest(purpose: .replace(node: node.node, with: nil), awaitsUncordon: true),
                     policy: MaintenancePolicy(),
                     createdAt: now,
                     waves: [],
@@ -30,7 +30,7 @@ extension CordonCommandResult {
                     plan,
                     cluster: name.name,
                     by: CurrentUser.name,
-                    process: CurrentUser.process,
+                    process: CurrentUser.processID,
                     at: now
                 )
                 try await journal.begin(record)
@@ -38,7 +38,7 @@ extension CordonCommandResult {
                     try await journal.record(event, run: record.id, at: now)
                 }
             }
-        } catch { Console.note("evenkeel: no record says that the nodes are cordoned: \(error)") }
+        } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
     /// Writes down that somebody has given back nodes that a run, which is over, had left cordoned. A run that can go on
@@ -47,21 +47,21 @@ extension CordonCommandResult {
     /// - Parameters:
     ///   - run: whose cordons were undone: a run's, or a person's after a drain without a plan.
     ///   - state: the folder that was named for the record.
-    func note(in run: String, on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
+    func recordUncordons(in run: String, on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
             let file = try StateFolder.file(state: state, cluster: await ClusterName(of: backend, settings))
-            let back = nodes.filter { $0.isLeft != true && $0.isBusy != true }.map(\.node)
-            try await ManualDrainRecords.note(back, backAt: MonotonicWallClock().now, beside: file)
+            let back = nodes.filter { $0.isStillCordoned != true && $0.isBusy != true }.map(\.node)
+            try await ManualDrainRecords.recordUncordon(of: back, at: MonotonicWallClock().now, beside: file)
             guard FileManager.default.fileExists(atPath: file) else { return }
             let journal = try SQLiteJournal.open(path: file)
             guard let record = try await journal.runs().first(where: { $0.id == run }) else { return }
-            let story = try await RunHistory.read(record, from: journal, isLast: false)
-            guard [.aborted, .finished].contains(story.state) else { return }
-            for node in back where story.rollout.nodes[node]?.isCordoned == true {
+            let history = try await RunHistory.read(record, from: journal, isLast: false)
+            guard [.aborted, .finished].contains(history.state) else { return }
+            for node in back where history.stateMachine.nodes[node]?.isCordoned == true {
                 try await journal.record(.uncordoned(node: node), run: run, at: MonotonicWallClock().now)
             }
         } catch {
-            Console.note("evenkeel: the record of \(run) does not say that its nodes are back: \(error)")
+            Console.printNote("evenkeel: the record of \(run) does not say that its nodes are back: \(error)")
         }
     }
 }

@@ -66,13 +66,13 @@ struct DrainCommand: AsyncParsableCommand {
     @OptionGroup(title: "Cluster") var site: ClusterOptions
 
     func validate() throws {
-        if deleteNode, !off.isAsked {
+        if deleteNode, !off.isRequested {
             throw ValidationError("--delete-node: is for a machine that is off: add --powered-off or --off-check")
         }
         if !dryRun, !snapshot.cluster.isEmpty {
             throw ValidationError("--snapshot: a snapshot cannot be drained: add --dry-run, or remove this option")
         }
-        if off.isAsked, !snapshot.cluster.isEmpty {
+        if off.isRequested, !snapshot.cluster.isEmpty {
             throw ValidationError("--snapshot: cannot be used for a powered-off node: remove this option")
         }
     }
@@ -81,15 +81,15 @@ struct DrainCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let settings = try site.settings()
             if snapshot.cluster.isEmpty {
-                let given = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
-                try site.requireEffect(of: given, settings)
+                let usedOptions = options.allowed.flags.systemOptions + off.systemOptions + site.systemOptions
+                try site.requireEffect(of: usedOptions, settings)
             }
-            if off.isAsked { return try await drainOff(settings) }
+            if off.isRequested { return try await drainPoweredOffNode(settings) }
             let policy = try options.policy(over: settings.policy, file: site.file, at: MonotonicWallClock().now)
-            let drain = ManualDrain(of: node, policy, settings.timeouts, limit: options.timeout)
+            let drain = ManualDrain(of: node, policy, settings.timeouts, timeout: options.timeout)
             if dryRun {
                 let forecast = try drain.forecast(on: try await snapshot.read(settings, at: site).cluster)
-                try Console.result(forecast, as: output, text: forecast.text)
+                try Console.printResult(forecast, as: output, text: forecast.text)
                 if forecast.isBlocked { throw ExitCode(ExitStatus.nothingPlanned.rawValue) }
                 return
             }
@@ -98,24 +98,24 @@ struct DrainCommand: AsyncParsableCommand {
             }
             switch outcome {
             case .drained(let result):
-                let back = ShellCommandText.command(["uncordon", node] + site.words)
-                try Console.result(result, as: output, text: result.text(back))
+                let uncordonCommand = ShellCommandText.command(["uncordon", node] + site.arguments)
+                try Console.printResult(result, as: output, text: result.text(uncordonCommand))
             case .blocked(let forecast):
-                try Console.result(forecast, as: output, text: forecast.text)
+                try Console.printResult(forecast, as: output, text: forecast.text)
                 throw ExitCode(ExitStatus.nothingPlanned.rawValue)
             }
         }
     }
 
     /// A node whose machine is off.
-    private func drainOff(_ settings: Settings) async throws {
+    private func drainPoweredOffNode(_ settings: Settings) async throws {
         let access = try SSHAccessResolver(settings, site)
-        let drain = ManualPoweredOffDrain(of: node, off.claim, deletesNode: deleteNode, access)
+        let drain = ManualPoweredOffDrain(of: node, off.proof, deletesNode: deleteNode, access)
         try await site.withBackend(settings) { backend in
-            if dryRun { return Console.result(try await drain.forecast(on: backend)) }
+            if dryRun { return Console.printResult(try await drain.forecast(on: backend)) }
             let limit = options.timeout ?? settings.timeouts.drain
             let result = try await drain.run(on: backend, settings, state: state, limit: limit)
-            try Console.result(result, as: output, text: result.text)
+            try Console.printResult(result, as: output, text: result.text)
         }
     }
 }

@@ -18,7 +18,7 @@ struct ManualCordon {
 
     /// Keeps the scheduler from the nodes.
     func cordon(_ names: [String]) async throws -> CordonCommandResult {
-        if let objection = backend.cordonObjection { throw UserError(objection) }
+        if let reason = backend.cordonUnsupportedReason { throw UserError(reason) }
         return CordonCommandResult(
             kind: "Cordon",
             nodes: try await change(names, for: "cordon") { try await cordon($0, $1) }
@@ -33,7 +33,7 @@ struct ManualCordon {
             try await uncordon($0, $1, of: owner)
         } settle: {
             // Without a run nobody else sees to what comes back.
-            try await backend.settle()
+            try await backend.waitForReturningNodes()
         }
         return CordonCommandResult(kind: "Uncordon", nodes: nodes)
     }
@@ -85,7 +85,7 @@ struct ManualCordon {
     }
 
     private func uncordon(_ name: String, _ node: Node?, of wanted: String?) async throws -> NodeCordonResult {
-        if dryRun { return foretell(name, node, of: wanted) }
+        if dryRun { return previewUncordon(name, node, of: wanted) }
         if let node, node.unschedulable, node.cordonOwner == wanted, wanted.map(Node.isRun) == true,
             let script = await steps?.script(on: node)
         {
@@ -93,51 +93,53 @@ struct ManualCordon {
                 "is left as it is: a step of the run still works there (\(script.text)): let it end, or end it there"
             return NodeCordonResult(node: name, changed: false, outcome: outcome, isBusy: true)
         }
-        if let leaver = leaver(of: try await backend.readNode(name), wanted) {
-            return try await removeMarks(of: leaver, from: name, node, wanted)
+        if let previousOwner = staleOwner(of: try await backend.readNode(name), wanted) {
+            return try await removeStaleAnnotations(of: previousOwner, from: name, node, wanted)
         }
         let outcome = try await backend.uncordon(node: name, cordonedBy: wanted)
         // What a drain had it show; some may do the one and not the other.
-        if case .uncordoned = outcome, node?.showsMaintenance == true {
-            await tryOrLog { try await backend.announcer?.show([], on: name) }
+        if case .uncordoned = outcome, node?.hasMaintenanceConditions == true {
+            await tryOrLog { try await backend.eventRecorder?.setConditions([], on: name) }
         }
-        return try await endOffMark(on: node, of: wanted, after: state(name, outcome))
+        return try await removeOutOfServiceTaint(on: node, of: wanted, after: state(name, outcome))
     }
 
     /// Who left a name on a node that somebody else has uncordoned; nil where another owner was asked for.
-    private func leaver(of node: Node?, _ wanted: String?) -> String? {
+    private func staleOwner(of node: Node?, _ wanted: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(wanted) ? owner : nil
     }
 
     /// They would keep autoscalers from the node, and claim the next cordon for their owner.
-    private func removeMarks(
+    private func removeStaleAnnotations(
         of owner: String,
         from name: String,
         _ node: Node?,
         _ wanted: String?
     ) async throws -> NodeCordonResult {
         let outcome = try await backend.uncordon(node: name, cordonedBy: owner)
-        if node?.showsMaintenance == true { await tryOrLog { try await backend.announcer?.show([], on: name) } }
+        if node?.hasMaintenanceConditions == true {
+            await tryOrLog { try await backend.eventRecorder?.setConditions([], on: name) }
+        }
         var result = state(name, outcome)
         if case .nothingToDo = outcome {
             result.changed = true
             result.outcome += "; the marks that \(owner) left on it are removed"
         }
-        return try await endOffMark(on: node, of: wanted, after: result)
+        return try await removeOutOfServiceTaint(on: node, of: wanted, after: result)
     }
 
-    private func foretell(_ name: String, _ node: Node?, of wanted: String?) -> NodeCordonResult {
+    private func previewUncordon(_ name: String, _ node: Node?, of wanted: String?) -> NodeCordonResult {
         let isCordoned = node?.unschedulable == true
         if isCordoned, node?.cordonOwner != wanted {
             return state(name, UncordonOutcome.foreign(owner: node?.cordonOwner))
         }
         var result = state(name, UncordonOutcome.nothingToDo)
         if isCordoned { result.outcome = "would be uncordoned" }
-        if let leaver = leaver(of: node, wanted) {
-            result.outcome += "; the marks that \(leaver) left on it would be removed"
+        if let previousOwner = staleOwner(of: node, wanted) {
+            result.outcome += "; the marks that \(previousOwner) left on it would be removed"
         }
-        if node?.isMarkedOff == true {
+        if node?.isOutOfService == true {
             result.outcome +=
                 "; has the taint \(Taint.outOfServiceKey), which goes if it is yours and the node is Ready"
         }
@@ -145,18 +147,18 @@ struct ManualCordon {
     }
 
     /// A killed drain leaves the taint behind by which the cluster takes the machine for off: no ordinary pod runs there.
-    private func endOffMark(
+    private func removeOutOfServiceTaint(
         on node: Node?,
         of wanted: String?,
         after state: NodeCordonResult
     ) async throws -> NodeCordonResult {
-        guard let node, node.isMarkedOff, state.isLeft != true else { return state }
+        guard let node, node.isOutOfService, state.isStillCordoned != true else { return state }
         let owner = wanted ?? CurrentUser.name
         var state = state
         let taint = "the taint \(Taint.outOfServiceKey)"
         if node.ready {
-            try await backend.offNodes?.unmarkOff(node.name, owner: owner)
-            guard try await backend.readNode(node.name)?.isMarkedOff == true else {
+            try await backend.poweredOffNodes?.unmarkOutOfService(node.name, owner: owner)
+            guard try await backend.readNode(node.name)?.isOutOfService == true else {
                 state.changed = true
                 state.outcome += "; \(taint) is removed"
                 return state
@@ -166,7 +168,7 @@ struct ManualCordon {
         } else {
             state.outcome += "; \(taint) stays, because the node is not Ready: repeat this command when it is"
         }
-        state.isClosed = true
+        state.isStillOutOfService = true
         return state
     }
 
@@ -179,7 +181,7 @@ struct ManualCordon {
                 node: name,
                 changed: false,
                 outcome: "is left as it is: \(owner ?? "somebody else (it names nobody)") cordoned it",
-                isLeft: true
+                isStillCordoned: true
             )
         }
     }
@@ -195,13 +197,13 @@ struct CordonCommandResult: Encodable, Sendable {
     var text: String { nodes.map { "\($0.node) \($0.outcome)" }.joined(separator: "\n") }
 
     /// Those that were to be given back and are not.
-    var left: [String] { nodes.filter { $0.isLeft == true }.map(\.node) }
+    var stillCordoned: [String] { nodes.filter { $0.isStillCordoned == true }.map(\.node) }
 
     /// Those on whose machines a step is still at work.
     var busy: [String] { nodes.filter { $0.isBusy == true }.map(\.node) }
 
     /// Those that are uncordoned, and that still count as off.
-    var closed: [String] { nodes.filter { $0.isClosed == true }.map(\.node) }
+    var stillOutOfService: [String] { nodes.filter { $0.isStillOutOfService == true }.map(\.node) }
 }
 
 /// What came of a node.
@@ -210,9 +212,16 @@ struct NodeCordonResult: Encodable, Sendable {
     var changed: Bool
     var outcome: String
     /// Was to be given back and is not.
-    var isLeft: Bool?
+    var isStillCordoned: Bool?
     /// A taint still keeps ordinary pods away from it.
-    var isClosed: Bool?
+    var isStillOutOfService: Bool?
     /// A script is at work on its machine.
     var isBusy: Bool?
+
+    private enum CodingKeys: String, CodingKey {
+        case node, changed, outcome
+        case isStillCordoned = "isLeft"
+        case isStillOutOfService = "isClosed"
+        case isBusy
+    }
 }

@@ -20,12 +20,12 @@ struct ManualDrain: Sendable {
     private let node: String
     private let policy: MaintenancePolicy
     private let timeouts: TimeoutSettings
-    private let limit: Duration
+    private let timeout: Duration
 
     /// - Parameter limit: how long the pods may take; nil for what the settings say.
-    init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, limit: Duration?) {
+    init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, timeout: Duration?) {
         (self.node, self.policy, self.timeouts) = (node, policy, timeouts)
-        self.limit = limit ?? timeouts.drain
+        self.timeout = timeout ?? timeouts.drain
     }
 
     /// What would happen, pod by pod.
@@ -34,14 +34,14 @@ struct ManualDrain: Sendable {
     }
 
     private func plan(on cluster: Cluster) throws -> Plan {
-        try NodeNameValidator.check(node, given: "drain", in: cluster)
-        let campaign = PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true)
+        try NodeNameValidator.check(node, option: "drain", in: cluster)
+        let request = PlanRequest(purpose: .replace(node: node, with: nil), awaitsUncordon: true)
         var estimates = DurationEstimates()
-        estimates.drainLimit = max(estimates.drainLimit, limit.seconds)
+        estimates.drainTimeout = max(estimates.drainTimeout, timeout.seconds)
         let planner = Planner(
             cluster: cluster.uncordoning(node),
             policy: policy,
-            campaign: campaign,
+            request: request,
             createdAt: MonotonicWallClock().now,
             estimates: estimates
         )
@@ -56,10 +56,10 @@ struct ManualDrain: Sendable {
         state: String?,
         _ verbosity: Verbosity
     ) async throws -> Outcome {
-        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-        let cluster = try await patience.during("reading the cluster") { try await backend.snapshot() }
+        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        let cluster = try await progressNotice.during("reading the cluster") { try await backend.snapshot() }
         let plan = try plan(on: cluster)
-        if plan.obstacles.contains(where: { !$0.rule.mayPass }) {
+        if plan.obstacles.contains(where: { !$0.rule.isTemporary }) {
             return .blocked(DrainForecast(plan, for: node, in: cluster))
         }
         let name = await ClusterName(of: backend, settings)
@@ -69,15 +69,15 @@ struct ManualDrain: Sendable {
             plan,
             cluster: name.name,
             by: CurrentUser.name,
-            process: CurrentUser.process,
+            process: CurrentUser.processID,
             at: MonotonicWallClock().now
         )
-        try await carryOut(plan, as: record, on: backend, in: cluster, journal, settings, verbosity)
+        try await execute(plan, as: record, on: backend, in: cluster, journal, settings, verbosity)
         let events = try await journal.events(of: record.id)
-        return .drained(DrainResult(node, events, since: record.startedAt, in: cluster.terms))
+        return .drained(DrainResult(node, events, since: record.startedAt, in: cluster.wording))
     }
 
-    private func carryOut(
+    private func execute(
         _ plan: Plan,
         as record: RunRecord,
         on backend: any ClusterBackend,
@@ -87,12 +87,12 @@ struct ManualDrain: Sendable {
         _ verbosity: Verbosity
     ) async throws {
         let wasCordoned = cluster.node(node)?.unschedulable == true
-        let progress = RunProgressDisplay.ofTerminal(verbosity)
-        let drain = NodeDrain(node, plan, as: record, limit: limit, podLimit: timeouts.pod)
+        let progress = RunProgressDisplay.forTerminal(verbosity)
+        let drain = NodeDrain(node, plan, as: record, timeout: timeout, podLimit: timeouts.pod)
         let notices = MaintenanceEventPublisher(
             of: record.id,
-            by: backend.announcer,
-            showsSigns: settings.kubernetes.nodeConditions,
+            by: backend.eventRecorder,
+            setsConditions: settings.kubernetes.nodeConditions,
             time: MonotonicWallClock()
         )
         let run = drain.run(
@@ -100,9 +100,9 @@ struct ManualDrain: Sendable {
             journal: journal,
             time: MonotonicWallClock(),
             wasCordoned: wasCordoned,
-            report: { news in
-                notices.tell(news)
-                if !news.isOfNoUse { progress.tell(news) }
+            report: { update in
+                notices.handle(update)
+                if !update.isIrrelevantForDrain { progress.report(update) }
             }
         )
         let ending = try await progress.during {
@@ -110,14 +110,14 @@ struct ManualDrain: Sendable {
         }
         guard case .halted(let reason) = ending.conclusion else { return }
         // Why pods that were told to end are still there.
-        let why = ([reason] + (try await backend.delays(on: node))).joined(separator: "; ")
+        let why = ([reason] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
-            "gave up safely: \(why); \(await left(run, wasCordoned))",
+            "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
             code: ending.isInterrupted ? .interrupted : .halted
         )
     }
 
-    private func left(_ run: RunExecutor, _ wasCordoned: Bool) async -> String {
+    private func cordonStatusText(_ run: RunExecutor, _ wasCordoned: Bool) async -> String {
         if wasCordoned { return "\(node) is cordoned, as it was before" }
         let isCordoned = await run.cordonedNodes.contains(node)
         return isCordoned
@@ -139,7 +139,7 @@ extension SQLiteJournal {
 
 extension RunUpdate {
     /// Says of a campaign what a drain does not have.
-    fileprivate var isOfNoUse: Bool {
+    fileprivate var isIrrelevantForDrain: Bool {
         switch self {
         case .event(.verified, _), .event(.retired, _), .event(.waveFinished, _), .event(.finished, _): true
         default: false
@@ -149,5 +149,5 @@ extension RunUpdate {
 
 extension Finding.Rule {
     /// Whether waiting may remove the obstacle.
-    fileprivate var mayPass: Bool { [.spentBudget, .unhealthyPods, .uncountedBudget].contains(self) }
+    fileprivate var isTemporary: Bool { [.exhaustedBudget, .unhealthyPods, .uncountedBudget].contains(self) }
 }

@@ -19,7 +19,7 @@ enum ManualDrainRecords {
     }
 
     /// Older ones are forgotten for good.
-    private static let most = 50
+    private static let maxRecords = 50
 
     /// - Parameter journal: the file of the cluster's runs.
     static func cordoned(beside journal: String) async -> [CordonedNode] {
@@ -27,31 +27,33 @@ enum ManualDrainRecords {
         guard FileManager.default.fileExists(atPath: file),
             let drains = tryOrLog({ try SQLiteJournal.openForReading(path: file) })
         else { return [] }
-        return await open(in: drains).map { node, record, wasDrained in
+        return await openDrains(in: drains).map { node, record, wasDrained in
             CordonedNode(node: node, who: record.startedBy, at: record.startedAt, wasDrained: wasDrained)
         }
     }
 
     /// Writes down that nodes are back.
-    static func note(_ nodes: [String], backAt now: Instant, beside journal: String) async throws {
+    static func recordUncordon(of nodes: [String], at now: Instant, beside journal: String) async throws {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file) else { return }
         let drains = try SQLiteJournal.open(path: file)
-        for (node, record, _) in await open(in: drains) where nodes.contains(node) {
+        for (node, record, _) in await openDrains(in: drains) where nodes.contains(node) {
             try await drains.record(.uncordoned(node: node), run: record.id, at: now)
         }
     }
 
     /// The latest drain of each node, where it has left the node cordoned.
-    private static func open(in drains: SQLiteJournal) async -> [(node: String, record: RunRecord, wasDrained: Bool)] {
+    private static func openDrains(
+        in drains: SQLiteJournal
+    ) async -> [(node: String, record: RunRecord, wasDrained: Bool)] {
         var seen: Set<String> = []
         var open: [(String, RunRecord, Bool)] = []
-        for record in (await tryOrLog({ try await drains.runs() }) ?? []).prefix(most) {
-            guard let story = await tryOrLog({ try await RunHistory.read(record, from: drains, isLast: false) }),
-                let node = story.plan.waves.first?.nodes.first, seen.insert(node).inserted,
-                story.rollout.cordonedNodes.contains(node)
+        for record in (await tryOrLog({ try await drains.runs() }) ?? []).prefix(maxRecords) {
+            guard let history = await tryOrLog({ try await RunHistory.read(record, from: drains, isLast: false) }),
+                let node = history.plan.waves.first?.nodes.first, seen.insert(node).inserted,
+                history.stateMachine.cordonedNodes.contains(node)
             else { continue }
-            open.append((node, record, !story.events.areOfCordon))
+            open.append((node, record, !history.events.isCordonOnly))
         }
         return open
     }

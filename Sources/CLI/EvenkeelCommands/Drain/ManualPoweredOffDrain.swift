@@ -26,12 +26,12 @@ struct ManualPoweredOffDrain: Sendable {
 
     /// What would happen, in words.
     func forecast(on backend: any ClusterBackend) async throws -> String {
-        let (dead, proof, site) = try await prepare(on: backend)
-        let pods = try await site.remains(on: dead.name).pods.map { "\($0.id)" }
-        let words = deletesNode ? "removed, and its Node object deleted" : "removed"
+        let (dead, proof, control) = try await prepare(on: backend)
+        let pods = try await control.remainingResources(on: dead.name).pods.map { "\($0.id)" }
+        let action = deletesNode ? "removed, and its Node object deleted" : "removed"
         let text =
-            "\(dead.name) is off (\(proof)): \(pods.count.counted("pod")) would be \(words): \(pods.joined(separator: ", "))"
-        return [site.forecast, text].compactMap(\.self).joined(separator: "\n")
+            "\(dead.name) is off (\(proof)): \(pods.count.counted("pod")) would be \(action): \(pods.joined(separator: ", "))"
+        return [control.forecast, text].compactMap(\.self).joined(separator: "\n")
     }
 
     /// - Parameters:
@@ -44,18 +44,18 @@ struct ManualPoweredOffDrain: Sendable {
         state: String?,
         limit: Duration
     ) async throws -> PoweredOffNodeDrainResult {
-        let (dead, proof, site) = try await prepare(on: backend)
+        let (dead, proof, control) = try await prepare(on: backend)
         let name = await ClusterName(of: backend, settings)
         let drain = try PoweredOffNodeDrain(
             dead,
             on: backend,
-            site,
+            control,
             proof: proof,
             deletesNode: deletesNode,
             journal: try SQLiteJournal.open(drains: state, of: name),
             cluster: name.name,
             by: CurrentUser.name,
-            process: CurrentUser.process,
+            process: CurrentUser.processID,
             time: MonotonicWallClock()
         )
         return try await backend.withLock(for: Self.purpose) { try await finish(drain, on: backend, limit) }
@@ -66,9 +66,9 @@ struct ManualPoweredOffDrain: Sendable {
         on backend: any ClusterBackend
     ) async throws -> (dead: Node, proof: String, site: PoweredOffNodeCleaner) {
         let cluster = try await backend.snapshot()
-        let dead = try NodeNameValidator.check(node, given: "drain", in: cluster)
+        let dead = try NodeNameValidator.check(node, option: "drain", in: cluster)
         let proof = try await claim.prove(dead, access)
-        let site = try await PoweredOffNodeCleaner(
+        let control = try await PoweredOffNodeCleaner(
             dead,
             proof: proof,
             deletesNode: deletesNode,
@@ -77,7 +77,7 @@ struct ManualPoweredOffDrain: Sendable {
             on: backend,
             access
         )
-        return (dead, proof, site)
+        return (dead, proof, control)
     }
 
     /// Keeps the lease while the node empties, and gives up after some time or at a signal.
@@ -87,7 +87,7 @@ struct ManualPoweredOffDrain: Sendable {
         _ limit: Duration
     ) async throws -> PoweredOffNodeDrainResult {
         let isInterrupted = Mutex(false)
-        let signals = await UnixSignalsSequence(trapping: endingSignals)
+        let signals = await UnixSignalsSequence(trapping: terminationSignals)
         async let _: Void = { for await _ in signals { isInterrupted.withLock { $0 = true } } }()
         let end = MonotonicWallClock().now + limit
         do {
@@ -98,7 +98,7 @@ struct ManualPoweredOffDrain: Sendable {
                 }
                 return MonotonicWallClock().now < end && !isInterrupted.withLock { $0 }
             } note: {
-                Console.note($0)
+                Console.printNote($0)
             }
         } catch let stop as PoweredOffNodeDrainError {
             let isInterrupted = isInterrupted.withLock { $0 }

@@ -22,7 +22,7 @@ struct PowerOffProof: Hashable, Sendable {
     }
 
     /// The node is dead, and is to be emptied without its machine.
-    var isMade: Bool { confirmedNode != nil || check != nil }
+    var isProvided: Bool { confirmedNode != nil || check != nil }
 
     /// - Returns: the proof in words.
     /// - Throws: `Objection` where the machine is not proven off.
@@ -43,24 +43,24 @@ struct PowerOffProof: Hashable, Sendable {
         if let failure = try await LocalCommand.failure(of: command, variables: ["NODE": node.name], mayAsk: true) {
             throw UserError("\(node.name): is not proven off by `\(command)`: \(failure)")
         }
-        try await requireSilence(of: node, access)
+        try await requireNoSSHResponse(of: node, access)
         return "by `\(command)`, and it does not answer over SSH"
     }
 
     /// Only the silence of its own address proves anything: a refused connection, a wrong key or a refused login come from a
     /// machine that runs, and a name that is not found or a jump host that fails say nothing of it.
-    private func requireSilence(of node: Node, _ access: SSHAccessResolver) async throws {
+    private func requireNoSSHResponse(of node: Node, _ access: SSHAccessResolver) async throws {
         var access = access
         let target = access.target(of: node)
-        let shell = try await access.shell()
+        let shell = try await access.makeShell()
         let answer: String?
         do {
-            try await shell.reach(target)
+            try await shell.checkConnection(target)
             answer = "it lets \(target.ssh.user) log in"
         } catch SSHError.timedOut(let endpoint, .connect, _) where endpoint.host == target.ssh.host {
             answer = nil
         } catch SSHError.unreachable(let endpoint, _)
-            where endpoint.host == target.ssh.host && Self.isFound(endpoint.host)
+            where endpoint.host == target.ssh.host && Self.isResolvable(endpoint.host)
         {
             answer = nil
         } catch {
@@ -72,7 +72,7 @@ struct PowerOffProof: Hashable, Sendable {
         }
     }
 
-    private static func isFound(_ host: String) -> Bool {
+    private static func isResolvable(_ host: String) -> Bool {
         tryOrLog { try SocketAddress.makeAddressResolvingHost(host, port: 22) } != nil
     }
 }

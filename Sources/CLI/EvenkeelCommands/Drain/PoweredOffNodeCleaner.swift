@@ -27,15 +27,15 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
         on backend: any ClusterBackend,
         _ access: SSHAccessResolver
     ) async throws {
-        guard let control = backend.offNodes else {
+        guard let control = backend.poweredOffNodes else {
             throw UserError("\(backend.system) cannot drain a node whose machine is off: remove it there")
         }
         self.control = control
         guard let node else { return }
-        if let objection = control.objection(toMarkingIn: cluster) {
+        if let problem = control.markingUnsupportedReason(in: cluster) {
             guard deletesNode else {
                 throw UserError(
-                    "\(node.name) is off (\(proof)), but \(objection): only --delete-node, of `drain` or `plan replace`, "
+                    "\(node.name) is off (\(proof)), but \(problem): only --delete-node, of `drain` or `plan replace`, "
                         + "removes its pods"
                 )
             }
@@ -44,7 +44,7 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
         let names = cluster.controlPlane.members.keys
         let others = cluster.nodes.filter { names.contains($0.name) && $0.name != node.name }
         guard removesEtcdMember, names.contains(node.name), !others.isEmpty else { return }
-        let members = try await access.fleet(others)
+        let members = try await access.parallelRunner(others)
         removal = try await EtcdMemberRemoval.prepare(of: node, in: cluster, asking: members)
         self.members = members
     }
@@ -54,21 +54,25 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
 
     func removeMember(of node: String) async throws -> String? {
         guard let removal, let members else { return nil }
-        do { try await removal.perform(through: members) } catch let objection as UserError {
-            throw ClusterAPIError.unexpected("\(objection)")
+        do { try await removal.perform(through: members) } catch let problem as UserError {
+            throw ClusterAPIError.unexpected("\(problem)")
         }
         return removal.text(isDone: true)
     }
 
-    func markOff(_ node: String, owner: String) async throws {
+    func markOutOfService(_ node: String, owner: String) async throws {
         if let uidToDelete {
             try await control.deleteNode(node, uid: uidToDelete)
         } else {
-            try await control.markOff(node, owner: owner)
+            try await control.markOutOfService(node, owner: owner)
         }
     }
 
-    func unmarkOff(_ node: String, owner: String) async throws { try await control.unmarkOff(node, owner: owner) }
+    func unmarkOutOfService(_ node: String, owner: String) async throws {
+        try await control.unmarkOutOfService(node, owner: owner)
+    }
 
-    func remains(on node: String) async throws -> (pods: [Pod], volumes: Int) { try await control.remains(on: node) }
+    func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int) {
+        try await control.remainingResources(on: node)
+    }
 }

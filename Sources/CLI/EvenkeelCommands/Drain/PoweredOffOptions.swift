@@ -28,17 +28,17 @@ struct PoweredOffOptions: ParsableArguments {
     var removeEtcdMember: Bool?
 
     /// The node is dead, and is to be emptied without its machine.
-    var isAsked: Bool { confirmOff != nil || offCheck != nil }
+    var isRequested: Bool { confirmOff != nil || offCheck != nil }
 
     func validate() throws {
-        if removeEtcdMember == true, !isAsked {
+        if removeEtcdMember == true, !isRequested {
             throw ValidationError(
                 "--remove-etcd-member: is for a machine that is off: add --powered-off or --off-check"
             )
         }
     }
 
-    var claim: PowerOffProof {
+    var proof: PowerOffProof {
         PowerOffProof(confirmedNode: confirmOff, check: offCheck, removesEtcdMember: removeEtcdMember)
     }
 }

@@ -11,26 +11,26 @@ struct ReplacementNodeMetadataCopier {
     init(_ backend: any ClusterBackend, dryRun: Bool) { (self.backend, self.dryRun) = (backend, dryRun) }
 
     /// - Parameter old: the node that had them, in the cluster or deleted.
-    func inherit(from old: String, by node: String) async throws -> MetadataCopyResult {
-        guard let register = backend.register else {
+    func copyMetadata(from old: String, to node: String) async throws -> MetadataCopyResult {
+        guard let register = backend.nodeReplacement else {
             throw UserError("\(backend.system) has no node metadata to copy")
         }
-        let missing = try await register.inheritance(from: old, for: node)
-        try refuseDrivingOff(missing, from: node, in: try await backend.snapshot())
+        let missing = try await register.metadataToCopy(from: old, for: node)
+        try refuseEvictingTaints(missing, from: node, in: try await backend.snapshot())
         let gained =
             dryRun
             ? missing.lines
-            : try await backend.withLock(for: "inherit") { try await register.inherit(from: old, by: node) }
-        return MetadataCopyResult(node: node, from: old, changed: !dryRun && !gained.isEmpty, gained: gained)
+            : try await backend.withLock(for: "inherit") { try await register.copyNodeMetadata(from: old, to: node) }
+        return MetadataCopyResult(node: node, from: old, changed: !dryRun && !gained.isEmpty, added: gained)
     }
 
     /// A taint may end what runs there, past every budget.
-    private func refuseDrivingOff(_ missing: CustomNodeMetadata, from node: String, in cluster: Cluster) throws {
+    private func refuseEvictingTaints(_ missing: CustomNodeMetadata, from node: String, in cluster: Cluster) throws {
         guard !missing.taints.isEmpty, let seen = cluster.node(node) else { return }
         var changed = cluster
-        changed.apply(.node(seen.gaining(missing)))
-        let pods = changed.podsDrivenOff(from: node)
-        guard let first = pods.first, cluster.podsDrivenOff(from: node).isEmpty else { return }
+        changed.apply(.node(seen.adding(missing)))
+        let pods = changed.podsEvictedByTaints(from: node)
+        guard let first = pods.first, cluster.podsEvictedByTaints(from: node).isEmpty else { return }
         throw UserError(
             "\(node): the taints would end \(pods.count) of its pods at once, \(first.id) among them: "
                 + "empty it first with `evenkeel drain \(node)`"
@@ -46,12 +46,17 @@ struct MetadataCopyResult: Encodable, Sendable {
     var from: String
     var changed: Bool
     /// Each as `label pool=gpu`.
-    var gained: [String]
+    var added: [String]
 
     /// In one line.
     func text(dryRun: Bool) -> String {
         let old = from == node ? "it had before" : "\(from) had"
-        if gained.isEmpty { return "\(node) has all that \(old) already" }
-        return "\(node) \(dryRun ? "would get" : "got") what \(old): \(gained.joined(separator: ", "))"
+        if added.isEmpty { return "\(node) has all that \(old) already" }
+        return "\(node) \(dryRun ? "would get" : "got") what \(old): \(added.joined(separator: ", "))"
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind, node, from, changed
+        case added = "gained"
     }
 }

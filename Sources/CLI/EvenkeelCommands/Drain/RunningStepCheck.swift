@@ -13,7 +13,7 @@ struct RunningStepCheck: Sendable {
     private let sudoPassword: String?
 
     /// So long a machine may take to answer: it may be down, and the node is to go back all the same.
-    private static let patience: Duration = .seconds(10)
+    private static let timeout: Duration = .seconds(10)
 
     /// - Parameter sudoPassword: nil where sudo asks for none.
     init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?) {
@@ -29,12 +29,12 @@ struct RunningStepCheck: Sendable {
             (options.usesSudo, options.sudoPassword) = (become == .sudo, sudoPassword)
             let shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
             let outcome = await Self.outcome {
-                try await shell.scriptAtWork(like: PlaybookStep(name: "look"), on: target, isToEnd: false)
+                try await shell.runningScript(like: PlaybookStep(name: "look"), on: target, terminate: false)
             }
             await shell.close()
             return try outcome.get()
         } catch {
-            Console.note("evenkeel: \(node.name): it is unknown whether a step is still running there: \(error)")
+            Console.printNote("evenkeel: \(node.name): it is unknown whether a step is still running there: \(error)")
             return nil
         }
     }
@@ -46,8 +46,8 @@ struct RunningStepCheck: Sendable {
             group.addTask { do { return .success(try await body()) } catch { return .failure(error) } }
             group.addTask {
                 let time = MonotonicWallClock()
-                try? await time.sleep(until: time.now + patience)
-                return .failure(ClusterAPIError.unreachable("no answer in \(DurationFormatter.text(patience))"))
+                try? await time.sleep(until: time.now + timeout)
+                return .failure(ClusterAPIError.unreachable("no answer in \(DurationFormatter.text(timeout))"))
             }
             defer { group.cancelAll() }
             return await group.next() ?? .success(nil)

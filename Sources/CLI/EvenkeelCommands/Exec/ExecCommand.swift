@@ -48,13 +48,13 @@ struct ExecCommand: AsyncParsableCommand {
             // As ssh does it, the words go to the user's shell there.
             let text = command.joined(separator: " ")
             let isText = output == .text
-            let outcomes = try await fleet.eachWatched { machine in
+            let outcomes = try await fleet.eachWithProgress { machine in
                 if isText { Self.show(NodeCommandResult(machine)) }
             } _: { shell, target in
                 try await shell.run(text, standardInput: input, on: target, timeout: fleet.timeout)
             }
             let lines = outcomes.map(NodeCommandResult.init)
-            if !isText { Console.result(try Console.json(lines)) }
+            if !isText { Console.printResult(try Console.json(lines)) }
             try outcomes.requireUninterrupted("a command that has begun may continue there")
             let failed = lines.filter { !$0.succeeded }.count
             if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }
@@ -66,7 +66,8 @@ struct ExecCommand: AsyncParsableCommand {
         if stdin == "-", hosts.hostsFile == "-" {
             throw CommandError("--stdin - and --hosts-file -: only one of them can read standard input", code: .usage)
         }
-        guard let data = try UserInputFile.contents(of: stdin, takesInput: true, limit: UserInputFile.largeLimit) else {
+        guard let data = try UserInputFile.contents(of: stdin, takesInput: true, limit: UserInputFile.largeMaxBytes)
+        else {
             throw CommandError("\(stdin): cannot be read: give --stdin a file, or -")
         }
         return Array(data)
@@ -75,13 +76,13 @@ struct ExecCommand: AsyncParsableCommand {
     /// Each line of output behind its node's name.
     private static func show(_ line: NodeCommandResult) {
         for text in (line.standardOutput ?? "").split(whereSeparator: \.isNewline) {
-            Console.result("\(line.node): \(text)")
+            Console.printResult("\(line.node): \(text)")
         }
         for text in (line.standardError ?? "").split(whereSeparator: \.isNewline) {
-            Console.note("\(line.node): \(text)")
+            Console.printNote("\(line.node): \(text)")
         }
-        if let error = line.error { Console.note("\(line.node): \(error)") }
-        if let signal = line.signal { Console.note("\(line.node): killed by signal \(signal)") }
-        if let status = line.exitStatus, status != 0 { Console.note("\(line.node): exit status \(status)") }
+        if let error = line.error { Console.printNote("\(line.node): \(error)") }
+        if let signal = line.signal { Console.printNote("\(line.node): killed by signal \(signal)") }
+        if let status = line.exitStatus, status != 0 { Console.printNote("\(line.node): exit status \(status)") }
     }
 }

@@ -22,18 +22,18 @@ struct FactsCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let fleet = try await hosts.fleet(site)
-            let outcomes = try await fleet.eachWatched { shell, target in
+            let outcomes = try await fleet.eachWithProgress { shell, target in
                 try await shell.facts(of: target, timeout: fleet.timeout)
             }
             let lines = outcomes.map(MachineFacts.init)
             switch output {
-            case .json: Console.result(try Console.json(lines))
+            case .json: Console.printResult(try Console.json(lines))
             case .text where lines.contains { $0.facts != nil }:
-                Console.result(MachineFactsTable(lines, now: MonotonicWallClock().now).text)
+                Console.printResult(MachineFactsTable(lines, now: MonotonicWallClock().now).text)
             case .text: break
             }
             for line in lines {
-                if let error = line.error { Console.note("\(line.node): \(error)") }
+                if let error = line.error { Console.printNote("\(line.node): \(error)") }
             }
             try outcomes.requireUninterrupted("nothing was changed")
             let failed = lines.filter { $0.facts == nil }.count

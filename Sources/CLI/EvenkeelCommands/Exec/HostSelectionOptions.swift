@@ -47,7 +47,7 @@ struct HostSelectionOptions: ParsableArguments {
         let targets = try await nodes(site, settings, &access)
         guard !targets.isEmpty else { throw CommandError("no machine is selected: nothing to do") }
         var options = try await access.options()
-        options.loginsAtOnce = parallel
+        options.maxConcurrentLogins = parallel
         return ParallelNodeRunner(
             targets,
             options,

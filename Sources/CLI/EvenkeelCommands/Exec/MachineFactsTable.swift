@@ -44,7 +44,7 @@ struct MachineFactsTable {
         return [
             node, facts.os, facts.kernel, facts.versions["kubelet"] ?? "-", "\(facts.uptimeSeconds / 86_400)d",
             facts.rebootRequired ? "yes" : "no", disk ?? "-",
-            "\(facts.clockSkewMilliseconds) ms ±\(facts.clockBlurMilliseconds)",
+            "\(facts.clockSkewMilliseconds) ms ±\(facts.clockUncertaintyMilliseconds)",
             first.map { "\(($0 - now.milliseconds) / 86_400_000)d left" } ?? "-",
         ]
     }

@@ -6,15 +6,15 @@ import UnixSignals
 
 extension ParallelNodeRunner {
     /// As ``each(tell:_:)`` before a person's eyes: a terminal shows how many machines have ended, and Ctrl-C breaks off.
-    func eachWatched<Value: Sendable>(
-        tell: @escaping @Sendable (PerNodeResult<Value>) -> Void = { _ in },
+    func eachWithProgress<Value: Sendable>(
+        onOutcome: @escaping @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
     ) async throws -> [PerNodeResult<Value>] {
         let ended = Atomic<Int>(0)
-        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-        return try await patience.during("\(ended.load(ordering: .relaxed)) of \(targets.count) machines have ended") {
+        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        return try await progress.during("\(ended.load(ordering: .relaxed)) of \(targets.count) machines have ended") {
             await untilInterrupted {
-                await each(tell: tell) { shell, target in
+                await runOnEach(onResult: onOutcome) { shell, target in
                     defer { ended.add(1, ordering: .relaxed) }
                     return try await work(shell, target)
                 }
@@ -46,9 +46,9 @@ extension Array {
     /// Ends the command with its own exit code where Ctrl-C has broken work off.
     ///
     /// - Parameter rest: what that means for the machines.
-    func requireUninterrupted<Value>(_ rest: String) throws where Element == PerNodeResult<Value> {
-        let broken = count { if case .failure(is CancellationError) = $0.outcome { true } else { false } }
-        guard broken > 0 else { return }
-        throw CommandError("interrupted on \(broken) of \(count) machines: \(rest)", code: .interrupted)
+    func requireUninterrupted<Value>(_ consequence: String) throws where Element == PerNodeResult<Value> {
+        let cancelled = count { if case .failure(is CancellationError) = $0.outcome { true } else { false } }
+        guard cancelled > 0 else { return }
+        throw CommandError("interrupted on \(cancelled) of \(count) machines: \(consequence)", code: .interrupted)
     }
 }

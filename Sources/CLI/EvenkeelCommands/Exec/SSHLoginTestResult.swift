@@ -21,13 +21,13 @@ struct SSHLoginTestResult: Sendable {
         user: String?,
         become: SSHSettings.Become
     ) async throws -> SSHLoginTestResult {
-        var fleet = try await access.fleet(nodes)
+        var fleet = try await access.parallelRunner(nodes)
         fleet.options.usesSudo = become == .sudo
         // A node that does not answer is told; nobody waits for it.
-        fleet.options.retry.attempts = 1
-        let outcomes = try await fleet.eachWatched { shell, target in
-            try await shell.reach(target)
-            return try await shell.rootProblem(target)
+        fleet.options.retry.maxAttempts = 1
+        let outcomes = try await fleet.eachWithProgress { shell, target in
+            try await shell.checkConnection(target)
+            return try await shell.checkRootAccess(target)
         }
         try outcomes.requireUninterrupted("nothing is written")
         let problems = outcomes.compactMap { machine -> (String, String)? in

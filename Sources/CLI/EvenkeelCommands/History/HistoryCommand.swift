@@ -35,18 +35,18 @@ struct HistoryListCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            var stories: [RunHistory] = []
-            for journal in try records.place.journals() { stories += try await RunHistory.all(in: journal) }
-            let list = RunList(stories)
+            var histories: [RunHistory] = []
+            for journal in try records.location.journals() { histories += try await RunHistory.all(in: journal) }
+            let list = RunList(histories)
             switch output {
-            case .json: Console.result(try Console.json(list.entries))
+            case .json: Console.printResult(try Console.json(list.entries))
             case .text:
-                var style = TextLayoutOptions.ofTerminal(
-                    since: stories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
+                var style = TextLayoutOptions.forTerminal(
+                    since: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
                 )
                 // A file has room for every column.
                 if Console.screenHeight == nil { style.width = 200 }
-                Console.screen(list.text(style))
+                Console.printStyled(list.text(style))
             }
         }
     }

@@ -31,22 +31,22 @@ struct HistoryExportCommand: AsyncParsableCommand {
             let file = try StateFolder.existing(state: state, cluster: clusterName)
             let journal =
                 FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
-            let seen = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
-            if journal == nil, seen == nil {
+            let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
+            if journal == nil, observations == nil {
                 throw CommandError("nothing is recorded beside \(file): name another folder with --state-dir")
             }
             let counts = try await HistoryTransfer.export(
                 journal: journal,
-                observations: seen,
+                observations: observations,
                 cluster: StateFolder.identity(of: StateFolder.folder(of: file))
-            ) { Console.output($0 + "\n") }
-            Console.note("evenkeel: exported \(counts.words)")
+            ) { Console.writeOutput($0 + "\n") }
+            Console.printNote("evenkeel: exported \(counts.summaryText)")
         }
     }
 }
 
 extension HistoryTransfer.Counts {
-    var words: String {
+    var summaryText: String {
         "\(runs) \(runs == 1 ? "run" : "runs"), \(entries) \(entries == 1 ? "entry" : "entries"), "
             + "\(samples) \(samples == 1 ? "sample" : "samples") and "
             + "\(observations) \(observations == 1 ? "observation" : "observations")"

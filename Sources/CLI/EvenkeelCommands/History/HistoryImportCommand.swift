@@ -31,13 +31,13 @@ struct HistoryImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            guard let data = try UserInputFile.contents(of: file, takesInput: true, limit: UserInputFile.largeLimit)
+            guard let data = try UserInputFile.contents(of: file, takesInput: true, limit: UserInputFile.largeMaxBytes)
             else {
                 throw CommandError("\(file): there is no such file: name one that `evenkeel history export` wrote")
             }
             let path = try StateFolder.file(state: state, cluster: ClusterName(""))
             var cluster: String?
-            let text = try OptionalGzip.unpacked(data)
+            let text = try OptionalGzip.decompressed(data)
             // Texts in it may have the other line ends of Unicode.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
             let counts = try await HistoryTransfer.import(
@@ -50,7 +50,9 @@ struct HistoryImportCommand: AsyncParsableCommand {
                 }
             )
             try StateFolder.claim(path, for: cluster)
-            Console.result(output == .json ? try Console.json(counts) : "\(state) has, each once: \(counts.words)")
+            Console.printResult(
+                output == .json ? try Console.json(counts) : "\(state) has, each once: \(counts.summaryText)"
+            )
         }
     }
 }

@@ -29,24 +29,24 @@ struct HistoryShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let journals = try records.place.journals()
-            var stories: [RunHistory] = []
-            for journal in journals { stories += try await RunHistory.all(in: journal) }
-            let isRun = stories.contains { $0.record.id == subject }
-            let chapters = stories.sorted { $0.record.startedAt < $1.record.startedAt }.filter { story in
-                if isRun { return story.record.id == subject }
-                return (runID == nil || story.record.id == runID) && story.rollout.nodes[subject] != nil
+            let journals = try records.location.journals()
+            var histories: [RunHistory] = []
+            for journal in journals { histories += try await RunHistory.all(in: journal) }
+            let isRun = histories.contains { $0.record.id == subject }
+            let logs = histories.sorted { $0.record.startedAt < $1.record.startedAt }.filter { history in
+                if isRun { return history.record.id == subject }
+                return (runID == nil || history.record.id == runID) && history.stateMachine.nodes[subject] != nil
             }.map { RunEventLog($0, of: isRun ? nil : subject) }
-            if chapters.isEmpty {
+            if logs.isEmpty {
                 throw CommandError("\(journals[0].file): knows no run and no node \(subject): see `evenkeel history`")
             }
             switch output {
-            case .json: Console.result(try Console.json(chapters))
+            case .json: Console.printResult(try Console.json(logs))
             case .text:
                 let clock = ZonedTimeFormatter.system(
-                    from: stories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
+                    from: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
                 )
-                Console.result(chapters.map { $0.text(clock) }.joined(separator: "\n\n"))
+                Console.printResult(logs.map { $0.text(clock) }.joined(separator: "\n\n"))
             }
         }
     }

@@ -21,50 +21,56 @@ struct RunEventLog: Encodable, Sendable {
     var reason: String?
     var waivers: [String]
     /// How the node stands, of a node's story.
-    var now: String?
+    var nodeState: String?
     var entries: [Entry]
 
     /// - Parameter node: whose story it is; nil for the whole run.
-    init(_ story: RunHistory, of node: String?) {
-        entries = story.events.flatMap { entry -> [Entry] in
-            guard node == nil || entry.event.concerns(node ?? "", in: story) else { return [] }
+    init(_ history: RunHistory, of node: String?) {
+        entries = history.events.flatMap { entry -> [Entry] in
+            guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
             return RunLogFormatter(isVerbose: true).texts(for: entry.event).map {
-                Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.plain($0))
+                Entry(at: "\(entry.at)", node: entry.event.node, text: TerminalText.sanitized($0))
             }
         }
-        run = story.record.id
-        cluster = story.record.cluster
-        startedAt = "\(story.record.startedAt)"
-        startedBy = story.record.startedBy
-        plan = story.hash
-        state = story.state
-        reason = story.reason
-        waivers = story.waivers.filter { node == nil || $0.contains(node ?? "") }
-        now = node.map { story.words.text(of: $0) }
+        run = history.record.id
+        cluster = history.record.cluster
+        startedAt = "\(history.record.startedAt)"
+        startedBy = history.record.startedBy
+        plan = history.planDigest
+        state = history.state
+        reason = history.reason
+        waivers = history.waivers.filter { node == nil || $0.contains(node ?? "") }
+        nodeState = node.map { history.nodeStatusText.text(of: $0) }
     }
 
     /// For people: a line for each event, with its time as the clocks of a zone show it.
     func text(_ clock: ZonedTimeFormatter) -> String {
         func time(_ text: String) -> String {
-            Instant(text: text).map { "\(clock.day($0).dropLast(5))\(clock.time($0))" } ?? text
+            Instant(text: text).map { "\(clock.dateAndTime($0).dropLast(5))\(clock.time($0))" } ?? text
         }
-        var lines = ["\(run) on \(cluster): \(state.words)"]
+        var lines = ["\(run) on \(cluster): \(state.text)"]
         lines.append("begun \(time(startedAt)) (\(clock.name)) by \(startedBy), plan \(plan)")
-        if let reason { lines.append(TerminalText.plain(reason)) }
-        lines += waivers.map { "waiver: \(TerminalText.plain($0))" }
+        if let reason { lines.append(TerminalText.sanitized(reason)) }
+        lines += waivers.map { "waiver: \(TerminalText.sanitized($0))" }
         lines += entries.map { "\(time($0.at))  \($0.text)" }
-        if let now { lines.append("now: \(TerminalText.plain(now))") }
+        if let nodeState { lines.append("now: \(TerminalText.sanitized(nodeState))") }
         return lines.joined(separator: "\n")
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case run, cluster, startedAt, startedBy, plan, state, reason, waivers
+        case nodeState = "now"
+        case entries
     }
 }
 
 extension RunEvent {
     /// Whether it belongs to the node's story: its own, its wave's, and who took the run up or stopped it.
-    fileprivate func concerns(_ node: String, in story: RunHistory) -> Bool {
+    fileprivate func concerns(_ node: String, in history: RunHistory) -> Bool {
         if let subject = self.node { return subject == node }
         switch self {
         case .waveAdmitted(let wave, _), .waveFinished(let wave):
-            return story.rollout.outline.waves.first { $0.number == wave }?.nodes.contains(node) == true
+            return history.stateMachine.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true
         case .steering, .steered: return false
         default: return true
         }

@@ -22,12 +22,12 @@ struct RunList {
 
     let entries: [Entry]
 
-    init(_ stories: [RunHistory]) {
-        entries = stories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
+    init(_ histories: [RunHistory]) {
+        entries = histories.sorted { $0.record.startedAt > $1.record.startedAt }.map(Self.entry)
     }
 
-    private static func entry(_ story: RunHistory) -> Entry {
-        let report = RunStatusReport(story)
+    private static func entry(_ history: RunHistory) -> Entry {
+        let report = RunStatusReport(history)
         return Entry(
             run: report.run,
             cluster: report.cluster,
@@ -35,18 +35,18 @@ struct RunList {
             startedBy: report.startedBy,
             plan: report.plan,
             state: report.state,
-            reason: report.reason ?? abort(of: story),
+            reason: report.reason ?? abortReason(of: history),
             nodesDone: report.nodesDone,
             nodesTotal: report.nodesTotal,
-            lastEventAt: story.events.last.map { "\($0.at)" },
-            title: story.plan.campaign.title
+            lastEventAt: history.events.last.map { "\($0.at)" },
+            title: history.plan.request.title
         )
     }
 
     /// Who gave the run up.
-    private static func abort(of story: RunHistory) -> String? {
-        story.events.reversed().lazy.compactMap {
-            if case .aborting(let who) = $0.event { "aborted by \(who)" } else { nil }
+    private static func abortReason(of history: RunHistory) -> String? {
+        history.events.reversed().lazy.compactMap {
+            if case .aborting(let user) = $0.event { "aborted by \(user)" } else { nil }
         }.first
     }
 
@@ -59,7 +59,8 @@ struct RunList {
         ])
         for entry in entries {
             let cells = [
-                Instant(text: entry.startedAt).map(style.clock.day) ?? entry.startedAt, entry.title, entry.state.words,
+                Instant(text: entry.startedAt).map(style.clock.dateAndTime) ?? entry.startedAt, entry.title,
+                entry.state.text,
                 "\(entry.nodesDone) of \(entry.nodesTotal)", entry.startedBy, entry.cluster, entry.reason ?? "",
                 entry.run,
             ]

@@ -39,8 +39,8 @@ struct InitCommand: AsyncParsableCommand {
                 )
             }
             let settings = try site.settings()
-            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-            let (cluster, name, system) = try await patience.during("reading the cluster") { [self] in
+            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+            let (cluster, name, system) = try await progress.during("reading the cluster") { [self] in
                 try await site.withBackend(settings) { (try await $0.snapshot(), $0.clusterName, $0.system) }
             }
             let login = try await login(to: cluster.nodes, settings)
@@ -53,7 +53,7 @@ struct InitCommand: AsyncParsableCommand {
             (draft.user, draft.port, draft.identity) = (login.user, site.port, site.identity)
             (draft.knownHosts, draft.jumps) = (site.knownHosts, site.jumps)
             try write(draft.text)
-            Console.result(summary(of: cluster, system, login))
+            Console.printResult(summary(of: cluster, system, login))
         }
     }
 

@@ -25,6 +25,6 @@ extension ClusterBackend {
 extension ClusterLock {
     /// Under which name this process holds the lease.
     static func holder(for purpose: String) -> String {
-        "\(purpose)-by-\(CurrentUser.name)-\(CurrentUser.process)"
+        "\(purpose)-by-\(CurrentUser.name)-\(CurrentUser.processID)"
     }
 }

@@ -36,7 +36,7 @@ struct LockShowCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let lock = try await site.withBackend(try site.settings()) { try await $0.lock() }
             let state = ClusterLockStatus(lock)
-            try Console.result(state, as: output, text: state.text)
+            try Console.printResult(state, as: output, text: state.text)
         }
     }
 }
@@ -63,12 +63,12 @@ struct LockBreakCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let other = try await site.withBackend(try site.settings()) {
-                try await $0.breakLock(ofWhoIsCalled: holder)
+                try await $0.breakLock(ofHolderNamed: holder)
             }
             if let other {
                 throw CommandError("the cluster is taken by \(other), not by \(holder): nothing was done")
             }
-            Console.result("the lock is free now: \(holder) stops at its next write")
+            Console.printResult("the lock is free now: \(holder) stops at its next write")
         }
     }
 }

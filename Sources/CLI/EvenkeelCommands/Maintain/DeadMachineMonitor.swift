@@ -11,7 +11,7 @@ struct DeadMachineMonitor {
     private let tool: SubprocessDeadMachineActions
 
     /// How often it looks for them, as long as the cluster changes at all.
-    private static let pause = Duration.seconds(30)
+    private static let checkInterval = Duration.seconds(30)
 
     init(_ site: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
         (self.site, self.live, tool) = (site, live, SubprocessDeadMachineActions(program, live))
@@ -20,16 +20,16 @@ struct DeadMachineMonitor {
     /// Settings that cannot be read now, or a cluster that is away, are no reason to end.
     func watch() async throws {
         while true {
-            do { try await look(once: false) } catch {
+            do { try await check(once: false) } catch {
                 try Task.checkCancellation()
                 tool.log("\(error); tries again")
             }
-            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.pause)
+            try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.checkInterval)
         }
     }
 
     /// Follows the cluster until that is away, or the settings have no `deadMachines`.
-    func look(once: Bool) async throws {
+    func check(once: Bool) async throws {
         let settings = try live.settings()
         guard settings.deadMachines != nil else { return }
         try await site.withBackend(settings) { backend in
@@ -40,14 +40,14 @@ struct DeadMachineMonitor {
                 case .change(let change): cluster?.apply(change)
                 case .relisted(let changes): for change in changes { cluster?.apply(change) }
                 case .interrupted: cluster = nil
-                case .answered: break
+                case .upToDate: break
                 }
                 guard let cluster, MonotonicWallClock().now >= next else { continue }
                 guard let limits = try live.settings().deadMachines else { return }
                 var machines = DeadMachineController(limits, tool, time: SystemWallClock())
-                try await machines.look(at: cluster, lockHolder: try await Self.lockHolder(of: backend))
+                try await machines.reconcile(at: cluster, lockHolder: try await Self.lockHolder(of: backend))
                 if once { return }
-                next = MonotonicWallClock().now + Self.pause
+                next = MonotonicWallClock().now + Self.checkInterval
             }
         }
     }

@@ -44,50 +44,50 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
     // MARK: Notices
 
     private var hooks: MaintenanceHooks {
-        MaintenanceHooks(lastSettings, cluster: cluster.name, time: MonotonicWallClock()) { Console.note($0) }
+        MaintenanceHooks(lastSettings, cluster: cluster.name, time: MonotonicWallClock()) { Console.printNote($0) }
     }
 
     func hooks(for event: String) -> [String] { hooks.keys(for: event) }
     func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool {
         await hooks.deliver(notice, to: hook)
     }
-    func log(_ text: String) { Console.note("evenkeel: \(text)") }
+    func log(_ text: String) { Console.printNote("evenkeel: \(text)") }
 
     // MARK: The last run
 
     func lastRun() async throws -> RecordedRun? {
         let journal = try StateFolder.file(state: folder, cluster: cluster)
-        let story = try await RunHistory.last(in: journal)
-        let local = story.map {
+        let history = try await RunHistory.last(in: journal)
+        let local = history.map {
             RecordedRun(summary: $0.summary, playbook: $0.plan.playbook, plan: $0.record.plan, isLocal: true)
         }
-        if story?.process != nil { return local }
+        if history?.process != nil { return local }
         guard AgentCommandRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
         return try await options.withBackend(lastSettings) { backend in
-            guard let copy = try await Self.copy(in: backend) else { return local }
+            guard let copy = try await Self.sharedRunState(in: backend) else { return local }
             let lock = try await backend.lock()
             let isLeased = lock.map { !$0.isExpired && $0.holder.hasPrefix("\(copy.run.id) ") } ?? false
-            let remote = try Self.run(of: copy, isAtWork: isLeased)
-            guard let story, story.record.startedAt >= copy.run.startedAt else { return remote }
-            if story.record.id != copy.run.id { return local }
+            let remote = try Self.run(of: copy, isActive: isLeased)
+            guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
+            if history.record.id != copy.run.id { return local }
             // The journal is written first, so it knows at least as much as a copy that this pod has written.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
-            return isOwn && story.hands.count >= remote.summary.hands ? local : remote
+            return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
     }
 
     /// Only this machine's own run counts, unless another machine has taken it over and ended it.
     private func lastRunOutsideCluster(_ local: RecordedRun?) async throws -> RecordedRun? {
         guard var run = local, !run.summary.isOver else { return local }
-        let copy = try await options.withBackend(lastSettings) { try await Self.copy(in: $0) }
+        let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
         if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
         return run
     }
 
     /// Nil where there is none, or where the rights do not allow one.
-    private static func copy(in backend: any ClusterBackend) async throws -> SharedRunState? {
+    private static func sharedRunState(in backend: any ClusterBackend) async throws -> SharedRunState? {
         do {
-            guard let stored = try await backend.store?.storedCampaign() else { return nil }
+            guard let stored = try await backend.store?.loadRunState() else { return nil }
             do { return try SharedRunState(text: stored.text) } catch {
                 DebugLog.dropped(error)
                 throw ExecutionError.unreadableCopy
@@ -97,11 +97,11 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
         }
     }
 
-    private static func run(of copy: SharedRunState, isAtWork: Bool) throws -> RecordedRun {
-        var story = RunHistory(copy.run, try LoadedPlan(of: copy.run).plan)
-        story.add(copy.story)
-        let summary = RunSummary(id: copy.run.id, story.events, story.rollout, isAtWork: isAtWork)
-        return RecordedRun(summary: summary, playbook: story.plan.playbook, plan: copy.run.plan, isLocal: false)
+    private static func run(of copy: SharedRunState, isActive: Bool) throws -> RecordedRun {
+        var history = RunHistory(copy.run, try LoadedPlan(of: copy.run).plan)
+        history.add(copy.replayEvents)
+        let summary = RunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
+        return RecordedRun(summary: summary, playbook: history.plan.playbook, plan: copy.run.plan, isLocal: false)
     }
 
     // MARK: Records

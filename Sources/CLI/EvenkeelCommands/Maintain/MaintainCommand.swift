@@ -65,14 +65,14 @@ struct MaintainCommand: AsyncParsableCommand {
                 tool.log("no hook listens for `blocked`, so only this log and `evenkeel status` will tell of a failure")
             }
             let health = MaintenanceMetricsEndpoint(files) { SystemWallClock().now }
-            if once { return try await untilSignalled([{ try await lookOnce(with: tool) }]) }
+            if once { return try await untilSignalled([{ try await checkOnce(with: tool) }]) }
             let listener = try await server?.listen()
-            var works: [@Sendable () async throws -> Void] = [
+            var tasks: [@Sendable () async throws -> Void] = [
                 { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
             ]
-            works.append(DeadMachineMonitor(site, tool.program, tool.site).watch)
-            if let listener { works.append { try await health.serve(listener) } }
-            try await untilSignalled(works)
+            tasks.append(DeadMachineMonitor(site, tool.program, tool.site).watch)
+            if let listener { tasks.append { try await health.serve(listener) } }
+            try await untilSignalled(tasks)
         }
     }
 
@@ -82,10 +82,15 @@ struct MaintainCommand: AsyncParsableCommand {
     ) async throws -> (SubprocessMaintenanceActions, ScheduledMaintenanceStateFiles) {
         let name: ClusterName
         do { name = try await site.withBackend(settings) { await ClusterName(of: $0, settings) } } catch {
-            Console.note("evenkeel: \(error)")
+            Console.printNote("evenkeel: \(error)")
             name = ClusterName(site.localClusterName(settings) ?? "cluster")
         }
-        let live = LiveScheduledMaintenanceContext(site, settings, cluster: name, state: try service.runs(on: name))
+        let live = LiveScheduledMaintenanceContext(
+            site,
+            settings,
+            cluster: name,
+            state: try service.stateFolder(on: name)
+        )
         let tool = SubprocessMaintenanceActions(try service.program(on: name, at: site), live) { [file = site.file] in
             let settings = try live.settings()
             return try settings.schedule(settings.maintenance, of: file, from: SystemWallClock().now)
@@ -93,27 +98,28 @@ struct MaintainCommand: AsyncParsableCommand {
         return (tool, live.files)
     }
 
-    private func lookOnce(with tool: SubprocessMaintenanceActions) async throws {
-        try await DeadMachineMonitor(site, tool.program, tool.site).look(once: true)
+    private func checkOnce(with tool: SubprocessMaintenanceActions) async throws {
+        try await DeadMachineMonitor(site, tool.program, tool.site).check(once: true)
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
-        _ = try await maintenance.look()
+        _ = try await maintenance.reconcile()
         await sendHeartbeat(through: tool)
         if let failure = maintenance.failure { throw CommandError(failure) }
     }
 
     private func maintain(with tool: SubprocessMaintenanceActions) async throws {
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
-        var told: Instant?
+        var loggedOpening: Instant?
         while true {
-            let next = try await maintenance.look()
-            if let opening = maintenance.nextOpening, opening != told {
-                told = opening
+            let next = try await maintenance.reconcile()
+            if let opening = maintenance.nextOpening, opening != loggedOpening {
+                loggedOpening = opening
                 tool.log(
-                    "the next window opens at \(ZonedTimeFormatter.system(from: opening).moment(opening, now: SystemWallClock().now))"
+                    "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
             // A pause must reach the cluster's record before this pod ends, so it is looked for every second.
-            let end = MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.interval)
+            let end =
+                MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest
             while MonotonicWallClock().now < end, tool.pauseRequest == known {
                 try await MonotonicWallClock().sleep(until: min(end, MonotonicWallClock().now + .seconds(1)))

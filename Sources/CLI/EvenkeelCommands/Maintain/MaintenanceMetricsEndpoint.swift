@@ -7,19 +7,19 @@ struct MaintenanceMetricsEndpoint: Sendable {
     private let now: @Sendable () -> Instant
 
     /// A look may wait for many machines, so only a much longer silence shows that the service hangs.
-    private static let silence: Duration = .seconds(3600)
+    private static let livenessTimeout: Duration = .seconds(3600)
 
     init(_ files: ScheduledMaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
         (self.files, self.now) = (files, now)
     }
 
     /// Whether the service has looked recently. One that has just started has not looked at all.
-    var isAlive: Bool { files.lastLook.map { now().since($0) < Self.silence } ?? true }
+    var isAlive: Bool { files.lastCheck.map { now().since($0) < Self.livenessTimeout } ?? true }
 
     /// Serves until it is cancelled.
     func serve(_ listener: ReadOnlyHTTPServer.Listener) async throws {
         try await ReadOnlyHTTPServer.serve(listener) { request in
-            guard request.path == "/healthz" else { return await MetricsServer.answer(to: request) { try text() } }
+            guard request.path == "/healthz" else { return await MetricsServer.respond(to: request) { try text() } }
             return isAlive ? .plain("200 OK", "ok\n") : .plain("503 Service Unavailable", "no look for an hour\n")
         }
     }
@@ -48,7 +48,7 @@ struct MaintenanceMetricsEndpoint: Sendable {
             family(
                 "last_look_timestamp_seconds",
                 "When the service last looked whether something is due.",
-                files.lastLook.map { [("", $0.milliseconds / 1000)] } ?? []
+                files.lastCheck.map { [("", $0.milliseconds / 1000)] } ?? []
             ),
             family("last_window", "1 for the outcome of the entry's last window.", results),
             family(

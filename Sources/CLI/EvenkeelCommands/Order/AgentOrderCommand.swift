@@ -49,7 +49,7 @@ struct AgentOrderSignCommand: AsyncParsableCommand {
             _ = try order.order()
             order.text = try await AgentOrderSignatures.sign(order.text, as: .order, with: key)
             try order.write()
-            Console.result("\(file): has \(order.text.signatures.count.counted("signature"))")
+            Console.printResult("\(file): has \(order.text.signatures.count.counted("signature"))")
         }
     }
 }
@@ -82,10 +82,10 @@ struct AgentOrderVerifyCommand: AsyncParsableCommand {
             let order = try AgentOrderFile(file)
             _ = try order.order()
             let names = try await AgentOrderSignatures.signers(of: order.text, as: .order, allowed: signers)
-            let words = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
-            Console.result("\(file): signed by \(words)")
+            let signersText = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
+            Console.printResult("\(file): signed by \(signersText)")
             if names.count < approvals {
-                let doubt = AgentOrderSignatures.doubt(about: names)
+                let doubt = AgentOrderSignatures.patternSignerHint(about: names)
                 throw CommandError("\(file): \(names.count) of \(approvals) signatures\(doubt)")
             }
         }
@@ -107,27 +107,27 @@ struct AgentOrderShowCommand: AsyncParsableCommand {
             let order = try AgentOrderFile(file).order()
             var lines = ["Order \(order.serial): \(order.action.rawValue), for cluster \(order.cluster)"]
             if let note = order.note { lines.append(note) }
-            lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validity)")
+            lines.append("From \(order.notBefore.map { "\($0)" } ?? "now") on, \(order.validityText)")
             if let text = order.plan {
                 let plan = try LoadedPlan(text: text, named: file).plan
                 lines += Self.lines(plan)
             }
-            if let standing = order.standing {
+            if let standingOrder = order.standing {
                 lines += ["In each window:", ""]
-                lines += standing.settings.split(separator: "\n").map { "    \($0)" } + [""]
-                lines += try standing.playbooks(named: file).flatMap { PlaybookListing($0).lines }
+                lines += standingOrder.settings.split(separator: "\n").map { "    \($0)" } + [""]
+                lines += try standingOrder.playbooks(named: file).flatMap { PlaybookListing($0).lines }
             }
-            for file in order.carried {
+            for file in order.allFiles {
                 lines.append("File \(file.path), \(ByteCount.text(UInt64(file.bytes))), SHA-256 \(file.sha256)")
             }
-            Console.result(lines.joined(separator: "\n"))
+            Console.printResult(lines.joined(separator: "\n"))
         }
     }
 
     /// Whoever signs the order signs all of this.
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
-        var lines = ["\(plan.campaign.title), \(size)"]
+        var lines = ["\(plan.request.title), \(size)"]
         lines += plan.waves.map { "  wave \($0.number): \($0.nodes.joined(separator: ", "))" }
         guard let playbook = plan.playbook else { return lines }
         return lines + PlaybookListing(playbook).lines

@@ -94,17 +94,17 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let order = try await order(at: MonotonicWallClock().now)
-            try UserOutputFile(output).write(SignedDocument(order).file)
-            let isAlone = order.carried.isEmpty
-            Console.result(
-                "\(output): order \(order.serial), \(order.validity).\n\nNext:  evenkeel order sign \(ShellCommandText.quoted(output)) --key KEY"
+            try UserOutputFile(output).write(SignedDocument(order).fileContents)
+            let isAlone = order.allFiles.isEmpty
+            Console.printResult(
+                "\(output): order \(order.serial), \(order.validityText).\n\nNext:  evenkeel order sign \(ShellCommandText.quoted(output)) --key KEY"
                     + (isAlone ? "" : "\n       evenkeel bundle \(ShellCommandText.quoted(output)) --file FILE.bundle")
             )
         }
     }
 
     private func order(at now: Instant) async throws -> Order {
-        let (cluster, serial) = try await addressee(at: now)
+        let (cluster, serial) = try await clusterAndSerial(at: now)
         let (start, end) = try validity(at: now)
         let source = action == .maintain ? nil : try planSource()
         var order = Order(
@@ -118,7 +118,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
             note: note
         )
         if action == .maintain { order.standing = try standingOrder() }
-        if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.end(at: end) }
+        if let end = try endOfStandingOrder(after: max(now, start ?? now)) { order.setExpiry(at: end) }
         let program = try programFile()
         if action == .renew { order.files = program.map { [$0] } } else { order.program = program }
         order.trialSeconds = try trialSeconds()
@@ -128,23 +128,23 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     /// An unreadable snapshot only gives a warning, because the site checks the selector again.
     private static func nodes(inSnapshot file: String) -> [Node] {
         do { return try Cluster(snapshots: [file], startsFirst: false).nodes } catch {
-            Console.note("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
+            Console.printNote("evenkeel: the selector is not checked against a snapshot that cannot be read: \(error)")
             return []
         }
     }
 
     private func standingOrder() throws -> ScheduledMaintenanceAgentOrder {
-        let standing = try ScheduledMaintenanceAgentOrder(file: try givenFile("settings.yaml"))
+        let standing = try ScheduledMaintenanceAgentOrder(file: try inputFile("settings.yaml"))
         let snapshots = site.map(SiteReportFolder.snapshots(in:)) ?? []
-        try standing.refuseAnonymousLabels { word in
+        try standing.rejectAnonymousLabels { word in
             snapshots.contains { file in
                 Self.nodes(inSnapshot: file).flatMap(\.labels).contains {
                     ScheduledMaintenanceAgentOrder.words(in: "\($0.key)=\($0.value)").contains(word)
                 }
             }
         }
-        for path in try standing.filesOfSite() {
-            Console.note("evenkeel: a standing order carries no files: the site must have \(path)")
+        for path in try standing.requiredSiteFiles() {
+            Console.printNote("evenkeel: a standing order carries no files: the site must have \(path)")
         }
         return standing
     }
@@ -152,7 +152,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     private func endOfStandingOrder(after start: Instant) throws -> Instant? {
         guard let until else { return nil }
         guard action == .maintain else { throw CommandError("--until: needs --action maintain", code: .usage) }
-        guard let end = Instant(lastOf: until) else {
+        guard let end = Instant(deadline: until) else {
             throw CommandError(
                 "--until \(until): is not a date: write it as 2027-06-30 or 2027-06-30T18:00Z",
                 code: .usage
@@ -178,7 +178,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     }
 
     /// The cluster, and the order's number there.
-    private func addressee(at now: Instant) async throws -> (cluster: String, serial: Int) {
+    private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
         let last = try await lastReport(at: now)
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {
             throw CommandError(
@@ -209,9 +209,9 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     private func files(of source: LoadedPlan) throws -> [AgentOrderAttachment]? {
         let carried = try PlanUploadFiles(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> AgentOrderAttachment? in
-            let place = carried.place(of: path)
-            if FileManager.default.fileExists(atPath: place) { return try read(path, at: place) }
-            Console.note("evenkeel: \(place) is not on this machine: the site must have it")
+            let location = carried.localPath(of: path)
+            if FileManager.default.fileExists(atPath: location) { return try read(path, at: location) }
+            Console.printNote("evenkeel: \(location) is not on this machine: the site must have it")
             return nil
         }
         return files.isEmpty ? nil : files
@@ -230,10 +230,10 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
     }
 
     /// Gigabytes take their time.
-    private func read(_ path: String, at place: String) throws -> AgentOrderAttachment {
-        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: place) }?[.size] as? UInt64 ?? 0
-        if size > 100 << 20 { Console.note("evenkeel: reading \(place) (\(ByteCount.text(size)))") }
-        return try AgentOrderAttachment(path: path, at: place)
+    private func read(_ path: String, at location: String) throws -> AgentOrderAttachment {
+        let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: location) }?[.size] as? UInt64 ?? 0
+        if size > 100 << 20 { Console.printNote("evenkeel: reading \(location) (\(ByteCount.text(size)))") }
+        return try AgentOrderAttachment(path: path, at: location)
     }
 
     private func trialSeconds() throws -> Int? {
@@ -248,7 +248,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return Int(length.components.seconds)
     }
 
-    private func givenFile(_ example: String) throws -> String {
+    private func inputFile(_ example: String) throws -> String {
         guard let plan else { throw CommandError("name the file: evenkeel order make \(example) …", code: .usage) }
         return plan
     }
@@ -258,7 +258,7 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
             if plan != nil { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
             return nil
         }
-        let plan = try givenFile("plan.json")
+        let plan = try inputFile("plan.json")
         let source = try LoadedPlan.read(plan)
         if source.plan.playbook == nil {
             throw CommandError("\(plan): has no playbook: plan again with --playbook FILE")

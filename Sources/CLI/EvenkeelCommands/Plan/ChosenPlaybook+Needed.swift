@@ -8,7 +8,7 @@ import Rollout
 /// What the nodes have answered to a playbook's `needed`.
 struct NodeUpToDateCheckResults: Sendable {
     /// The nodes on which nothing is to be done.
-    var idle: [String] = []
+    var upToDate: [String] = []
     /// A finding for each node that has said neither yes nor no.
     var unknown: [Finding] = []
 
@@ -20,16 +20,16 @@ extension ChosenPlaybook {
     /// has answered, that is an obstacle.
     ///
     /// - Parameter script: the playbook's `needed`.
-    func askNeeded(
-        of campaign: PlanRequest,
+    func runNeededScript(
+        of request: PlanRequest,
         needed script: String,
         in cluster: Cluster,
         _ access: SSHAccessResolver,
         become: SSHSettings.Become,
         sudoPassword: String?
     ) async throws -> NodeUpToDateCheckResults {
-        let nodes = cluster.nodes.filter(campaign.includes)
-        var fleet = try await access.fleet(nodes)
+        let nodes = cluster.nodes.filter(request.includes)
+        var fleet = try await access.parallelRunner(nodes)
         fleet.options.usesSudo = become == .sudo
         fleet.options.sudoPassword = sudoPassword
         fleet.options.secrets = work.secrets
@@ -38,10 +38,10 @@ extension ChosenPlaybook {
         let variables = Dictionary(
             uniqueKeysWithValues: nodes.map { node in
                 let role = PlaybookNodeRole(of: node.name, first: first, isServer: servers.contains(node.name))
-                return (node.name, self.variables(for: node, as: role, target: campaign.installedVersion))
+                return (node.name, self.variables(for: node, as: role, target: request.installedVersion))
             }
         )
-        let answers = try await fleet.eachWatched { shell, target in
+        let answers = try await fleet.eachWithProgress { shell, target in
             try await shell.ask(
                 needed: script,
                 on: target,
@@ -54,7 +54,7 @@ extension ChosenPlaybook {
         var failures: [(node: String, reason: String)] = []
         for (target, outcome) in answers {
             switch outcome {
-            case .success(let answer) where answer.outcome == .alreadyDone: result.idle.append(target.node)
+            case .success(let answer) where answer.outcome == .alreadyDone: result.upToDate.append(target.node)
             case .success(let answer) where answer.outcome == .failed: failures.append((target.node, answer.cause))
             case .success: break
             case .failure(let error): failures.append((target.node, "\(error)"))
@@ -63,7 +63,7 @@ extension ChosenPlaybook {
         result.unknown = failures.map { node, reason in
             var finding = Finding(.neededFailed(reason), on: node)
             if failures.count < answers.count {
-                Console.note("evenkeel: \(node) stays in the plan: needed: \(reason)")
+                Console.printNote("evenkeel: \(node) stays in the plan: needed: \(reason)")
                 (finding.severity, finding.subject) = (.warning, nil)
             }
             return finding

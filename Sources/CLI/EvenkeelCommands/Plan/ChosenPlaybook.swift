@@ -17,8 +17,8 @@ struct ChosenPlaybook: Sendable {
         let source = try PlaybookFile(file)
         playbook = source.playbook
         let folder = FileManager.default.currentDirectoryPath
-        let place = URL(fileURLWithPath: file).deletingLastPathComponent().path
-        let given = playbook.locating(try PlaybookInputParser.read(inputs), beside: place)
+        let playbookFolder = URL(fileURLWithPath: file).deletingLastPathComponent().path
+        let given = playbook.locating(try PlaybookInputParser.read(inputs), beside: playbookFolder)
         try playbook.refuseSecrets(in: given)
         var open = playbook
         open.inputs.removeAll(where: \.secret)
@@ -34,7 +34,7 @@ struct ChosenPlaybook: Sendable {
     /// - Parameter file: `secrets` of the settings. A required secret that it lacks is asked for on a terminal.
     mutating func readSecrets(from file: String?) throws {
         let used = playbook.inputs.filter { input in
-            input.secret && playbook.scriptsOfPlan.contains { $0.contains(input.name) }
+            input.secret && playbook.planningScripts.contains { $0.contains(input.name) }
         }
         inputs.merge(try PlaybookWithInputs.values(of: used, keptIn: file, ask: PlaybookWithInputs.askOnTerminal)) {
             $1
@@ -57,7 +57,7 @@ struct ChosenPlaybook: Sendable {
 
     /// Refuses versions by which the playbook cannot find what it installs, all of them at once.
     func checkVersions(of plan: Plan) throws {
-        guard playbook.needsPatch, let target = plan.campaign.installedVersion else { return }
+        guard playbook.needsPatch, let target = plan.request.installedVersion else { return }
         let versions = [target] + Set(plan.waves.compactMap(\.version)).subtracting([target]).sorted()
         let incomplete = versions.filter { $0.patch == nil }.map { "\($0)" }
         if incomplete.isEmpty { return }
@@ -87,9 +87,9 @@ extension AttachedPlaybook {
     /// machine without them, the folder of the same playbook seen from the working folder, or the working folder.
     var uploadFolder: String {
         let planned = plannedFile
-        let places = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
-        let folders = places.map { $0.deletingLastPathComponent().path }
-        let found = places.firstIndex { FileManager.default.fileExists(atPath: $0.path) }
+        let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
+        let folders = candidates.map { $0.deletingLastPathComponent().path }
+        let found = candidates.firstIndex { FileManager.default.fileExists(atPath: $0.path) }
         return folders[found ?? folders.firstIndex(where: FileManager.default.fileExists) ?? 0]
     }
 
@@ -102,7 +102,7 @@ extension AttachedPlaybook {
     ///
     /// - Parameter wayOut: what to do before the next plan; nil where nothing is.
     /// - Returns: nil where the file still has the plan's text, or is not on this machine.
-    func changeNote(wayOut: String?) -> String? {
+    func changeWarning(abortCommand: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path
         // The playbook may have come from a pipe, which nobody must read again.
         guard
@@ -111,8 +111,8 @@ extension AttachedPlaybook {
             type == .typeRegular, let data = FileManager.default.contents(atPath: path),
             tryOrLog({ try PlaybookFile(file: path, text: TextFileDecoder.decode(data, of: path)) })?.text != text
         else { return nil }
-        let way = wayOut.map { "end this run with `\($0)`, then plan again" } ?? "plan again"
+        let fix = abortCommand.map { "end this run with `\($0)`, then plan again" } ?? "plan again"
         return "\(file) has changed since the plan was made: this run uses the playbook in its plan; "
-            + "to use the new one, \(way)"
+            + "to use the new one, \(fix)"
     }
 }

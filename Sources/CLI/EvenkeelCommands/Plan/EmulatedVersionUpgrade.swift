@@ -37,12 +37,12 @@ struct EmulatedVersionUpgrade {
     }
 
     /// Makes the campaign a trial.
-    func apply(to campaign: inout PlanRequest) throws {
-        if let node = servers.first(where: campaign.skippedNodes.contains) {
+    func apply(to request: inout PlanRequest) throws {
+        if let node = servers.first(where: request.skippedNodes.contains) {
             throw CommandError("--trial: the settings skip \(node), and the whole control plane takes part")
         }
-        campaign.step = step
-        campaign.nodeNames = servers
+        request.trialPhase = step
+        request.nodeNames = servers
     }
 }
 
@@ -67,31 +67,32 @@ struct UpgradeConfirmOrRollbackPlanner {
         let file = try StateFolder.file(state: state, cluster: name)
         try StateFolder.require(file)
         let journal = try SQLiteJournal.open(path: file)
-        guard let story = try await lastPart(in: journal), let trial = story.plan.campaign.step, trial.kind == .trial
+        guard let history = try await lastTrialRun(in: journal), let trial = history.plan.request.trialPhase,
+            trial.kind == .trial
         else { throw noTrial() }
-        guard story.state == .finished else {
-            throw CommandError("\(option): the trial \(story.record.id) is not over yet: see `evenkeel status`")
+        guard history.state == .finished else {
+            throw CommandError("\(option): the trial \(history.record.id) is not over yet: see `evenkeel status`")
         }
         let cluster = try await backend.snapshot()
-        var old = story.plan
-        old.policy.waivers += waivers.filter { !story.plan.policy.waivers.contains($0) }
+        var old = history.plan
+        old.policy.waivers += waivers.filter { !history.plan.policy.waivers.contains($0) }
         let plan = try plan(after: trial, old, on: cluster)
         return try LoadedPlan(text: plan.text(), named: "the plan for \(option)")
     }
 
     /// The last run, but for confirmations that were given up.
-    private func lastPart(in journal: SQLiteJournal) async throws -> RunHistory? {
+    private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
         for record in runs {
-            let story = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
-            if story.state != .aborted || story.plan.campaign.step?.kind != .confirm { return story }
+            let history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
+            if history.state != .aborted || history.plan.request.trialPhase?.kind != .confirm { return history }
         }
         return nil
     }
 
     /// One API server that behaves as the new version is enough for objects that the old one cannot handle.
     private func requireOldBehaviour(of version: Version, on cluster: Cluster) throws {
-        let others = cluster.serverBehaviours.filter { $0.value.minor != version.minor }
+        let others = cluster.effectiveServerVersions.filter { $0.value.minor != version.minor }
         let behaviour = cluster.emulatedVersion
         if others.isEmpty, behaviour?.minor == version.minor { return }
         let who = others.keys.min().map { "the API server of \($0)" } ?? "the API server"
@@ -106,18 +107,18 @@ struct UpgradeConfirmOrRollbackPlanner {
 
     private func plan(after trial: TrialPhase, _ old: Plan, on cluster: Cluster) throws -> Plan {
         if kind == .back { try requireOldBehaviour(of: trial.from, on: cluster) }
-        var campaign = old.campaign
+        var request = old.request
         if kind == .confirm {
-            campaign.purpose = .upgrade(to: trial.to)
-            campaign.nodeNames = nil
-            campaign.step = TrialPhase(.confirm, from: trial.from, to: trial.to)
+            request.purpose = .upgrade(to: trial.to)
+            request.nodeNames = nil
+            request.trialPhase = TrialPhase(.confirm, from: trial.from, to: trial.to)
         } else {
-            campaign.step = TrialPhase(.back, from: trial.to, to: trial.from)
+            request.trialPhase = TrialPhase(.back, from: trial.to, to: trial.from)
         }
         let planner = Planner(
             cluster: cluster,
             policy: old.policy,
-            campaign: campaign,
+            request: request,
             playbook: old.playbook,
             createdAt: MonotonicWallClock().now
         )
@@ -138,17 +139,17 @@ struct UpgradeConfirmOrRollbackPlanner {
 /// pods do not come back from a drain.
 enum PodTemplateCheck {
     /// Tells a person.
-    static func tell(_ backend: any ClusterBackend) async throws {
+    static func runAndPrint(_ backend: any ClusterBackend) async throws {
         guard let health = backend.health else { return }
         do {
-            let trial = try await health.tryTemplates()
-            Console.note("evenkeel: \(words(trial))")
+            let trial = try await health.dryRunPodTemplates()
+            Console.printNote("evenkeel: \(text(trial))")
         } catch let error as ClusterAPIError {
-            Console.note("evenkeel: cannot try whether all workloads can still make pods: \(error)")
+            Console.printNote("evenkeel: cannot try whether all workloads can still make pods: \(error)")
         }
     }
 
-    private static func words(_ trial: PodDryRunResult) -> String {
+    private static func text(_ trial: PodDryRunResult) -> String {
         if trial.refused.isEmpty { return "all \(trial.tried.counted("workload")) can still make pods" }
         let lines = trial.refused.sorted { $0.key < $1.key }.map { "  \($0.key): \($0.value)" }
         return "\(trial.refused.count) of \(trial.tried.counted("workload")) cannot make new pods on this version. "

@@ -31,25 +31,25 @@ struct IntermediateVersions {
     }
 
     /// Says that workers are drained more often than the skew policy of Kubernetes asks for. Nil where they are not.
-    static func noteOnWorkers(of campaign: PlanRequest, in cluster: Cluster) -> String? {
-        var shorter = campaign
+    static func noteOnWorkers(of request: PlanRequest, in cluster: Cluster) -> String? {
+        var shorter = request
         shorter.skipsMinors = true
-        let drains = [campaign, shorter].map {
+        let drains = [request, shorter].map {
             UpgradePath(of: $0, in: cluster)?.hops.map(\.workers.count).reduce(0, +) ?? 0
         }
         guard drains[0] > drains[1] else { return nil }
-        return "workers go through every minor, as \(cluster.upgradeWay.name) supports nothing else: "
+        return "workers go through every minor, as \(cluster.skewPolicy.name) supports nothing else: "
             + "\(drains[0]) drains; with --skip-minors \(drains[1])"
     }
 
     /// Names stops that no node makes: one that has a minor already does not get another patch of it on the way. Nil where
     /// there are none.
-    func note(on campaign: PlanRequest, in cluster: Cluster) -> String? {
-        guard let path = UpgradePath(of: campaign, in: cluster), !path.hops.isEmpty else { return nil }
-        let unused = texts.filter { text in Version(text).map(path.unusedStops.contains) ?? false }
+    func note(on request: PlanRequest, in cluster: Cluster) -> String? {
+        guard let path = UpgradePath(of: request, in: cluster), !path.hops.isEmpty else { return nil }
+        let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }
         if unused.isEmpty { return nil }
-        let way = path.hops.map { "\($0.version)" }.joined(separator: ", ")
+        let hopVersions = path.hops.map { "\($0.version)" }.joined(separator: ", ")
         let options = unused.map { "--through \($0)" }.joined(separator: " ")
-        return "\(options): no node stops there (the upgrade passes through \(way))"
+        return "\(options): no node stops there (the upgrade passes through \(hopVersions))"
     }
 }

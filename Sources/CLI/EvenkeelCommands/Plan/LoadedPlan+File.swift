@@ -8,7 +8,7 @@ import Support
 extension LoadedPlan {
     /// - Throws: ``Ports/Objection`` where the file is no plan.
     static func read(_ path: String) throws -> LoadedPlan {
-        guard let data = try UserInputFile.contents(of: path, limit: UserInputFile.largeLimit) else {
+        guard let data = try UserInputFile.contents(of: path, limit: UserInputFile.largeMaxBytes) else {
             throw UserError("\(path): there is no such plan: write one with `evenkeel plan … --save FILE`")
         }
         if data.isEmpty { throw UserError("\(path): is empty: save the plan again") }
@@ -20,7 +20,7 @@ extension LoadedPlan {
     /// - Throws: ``Ports/Objection`` where the file is no plan, or its names are no cluster's own.
     static func readForRun(_ path: String) throws -> LoadedPlan {
         let source = try read(path)
-        if source.plan.namesReplacedAt == nil { return source }
+        if source.plan.anonymizedAt == nil { return source }
         throw UserError(
             "\(path): was made from an anonymous snapshot: send it to the agent with `evenkeel order make`, or put the "
                 + "true names in with "
@@ -39,8 +39,8 @@ extension LoadedPlan {
                 "\(path): is not a list of names: name the file that `evenkeel snapshot --names` has written"
             )
         }
-        do { return try restored(with: names) } catch let objection as UserError {
-            throw UserError("\(path): \(objection)")
+        do { return try restored(with: names) } catch let userError as UserError {
+            throw UserError("\(path): \(userError)")
         }
     }
 

@@ -6,7 +6,7 @@ enum NodeNameValidator {
     /// - Parameter option: what gave the name, for the message.
     /// - Returns: the node of that name.
     @discardableResult
-    static func check(_ name: String, given option: String, in cluster: Cluster) throws -> Node {
+    static func check(_ name: String, option: String, in cluster: Cluster) throws -> Node {
         if let node = cluster.node(name) { return node }
         let known = cluster.nodes.prefix(8).map(\.name).joined(separator: ", ")
         throw UserError(

@@ -8,7 +8,7 @@ struct NodeSelectorCheck {
     private let cluster: Cluster
 
     /// So many labels are named.
-    private static let named = 6
+    private static let maxSuggestions = 6
 
     /// - Parameter text: as it was typed.
     init(text: String, selector: LabelSelector, cluster: Cluster) {
@@ -41,8 +41,8 @@ struct NodeSelectorCheck {
     /// The words that are most like it.
     private func nearest(to word: String, in words: [String]) -> String {
         let sorted = words.map { (distance($0, word), $0) }.sorted { $0 < $1 }.map(\.1)
-        let rest = sorted.count - Self.named
-        return sorted.prefix(Self.named).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
+        let rest = sorted.count - Self.maxSuggestions
+        return sorted.prefix(Self.maxSuggestions).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
     /// How many characters to change, add or take out; a prefix of a label's domain costs nothing.

@@ -11,7 +11,7 @@ struct PastDurationLoader: Sendable {
     private let playbook: AttachedPlaybook?
 
     /// As many runs are looked at.
-    private static let runs = 10
+    private static let maxRuns = 10
 
     /// - Parameters:
     ///   - state: the folder that was named for them.
@@ -41,7 +41,7 @@ struct PastDurationLoader: Sendable {
             guard let journal = try journal() else { return MeasuredDurations([]) }
             return MeasuredDurations(try await nodes(from: journal))
         } catch {
-            Console.note("evenkeel: the time estimate ignores earlier runs: \(error)")
+            Console.printNote("evenkeel: the time estimate ignores earlier runs: \(error)")
             return MeasuredDurations([])
         }
     }
@@ -49,11 +49,11 @@ struct PastDurationLoader: Sendable {
     /// Those of runs with the same playbook.
     private func nodes(from journal: SQLiteJournal) async throws -> [SingleRunReport.Node] {
         var nodes: [SingleRunReport.Node] = []
-        for record in try await journal.runs().prefix(Self.runs) {
+        for record in try await journal.runs().prefix(Self.maxRuns) {
             let plan = try RunReportLoader.plan(of: record)
             guard name(of: plan.playbook) == name(of: playbook) else { continue }
             let report = try await RunReportLoader.report(on: record, plan, from: journal, at: MonotonicWallClock().now)
-            nodes += report.facts.nodes
+            nodes += report.jsonReport.nodes
         }
         return nodes
     }

@@ -101,13 +101,13 @@ struct PlanUpgradeCommand: PlanCreatingSubcommand {
             let stops = try IntermediateVersions(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
-                var campaign = try selection.campaign(.upgrade(to: version), $0)
-                campaign.stops = stops.versions
-                campaign.skipsMinors = upgrade.skipMinors
-                return campaign
+                var request = try selection.planRequest(.upgrade(to: version), $0)
+                request.intermediateVersions = stops.versions
+                request.skipsMinors = upgrade.skipMinors
+                return request
             } refine: {
                 let notes = [stops.note(on: $0, in: $1), IntermediateVersions.noteOnWorkers(of: $0, in: $1)]
-                for note in notes.compactMap(\.self) { Console.note("evenkeel: \(note)") }
+                for note in notes.compactMap(\.self) { Console.printNote("evenkeel: \(note)") }
             }
         }
     }
@@ -121,8 +121,8 @@ struct PlanUpgradeCommand: PlanCreatingSubcommand {
         }
         try await plan(
             named: [],
-            { PlanRequest(purpose: .service, skippedNodes: $0.policy.skip) },
-            refine: { campaign, cluster in try EmulatedVersionUpgrade(to: version, on: cluster).apply(to: &campaign) }
+            { PlanRequest(purpose: .maintenance, skippedNodes: $0.policy.skip) },
+            refine: { request, cluster in try EmulatedVersionUpgrade(to: version, on: cluster).apply(to: &request) }
         )
     }
 }
@@ -166,9 +166,9 @@ struct PlanMaintenance: PlanCreatingSubcommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             try await plan(named: selection.skip.map { ("--skip", $0) }, selection: selection) {
-                try selection.campaign(.service, $0)
-            } refine: { campaign, cluster in
-                campaign.skippedNodes = Set(campaign.skippedNodes + served.filter { cluster.node($0) != nil }).sorted()
+                try selection.planRequest(.maintenance, $0)
+            } refine: { request, cluster in
+                request.skippedNodes = Set(request.skippedNodes + served.filter { cluster.node($0) != nil }).sorted()
             }
         }
     }

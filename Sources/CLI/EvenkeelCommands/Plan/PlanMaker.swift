@@ -30,37 +30,37 @@ struct PlanMaker: Sendable {
     /// - Parameter runOptions: by which a run reaches the same cluster, as they were typed.
     /// - Throws: ``Ports/Objection`` for a plan that does not pass its own proof, or that the playbook cannot carry out.
     func document(
-        of campaign: PlanRequest,
+        of request: PlanRequest,
         _ policy: MaintenancePolicy,
         at now: Instant,
         runOptions: [String]
     ) async throws -> PlanDocument {
         var estimates = measured.estimates()
-        estimates.drainLimit = settings.timeouts.drain / .seconds(1)
+        estimates.drainTimeout = settings.timeouts.drain / .seconds(1)
         estimates.overlapsWaves = settings.policy.pace == .eager
         var planner = Planner(
             cluster: cluster,
-            policy: accepting(ownCordonsIn: campaign, policy, at: now),
-            campaign: campaign,
+            policy: accepting(ownCordonsIn: request, policy, at: now),
+            request: request,
             playbook: playbook?.attached,
             createdAt: now,
             estimates: estimates
         )
-        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-        let fit = PlaybookRequirementCheck(campaign, in: cluster)
+        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        let fit = PlaybookRequirementCheck(request, in: cluster)
         let unmet = try playbook.map { try fit.findings(of: $0.playbook) } ?? []
         planner.machineFindings = machineFindings + unmet
-        var best = try await patience.during("searching for the best order") { [planner] in planner.plan() }
+        var best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
         try playbook?.checkVersions(of: best)
         // The checks of a playbook that fits no node would only repeat that.
         let fitsNoNode = best.waves.isEmpty && best.obstacles.contains { $0.rule == .playbookRequirement }
         let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster)
         if let found = checked?.findings, !found.isEmpty {
             planner.machineFindings += found
-            best = try await patience.during("searching for the best order") { [planner] in planner.plan() }
+            best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
         }
-        let plan = try await patience.during("proving the plan") { [planner, best] in
-            try planner.proven(best, on: cluster).knowingNodes(of: cluster)
+        let plan = try await progressNotice.during("proving the plan") { [planner, best] in
+            try planner.proven(best, on: cluster).recordingNodeUIDs(of: cluster)
         }
         var notes = try PlanNotes(
             on: plan,
@@ -78,17 +78,19 @@ struct PlanMaker: Sendable {
 
     /// What a person has cordoned is no obstacle to a plan of theirs. Such a node stays cordoned afterwards.
     private func accepting(
-        ownCordonsIn campaign: PlanRequest,
+        ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,
         at now: Instant
     ) -> MaintenancePolicy {
         var policy = policy
         let own = cluster.nodes.filter {
-            $0.unschedulable && $0.cordonOwner == CurrentUser.name && campaign.includes($0)
+            $0.unschedulable && $0.cordonOwner == CurrentUser.name && request.includes($0)
         }
-        policy.waivers += own.map { .ownCordon(of: $0.name, by: CurrentUser.name, expires: now + Self.ownCordonsHold) }
+        policy.waivers += own.map {
+            .ownCordon(of: $0.name, by: CurrentUser.name, expires: now + Self.ownCordonWaiverDuration)
+        }
         return policy
     }
 
-    private static let ownCordonsHold: Duration = .seconds(30 * 86_400)
+    private static let ownCordonWaiverDuration: Duration = .seconds(30 * 86_400)
 }

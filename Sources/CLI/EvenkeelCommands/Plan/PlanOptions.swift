@@ -29,11 +29,11 @@ struct NodeSelectionOptions: ParsableArguments {
     func check(against cluster: Cluster) throws {
         guard let selector else { return }
         let check = NodeSelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
-        if let note = check.note { Console.note("evenkeel: \(note)") }
+        if let note = check.note { Console.printNote("evenkeel: \(note)") }
     }
 
     /// The campaign over the selection.
-    func campaign(_ purpose: PlanRequest.PlanKind, _ settings: Settings) throws -> PlanRequest {
+    func planRequest(_ purpose: PlanRequest.PlanKind, _ settings: Settings) throws -> PlanRequest {
         PlanRequest(
             purpose: purpose,
             selector: try labelSelector(),
@@ -107,29 +107,33 @@ extension PlanCreatingSubcommand {
         if options.ssh || need.onlyNeeded { try chosen?.readSecrets(from: settings.secrets) }
         var campaign = try campaign(settings)
         if snapshot.cluster.isEmpty {
-            try site.requireSystem(for: campaign.purpose, settings)
+            try site.requireSupport(for: campaign.purpose, settings)
             try site.requireEffect(of: self.policy.flags.systemOptions + site.systemOptions, settings)
         }
         let policy = try policy.policy(over: settings.policy, file: site.file, at: now)
         let isUpgrade = campaign.targetVersion != nil
-        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-        var (cluster, name) = try await patience.during("reading the cluster") { [self] in
+        let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+        var (cluster, name) = try await progress.during("reading the cluster") { [self] in
             try await snapshot.read(settings, at: site, forUpgrade: isUpgrade)
         }
         try settings.checkNodes(against: cluster, file: site.config)
-        for note in settings.notesOnObjectives(in: cluster, file: site.config) { Console.note("evenkeel: \(note)") }
+        for note in settings.notesOnObjectives(in: cluster, file: site.config) {
+            Console.printNote("evenkeel: \(note)")
+        }
         try selection?.check(against: cluster)
         for (option, node) in named + (options.explain.map { [("--explain", $0)] } ?? []) {
-            try NodeNameValidator.check(node, given: option, in: cluster)
+            try NodeNameValidator.check(node, option: option, in: cluster)
         }
         campaign.nodeNames = try chosen?.nodes(in: cluster)
         try refine(&campaign, cluster)
-        if options.ssh, isUpgrade { cluster.evidence.merge(try await machineEvidence(of: cluster, campaign, settings)) }
+        if options.ssh, isUpgrade {
+            cluster.upgradeCheckData.merge(try await machineEvidence(of: cluster, campaign, settings))
+        }
         let password = options.ssh || need.onlyNeeded ? try sudo.password(orFrom: settings.ssh.sudoPasswordFile) : nil
         let needed = try await need.answers(of: campaign, chosen, settings, site, sudoPassword: password, in: cluster)
-        if !needed.idle.isEmpty {
-            Console.note("evenkeel: nothing is to be done on \(needed.idle.joined(separator: ", ")): skipped")
-            campaign.skippedNodes = Set(campaign.skippedNodes + needed.idle).sorted()
+        if !needed.upToDate.isEmpty {
+            Console.printNote("evenkeel: nothing is to be done on \(needed.upToDate.joined(separator: ", ")): skipped")
+            campaign.skippedNodes = Set(campaign.skippedNodes + needed.upToDate).sorted()
         }
         let measured = await PastDurationLoader(state: options.state, cluster: name, playbook: chosen?.attached)
             .measured()
@@ -145,7 +149,7 @@ extension PlanCreatingSubcommand {
             )
         }
         var document = try await maker.document(of: campaign, policy, at: now, runOptions: runOptions)
-        document.notes.upToDate = needed.idle.isEmpty ? nil : needed.idle
+        document.notes.upToDate = needed.upToDate.isEmpty ? nil : needed.upToDate
         try show(document, on: cluster, measured)
         if document.plan.waves.isEmpty, !document.plan.obstacles.isEmpty {
             throw ExitCode(ExitStatus.nothingPlanned.rawValue)
@@ -158,22 +162,22 @@ extension PlanCreatingSubcommand {
         _ campaign: PlanRequest,
         _ settings: Settings
     ) async throws -> PreUpgradeClusterFacts {
-        let fleet = try await SSHAccessResolver(settings, site).fleet(cluster.nodes.filter(campaign.includes))
+        let fleet = try await SSHAccessResolver(settings, site).parallelRunner(cluster.nodes.filter(campaign.includes))
         return try await PreUpgradeNodeConfigs.read(fleet).evidence
     }
 
     /// Those that the run needs as well.
     private var runOptions: [String] {
-        site.words + sudo.words + (options.state.map { ["--state-dir", $0] } ?? [])
+        site.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
     }
 
     private func show(_ document: PlanDocument, on cluster: Cluster, _ measured: MeasuredDurations) throws {
         if let save = options.save { try document.write(to: save) }
         if let explain = options.explain, let explanation = PlanExplainer(document.plan, on: cluster).explain(explain) {
             switch detail.output {
-            case .json: Console.result(try Console.json(ExplanationFile(explanation)))
+            case .json: Console.printResult(try Console.json(ExplanationFile(explanation)))
             case .text, .markdown, .html:
-                Console.screen(NodeExplanationRenderer(explanation).text(TextLayoutOptions.ofTerminal()))
+                Console.printStyled(NodeExplanationRenderer(explanation).text(TextLayoutOptions.forTerminal()))
             }
             return
         }
@@ -210,19 +214,20 @@ struct PlanOutputOptions: ParsableArguments {
     func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         switch output {
-        case .json: return Console.result(try Console.json(document))
-        case .markdown: return Console.result(ChangeRequestDocument(document, file: file, language: language).markdown)
-        case .html: return Console.output(ChangeRequestDocument(document, file: file, language: language).html)
+        case .json: return Console.printResult(try Console.json(document))
+        case .markdown:
+            return Console.printResult(ChangeRequestDocument(document, file: file, language: language).markdown)
+        case .html: return Console.writeOutput(ChangeRequestDocument(document, file: file, language: language).html)
         case .text: break
         }
         let screen = PlanTextRenderer(
             plan: document.plan,
             notes: document.notes,
             next: next,
-            style: .ofTerminal(isVerbose: verbose),
+            style: .forTerminal(isVerbose: verbose),
             listsMoves: moves,
             assumptions: assumptions
         )
-        Console.screen(screen.text)
+        Console.printStyled(screen.text)
     }
 }

@@ -38,7 +38,7 @@ struct PlanShowCommand: AsyncParsableCommand {
                 source.plan.playbook.map { PlaybookListing($0).lines } ?? [
                     "The plan has no playbook: it runs no script."
                 ]
-            Console.result("\n" + lines.joined(separator: "\n"))
+            Console.printResult("\n" + lines.joined(separator: "\n"))
         }
     }
 }

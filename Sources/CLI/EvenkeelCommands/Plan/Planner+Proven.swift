@@ -7,14 +7,15 @@ extension Planner {
     ///
     /// - Throws: ``Ports/Objection`` if no draft passes.
     func proven(_ plan: Plan, on cluster: Cluster) throws -> Plan {
-        switch prove(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, campaign: plan.campaign)) {
+        switch prove(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request)) {
         case .proven: return plan
-        case .replaced(let other, let claim):
-            Console.note(
-                "evenkeel: the best plan found did not pass verification, so an earlier, verified one is used: \(claim)"
+        case .replaced(let other, let violation):
+            Console.printNote(
+                "evenkeel: the best plan found did not pass verification, so an earlier, verified one is used: \(violation)"
             )
             return other
-        case .refused(let claim): throw UserError("the plan did not pass its own proof, so none is given: \(claim)")
+        case .refused(let violation):
+            throw UserError("the plan did not pass its own proof, so none is given: \(violation)")
         }
     }
 }

@@ -39,7 +39,7 @@ extension Playbook {
     /// The same values, with the relative path of a file to upload seen from the working folder, in which somebody typed it.
     /// Where nothing lies there, it is seen from the playbook's folder, as the paths in the playbook are.
     func locating(_ given: [String: String], beside folder: String?) -> [String: String] {
-        locating(given) { path in
+        resolvingUploadPaths(given) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
             guard let folder, !FileManager.default.fileExists(atPath: typed) else { return typed }
             let other = "\(folder)/\(path)"

@@ -22,9 +22,9 @@ struct PolicyOptions<Scope: PolicyFlagScope>: ParsableArguments {
     ///   - file: where the settings come from, for messages.
     ///   - now: an option that waives something must hold then.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
-        if let late = waivers.first(where: { $0.expires <= now }) {
+        if let expired = waivers.first(where: { $0.expires <= now }) {
             throw CommandError(
-                "--waive \(late.rule.rawValue) \(late.subject): expired on \(late.until): give a later date",
+                "--waive \(expired.rule.rawValue) \(expired.subject): expired on \(expired.until): give a later date",
                 code: .usage
             )
         }

@@ -15,7 +15,7 @@ struct SkipUpToDateNodesOptions: ParsableArguments {
 
     /// Asks the nodes of the campaign, if the option is given.
     func answers(
-        of campaign: PlanRequest,
+        of request: PlanRequest,
         _ playbook: ChosenPlaybook?,
         _ settings: Settings,
         _ site: ClusterOptions,
@@ -29,11 +29,11 @@ struct SkipUpToDateNodesOptions: ParsableArguments {
                 code: .usage
             )
         }
-        guard campaign.returnsNodes else {
+        guard request.returnsNodes else {
             throw CommandError("--only-needed: does not apply to a replacement: remove this option", code: .usage)
         }
-        return try await playbook.askNeeded(
-            of: campaign,
+        return try await playbook.runNeededScript(
+            of: request,
             needed: script,
             in: cluster,
             try SSHAccessResolver(settings, site),

@@ -26,10 +26,10 @@ struct PlaybookCheckCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             var lines: [PlaybookLintResult] = []
-            for file in files { lines.append(try await PlaybookLintResult.of(file)) }
+            for file in files { lines.append(try await PlaybookLintResult.lint(file)) }
             switch output {
-            case .json: Console.result(try Console.json(lines))
-            case .text: for line in lines { Console.result(line.text) }
+            case .json: Console.printResult(try Console.json(lines))
+            case .text: for line in lines { Console.printResult(line.text) }
             }
             let bad = lines.filter { !$0.problems.isEmpty }.count
             if bad > 0 {

@@ -20,8 +20,8 @@ struct PlaybookListCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let catalog = try PlaybookCatalog()
             switch output {
-            case .json: Console.result(try Console.json(catalog))
-            case .text: Console.result(catalog.text)
+            case .json: Console.printResult(try Console.json(catalog))
+            case .text: Console.printResult(catalog.text)
             }
         }
     }

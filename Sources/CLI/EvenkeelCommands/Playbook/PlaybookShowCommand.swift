@@ -28,10 +28,10 @@ struct PlaybookShowCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let playbook = try PlaybookFile(file).playbook
-            let picture = PlaybookSummary(playbook, roles: role.map { [$0] } ?? PlaybookNodeRole.allCases)
+            let overview = PlaybookSummary(playbook, roles: role.map { [$0] } ?? PlaybookNodeRole.allCases)
             switch output {
-            case .json: Console.result(try Console.json(picture))
-            case .text: Console.result(picture.text(withScripts: scripts))
+            case .json: Console.printResult(try Console.json(overview))
+            case .text: Console.printResult(overview.text(withScripts: scripts))
             }
         }
     }

@@ -88,7 +88,7 @@ struct RehearseCommand: AsyncParsableCommand {
             guard (1...100_000).contains(nights) else {
                 throw CommandError("--runs \(nights): is out of range: 1 to 100000", code: .usage)
             }
-            let wanted = try share()
+            let wanted = try requiredShare()
             let rates = try FaultRates(faults)
             if night != nil, output == .html {
                 throw CommandError("--output html shows all runs: remove --show-run", code: .usage)
@@ -99,8 +99,8 @@ struct RehearseCommand: AsyncParsableCommand {
             }
             let settings = try site.settings()
             let length = try windowLength(settings)
-            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-            let (cluster, name) = try await patience.during("reading the cluster") { [self] in
+            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+            let (cluster, name) = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.read(settings, at: site)
             }
             try PlanSimulator.check(plan, on: cluster)
@@ -113,25 +113,25 @@ struct RehearseCommand: AsyncParsableCommand {
                 drainAhead: settings.policy.drainAhead,
                 seed: seed
             )
-            if let night { return try show(rehearsal.night(night).record, plan) }
-            let (played, report) = try await patience.during(rehearsal.progress.text) { [self] in
-                await rehearsal.played(nights: nights, within: length, isQuick: quick)
+            if let night { return try show(rehearsal.simulateRun(night).record, plan) }
+            let (simulatedRuns, report) = try await progress.during(rehearsal.progress.text) { [self] in
+                await rehearsal.simulateAndReport(runs: nights, within: length, isQuick: quick)
             }
-            try show(report, played, of: rehearsal, assuming: "\(measured.assumptions) \(rates.words)")
+            try show(report, simulatedRuns, of: rehearsal, assuming: "\(measured.assumptions) \(rates.summaryText)")
             if let wanted, report.fits < wanted { throw ExitCode(ExitStatus.failed.rawValue) }
         }
     }
 
     /// What shows a night of this rehearsal, without the night's number.
     private var command: [String] {
-        ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + site.words
+        ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + site.arguments
             + (state.map { ["--state-dir", $0] } ?? []) + (seed == 1 ? [] : ["--seed", "\(seed)"])
             + faults.flatMap { ["--fault", $0] }
     }
 
     private func show(
         _ report: SimulationReport,
-        _ played: [SimulatedRun],
+        _ simulatedRuns: [SimulatedRun],
         of rehearsal: PlanSimulator,
         assuming assumptions: String
     ) throws {
@@ -144,9 +144,10 @@ struct RehearseCommand: AsyncParsableCommand {
             usesColor: output == .text && Console.usesColor
         )
         switch output {
-        case .json: Console.result(try Console.json(report))
-        case .html: Console.screen(SimulationHTMLRenderer(text, played, of: rehearsal, language: language).text)
-        case .text: Console.screen(text.text)
+        case .json: Console.printResult(try Console.json(report))
+        case .html:
+            Console.printStyled(SimulationHTMLRenderer(text, simulatedRuns, of: rehearsal, language: language).text)
+        case .text: Console.printStyled(text.text)
         }
     }
 
@@ -165,14 +166,14 @@ struct RehearseCommand: AsyncParsableCommand {
             var refusals = RepeatedEvictionDenialFilter()
             for entry in record.events where !refusals.repeats(entry.event) {
                 let time = DurationFormatter.text(.seconds(entry.at.since(record.run.startedAt).components.seconds))
-                for text in lines.shortTexts(for: entry.event) { Console.result("\(time)  \(text)") }
+                for text in lines.shortTexts(for: entry.event) { Console.printResult("\(time)  \(text)") }
             }
-            Console.result("")
+            Console.printResult("")
         }
         try report.show(as: output == .json ? .json : .text)
     }
 
-    private func share() throws -> Double? {
+    private func requiredShare() throws -> Double? {
         guard let require else { return nil }
         guard case .percent(let percent)? = CountOrPercent(require), (0...100).contains(percent) else {
             throw CommandError("--require \(require): is not a share: write it as 95%", code: .usage)

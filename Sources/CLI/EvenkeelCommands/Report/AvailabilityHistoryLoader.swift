@@ -9,25 +9,25 @@ import Support
 
 /// Gathers what runs and observers wrote down.
 struct AvailabilityHistoryLoader: Sendable {
-    private let place: JournalLocation
+    private let location: JournalLocation
     private let now: Instant
     private let series: PrometheusHistoryReader
 
     /// - Parameter series: what a Prometheus knows besides.
-    init(_ place: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
-        (self.place, self.now, self.series) = (place, now, series)
+    init(_ location: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
+        (self.location, self.now, self.series) = (location, now, series)
     }
 
     /// - Parameters:
     ///   - run: The one run that the report is about (nil in it: the last one); nil for a period.
     ///   - lookingBack: How long before the period's end the objectives look.
-    func ledger(
+    func loadHistory(
         run: String??,
         in period: ReportPeriod?,
         zone: TimeZone,
         lookingBack: Duration?
     ) async throws -> (AvailabilityHistory, ReportPeriod) {
-        let file = try place.file()
+        let file = try location.file()
         let journal = FileManager.default.fileExists(atPath: file) ? try SQLiteJournal.openForReading(path: file) : nil
         var entries: [AvailabilityHistory.RunEntry] = []
         var period = period
@@ -38,34 +38,37 @@ struct AvailabilityHistoryLoader: Sendable {
                 let record = try JournalLocation.pick(run, of: records, in: journal.file)
                 var only = try await entry(record, journal)
                 only.samples = try await journal.samples(of: record.id)
-                only.isAtWork = hasProcess && record.id == records.first?.id
+                only.isActive = hasProcess && record.id == records.first?.id
                 period = ReportPeriod(only.interval(now: now), name: record.id, zone: zone)
             }
             for record in records { entries.append(try await entry(record, journal)) }
             if let period { try await addSamples(to: &entries, journal, in: horizon(of: period, lookingBack)) }
-            for index in entries.indices { entries[index].isAtWork = hasProcess && index == 0 }
+            for index in entries.indices { entries[index].isActive = hasProcess && index == 0 }
         }
         guard let period else { throw UserError("\(file): no run is recorded: name a period, as --last 30d") }
         var time = horizon(of: period, lookingBack)
-        time.start = AvailabilityHistory.begin(of: entries, reachingTo: time.start, now: now)
+        time.start = AvailabilityHistory.earliestRelevantInstant(of: entries, reachingTo: time.start, now: now)
         if let journal { try await addSamples(to: &entries, journal, in: time) }
         entries += try await drains(beside: file, in: time)
         var watch = try await watchRecord(file, in: time)
         let name =
-            entries.first?.run.cluster ?? place.clusterName
+            entries.first?.run.cluster ?? location.clusterName
             ?? URL(fileURLWithPath: file)
             .deletingLastPathComponent().lastPathComponent
-        let probes = try await measured(in: Interval(from: period.interval.start, to: end(of: period)), beside: file)
-        var ledger = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
+        let probes = try await probeRecords(
+            in: Interval(from: period.interval.start, to: end(of: period)),
+            beside: file
+        )
+        var history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
         if let journal {
             let rest = PeriodBoundaryOutageLoader(journal: journal, file: file, window: time, now: now)
-            if try await rest.add(to: &entries, &watch, of: ledger.crossingOutages(of: time)) {
-                ledger = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
+            if try await rest.add(to: &entries, &watch, of: history.crossingOutages(of: time)) {
+                history = AvailabilityHistory(cluster: name, watch: watch, probes: probes, runs: entries, now: now)
             }
         }
-        if run != nil { ledger = ledger.showing(onlyRun: period.name) }
-        ledger.missingRuns = try await journal?.missingRuns() ?? 0
-        return (ledger, period)
+        if run != nil { history = history.showing(onlyRun: period.name) }
+        history.missingRuns = try await journal?.missingRuns() ?? 0
+        return (history, period)
     }
 
     /// The samples of a run that lies outside the time in question stay where they are.
@@ -88,8 +91,10 @@ struct AvailabilityHistoryLoader: Sendable {
         var entries: [AvailabilityHistory.RunEntry] = []
         for record in try await journal.runs() {
             var drain = try await entry(record, journal)
-            drain.isAtWork = false
-            if VoluntaryDisruptions.reach(of: drain.work(now: now)).intersection(time) == nil { continue }
+            drain.isActive = false
+            if VoluntaryDisruptions.impactInterval(of: drain.maintenanceInterval(now: now)).intersection(time) == nil {
+                continue
+            }
             drain.samples = try await journal.samples(of: record.id)
             entries.append(drain)
         }
@@ -114,7 +119,7 @@ struct AvailabilityHistoryLoader: Sendable {
         return Interval(from: min(period.interval.start, end + (.zero - (back ?? .zero))), to: end)
     }
 
-    private func measured(in window: Interval, beside file: String) async throws -> [ProbeRecord] {
+    private func probeRecords(in window: Interval, beside file: String) async throws -> [ProbeRecord] {
         let path = ObservationDatabase.path(beside: file)
         let active = try await ObservationDatabase.openForReading(path: path)?.probes(in: window) ?? []
         return active + (try await series.records(in: window))

@@ -12,13 +12,13 @@ struct NodeAndWorkloadNameValidator {
     private let workloads: [String]
 
     /// So many are named in a message.
-    private static let listed = 8
+    private static let maxListedNames = 8
 
     /// - Parameter now: what was recorded up to then counts, also before the time that the report is about.
-    init(in ledger: AvailabilityHistory, upTo now: Instant) {
+    init(in history: AvailabilityHistory, upTo now: Instant) {
         let always = Interval(from: Instant(milliseconds: 0), to: now)
-        let report = ledger.report(on: ReportPeriod(always, name: "always", zone: .current))
-        let planned = report.runs.flatMap { $0.services.map(\.node) + $0.leftOut.map(\.node) }
+        let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))
+        let planned = report.runs.flatMap { $0.maintenances.map(\.node) + $0.skippedNodes.map(\.node) }
         nodes = Set(report.nodes.map(\.node) + planned).sorted()
         workloads = Set(report.workloads.map(\.workload) + report.probes.map(\.workload)).sorted()
     }
@@ -36,7 +36,8 @@ struct NodeAndWorkloadNameValidator {
 
     private func check(_ option: String, _ kind: String, _ known: [String], _ isMeant: (String) -> Bool) throws {
         if known.isEmpty || known.contains(where: isMeant) { return }
-        let names = known.prefix(Self.listed).joined(separator: ", ") + (known.count > Self.listed ? ", …" : "")
+        let names =
+            known.prefix(Self.maxListedNames).joined(separator: ", ") + (known.count > Self.maxListedNames ? ", …" : "")
         throw UserError("\(option): no such \(kind) is recorded: correct the name (there are \(names))", isUsage: true)
     }
 }

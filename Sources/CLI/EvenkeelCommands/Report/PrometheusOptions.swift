@@ -15,7 +15,7 @@ struct PrometheusOptions: ParsableArguments {
     )
     var query: [String] = []
 
-    var isGiven: Bool { prometheus != nil || !query.isEmpty }
+    var isSet: Bool { prometheus != nil || !query.isEmpty }
 
     mutating func validate() throws {
         if (prometheus == nil) != query.isEmpty { throw ValidationError("--prometheus and --query go together") }
@@ -23,15 +23,18 @@ struct PrometheusOptions: ParsableArguments {
 
     /// What the settings name, and what the command line adds to it.
     func series(_ settings: Settings) throws -> PrometheusHistoryReader {
-        var series = PrometheusHistoryReader(named: settings.probes.filter { !$0.isActive }, authorities: settings.ca) {
-            Console.note("evenkeel: \($0)")
+        var series = PrometheusHistoryReader(
+            configuredProbes: settings.probes.filter { !$0.isActive },
+            authorities: settings.ca
+        ) {
+            Console.printNote("evenkeel: \($0)")
         }
         for text in query {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard parts.count == 2, parts[0].split(separator: "/").count == 2, let prometheus else {
                 throw CommandError("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
             }
-            series.asked.append(
+            series.commandLineProbes.append(
                 ProbeSettings(
                     workload: parts[0],
                     name: parts[1],

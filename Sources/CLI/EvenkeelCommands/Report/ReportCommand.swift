@@ -51,7 +51,7 @@ struct ReportCommand: AsyncParsableCommand {
     var language: ReportLanguage = .en
 
     mutating func validate() throws {
-        if runID != nil, period.isGiven {
+        if runID != nil, period.isSet {
             throw ValidationError("--run and a period cannot be used together: give one of them")
         }
         if workload != nil, node != nil { throw ValidationError("--workload and --node: give one of them") }
@@ -64,8 +64,8 @@ struct ReportCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let now = MonotonicWallClock().now
             let zone = try period.zone()
-            if period.isGiven || workload != nil || node != nil || output.needsLedger || prometheus.isGiven {
-                Console.output(try await ledgerText(at: now, in: zone))
+            if period.isSet || workload != nil || node != nil || output.needsPeriodReport || prometheus.isSet {
+                Console.writeOutput(try await periodReportText(at: now, in: zone))
             } else {
                 try await showRun(at: now)
             }
@@ -73,11 +73,11 @@ struct ReportCommand: AsyncParsableCommand {
     }
 
     private func showRun(at now: Instant) async throws {
-        let file = try source.place.file()
-        let seen = ObservationDatabase.path(beside: file)
-        if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: seen) {
+        let file = try source.location.file()
+        let observationsPath = ObservationDatabase.path(beside: file)
+        if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
             throw CommandError(
-                "\(seen) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
+                "\(observationsPath) holds what `evenkeel watch` saw, and no run: name a time, as in `evenkeel report --last 30d`"
             )
         }
         let journal = try SQLiteJournal.openForReading(path: file)
@@ -95,39 +95,40 @@ struct ReportCommand: AsyncParsableCommand {
         try report.show(as: output == .json ? .json : .text)
     }
 
-    private func ledgerText(at now: Instant, in zone: TimeZone) async throws -> String {
-        let asked = try period.period(zone, now: now)
-        let settings = try await source.place.settings()
-        let objectives = try await source.place.objectives(of: settings)
+    private func periodReportText(at now: Instant, in zone: TimeZone) async throws -> String {
+        let requested = try period.period(zone, now: now)
+        let settings = try await source.location.settings()
+        let objectives = try await source.location.objectives(of: settings)
         let series = try prometheus.series(settings)
-        var (ledger, chosen) = try await AvailabilityHistoryLoader(source.place, now: now, series: series).ledger(
-            run: asked == nil ? .some(runID) : nil,
-            in: asked,
-            zone: zone,
-            lookingBack: max(
-                objectives.map(\.objective.window).max() ?? .zero,
-                (asked?.interval.duration ?? .zero) * 2.1
+        var (history, chosen) = try await AvailabilityHistoryLoader(source.location, now: now, series: series)
+            .loadHistory(
+                run: requested == nil ? .some(runID) : nil,
+                in: requested,
+                zone: zone,
+                lookingBack: max(
+                    objectives.map(\.objective.window).max() ?? .zero,
+                    (requested?.interval.duration ?? .zero) * 2.1
+                )
             )
-        )
-        ledger.addressee = ReportCustomerAndContract(
+        history.recipient = ReportCustomerAndContract(
             customer: settings.report.customer,
             contract: settings.report.contract
         )
-        let report = ledger.report(
+        let report = history.report(
             on: chosen,
-            after: asked.map(\.previous),
-            about: focus,
+            after: requested.map(\.previous),
+            about: scope,
             objectives: objectives
         )
         if node ?? workload != nil, report.nodes.isEmpty, report.workloads.isEmpty, report.probes.isEmpty {
-            let names = NodeAndWorkloadNameValidator(in: ledger, upTo: now)
+            let names = NodeAndWorkloadNameValidator(in: history, upTo: now)
             if let node { try names.check(node: node) }
             if let workload { try names.check(workload: workload) }
         }
         return try output.render(report, language: language)
     }
 
-    private var focus: ReportScope {
+    private var scope: ReportScope {
         if let node { return .node(node) }
         guard let workload else { return .everything }
         return .workloads(WorkloadPattern.matching(workload))

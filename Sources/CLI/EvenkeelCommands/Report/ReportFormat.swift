@@ -8,7 +8,7 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, csv, html, openmetrics
 
     /// Forms that a run's own report does not have.
-    var needsLedger: Bool { self == .csv || self == .html || self == .openmetrics }
+    var needsPeriodReport: Bool { self == .csv || self == .html || self == .openmetrics }
 
     /// The report in this form, with its last line's end.
     func render(_ report: PeriodReport, language: ReportLanguage) throws -> String {

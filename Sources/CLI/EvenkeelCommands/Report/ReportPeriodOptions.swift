@@ -22,11 +22,11 @@ struct ReportPeriodOptions: ParsableArguments {
     @Option(help: "The time zone for days and months, for example Asia/Seoul; by default this machine's.")
     var timeZone: String?
 
-    var isGiven: Bool { month != nil || last != nil || from != nil || to != nil }
+    var isSet: Bool { month != nil || last != nil || from != nil || to != nil }
 
     mutating func validate() throws {
-        let ways = [month != nil, last != nil, from != nil || to != nil].count(where: \.self)
-        if ways > 1 {
+        let selectorCount = [month != nil, last != nil, from != nil || to != nil].count(where: \.self)
+        if selectorCount > 1 {
             throw ValidationError("--month, --last and --from/--to cannot be used together: give one of them")
         }
         if to != nil, from == nil { throw ValidationError("--to needs --from") }
@@ -36,7 +36,7 @@ struct ReportPeriodOptions: ParsableArguments {
         guard let timeZone else { return TimeZone.current }
         guard let zone = TimeZoneParser.zone(timeZone) else {
             throw CommandError(
-                "--time-zone \(timeZone): is not a time zone, or means several: \(TimeZoneParser.form)",
+                "--time-zone \(timeZone): is not a time zone, or means several: \(TimeZoneParser.formatHint)",
                 code: .usage
             )
         }
@@ -52,12 +52,12 @@ struct ReportPeriodOptions: ParsableArguments {
             return period
         }
         if let last {
-            let interval = Interval(from: now + (.zero - (try Self.length(last))), to: now)
+            let interval = Interval(from: now + (.zero - (try Self.parseDuration(last))), to: now)
             return ReportPeriod(interval, name: "last \(last)", zone: zone)
         }
         guard let from else { return nil }
-        let start = try Self.moment(from, "--from", zone)
-        let end = try to.map { try Self.moment($0, "--to", zone) } ?? now
+        let start = try Self.parseInstant(from, "--from", zone)
+        let end = try to.map { try Self.parseInstant($0, "--to", zone) } ?? now
         guard start < end else {
             throw CommandError("--from \(from): does not come before the period's end", code: .usage)
         }
@@ -65,7 +65,7 @@ struct ReportPeriodOptions: ParsableArguments {
     }
 
     /// Days, or what is shorter: `30d`, `12h`, `90m`.
-    static func length(_ text: String) throws -> Duration {
+    static func parseDuration(_ text: String) throws -> Duration {
         if text.last == "d", let days = Int(text.dropLast()), (1...100_000).contains(days) {
             return .seconds(days * 86_400)
         }
@@ -78,8 +78,8 @@ struct ReportPeriodOptions: ParsableArguments {
         return length
     }
 
-    private static func moment(_ text: String, _ option: String, _ zone: TimeZone) throws -> Instant {
-        guard let instant = ReportPeriod.moment(text, zone: zone) else {
+    private static func parseInstant(_ text: String, _ option: String, _ zone: TimeZone) throws -> Instant {
+        guard let instant = ReportPeriod.parseInstant(text, zone: zone) else {
             throw CommandError(
                 "\(option) \(text): is not a date or a time: write it as 2026-10-01 or 2026-10-01T00:30:00Z",
                 code: .usage

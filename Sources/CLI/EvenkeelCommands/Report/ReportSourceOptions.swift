@@ -19,5 +19,5 @@ struct ReportSourceOptions: ParsableArguments {
     @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
-    var place: JournalLocation { JournalLocation(state: state, clusterName: clusterName, config: config) }
+    var location: JournalLocation { JournalLocation(state: state, clusterName: clusterName, config: config) }
 }

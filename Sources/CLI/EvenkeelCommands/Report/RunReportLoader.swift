@@ -21,7 +21,7 @@ enum RunReportLoader {
         let samples = try await journal.samples(of: record.id)
         var (watch, probes): (RecordedClusterHealth, [ProbeRecord]) = (RecordedClusterHealth(), [])
         var entry = AvailabilityHistory.RunEntry(run: record, plan: plan, events: events, samples: samples)
-        entry.isAtWork = isAtWork
+        entry.isActive = isAtWork
         entry.evictionRequests = try await journal.evictionRequests(of: record.id)
         if let file,
             let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))

@@ -1,7 +1,8 @@
 /// What an abort came to.
 struct AbortResult: Encodable {
-    private enum CodingKeys: CodingKey {
-        case run, left
+    private enum CodingKeys: String, CodingKey {
+        case run
+        case cordonedNodes = "left"
     }
 
     struct CordonedNode: Encodable {
@@ -11,27 +12,28 @@ struct AbortResult: Encodable {
 
     var run: String
     /// Nodes that stay cordoned.
-    var left: [CordonedNode]
+    var cordonedNodes: [CordonedNode]
 
     /// What gives the first of them back.
     private let command: String
 
-    init(_ run: String, left: [(node: String, reason: String)], commands: SuggestedCommands) {
+    init(_ run: String, cordonedNodes: [(node: String, reason: String)], commands: SuggestedCommands) {
         self.run = run
-        command = commands.uncordon(left.first?.node ?? "", of: run)
-        self.left = left.map { CordonedNode(node: $0.node, reason: $0.reason) }
+        command = commands.uncordon(cordonedNodes.first?.node ?? "", of: run)
+        self.cordonedNodes = cordonedNodes.map { CordonedNode(node: $0.node, reason: $0.reason) }
     }
 
     func show(as format: OutputFormat) throws {
         switch format {
-        case .json: Console.result(try Console.json(self))
-        case .text where left.isEmpty: Console.result("\(run) is aborted: all of its nodes are back in service")
+        case .json: Console.printResult(try Console.json(self))
+        case .text where cordonedNodes.isEmpty:
+            Console.printResult("\(run) is aborted: all of its nodes are back in service")
         case .text:
-            for left in left { Console.result("\(left.node) stays cordoned: \(left.reason)") }
+            for left in cordonedNodes { Console.printResult("\(left.node) stays cordoned: \(left.reason)") }
         }
-        if left.isEmpty { return }
+        if cordonedNodes.isEmpty { return }
         throw CommandError(
-            "\(run) is aborted, but \(left.count) of its nodes stay cordoned: \(left.map(\.node).joined(separator: ", ")): "
+            "\(run) is aborted, but \(cordonedNodes.count) of its nodes stay cordoned: \(cordonedNodes.map(\.node).joined(separator: ", ")): "
                 + "check them, then uncordon each, for example with `\(command)`",
             code: .halted
         )

@@ -24,7 +24,7 @@ struct BackgroundServices {
             on: site.backend,
             path: path
         ) {
-            Console.note($0)
+            Console.printNote($0)
         }
         page = CachedAvailabilityMetrics(
             journal: journal,
@@ -32,23 +32,23 @@ struct BackgroundServices {
             config: launch.config,
             time: MonotonicWallClock()
         )
-        if let promises = settings.promises {
+        if let objectives = settings.reportSettingsYAML {
             let file = try ObservationDatabase.open(path: path)
-            try await file.note(promises: promises, at: MonotonicWallClock().now)
+            try await file.save(objectives: objectives, at: MonotonicWallClock().now)
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()
         }
         // Last, as one that listens has to serve.
         listener = try await server?.listen()
-        board = launch.hasBoard ? try await Self.board(run, journal, launch.state) : nil
-        if let board { Console.note("evenkeel: see the run in a browser: \(board.link)") }
+        board = launch.showsWebPage ? try await Self.board(run, journal, launch.state) : nil
+        if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }
     }
 
     private static func board(_ run: String, _ journal: String, _ state: String?) async throws -> DashboardServer {
         let reader = try DashboardJournalReader(
             journal,
             run: run,
-            place: JournalLocation(state: state),
+            location: JournalLocation(state: state),
             time: MonotonicWallClock()
         )
         return try await .open(reader, at: nil)
@@ -60,14 +60,14 @@ struct BackgroundServices {
                 for (name, serve) in services {
                     group.addTask {
                         do { try await serve() } catch {
-                            if !Task.isCancelled { Console.note("evenkeel: \(name) has stopped: \(error)") }
+                            if !Task.isCancelled { Console.printNote("evenkeel: \(name) has stopped: \(error)") }
                         }
                     }
                 }
                 defer { group.cancelAll() }
                 let outcome: Result<Value, any Error>
                 do { outcome = .success(try await body()) } catch { outcome = .failure(error) }
-                await board?.site.end()
+                await board?.routes.end()
                 return outcome
             }
             return try outcome.get()

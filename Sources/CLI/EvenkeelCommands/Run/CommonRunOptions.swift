@@ -41,17 +41,17 @@ extension RunResumeOrAbortCommand {
         off: PoweredOffOptions? = nil,
         serving: FollowRunOptions? = nil
     ) async throws {
-        if serving?.detach == true, !BackgroundProcess.isMeant {
+        if serving?.detach == true, !BackgroundProcess.isChild {
             guard let code = try BackgroundProcess.start() else { return }
             throw ExitCode(code)
         }
         let settings = try site.settings()
         let systemOptions = site.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
         try site.requireEffect(of: systemOptions, settings)
-        let given = inputs.given(at: settings)
+        let providedInputs = inputs.providedInputs(at: settings)
         // Wrong options and inputs are told before anything is asked for.
         let runRules = try rules.rules(over: settings, from: MonotonicWallClock().now)
-        if case .carryOut(let source) = aim { _ = try PlaybookWithInputs(source.plan, given, ask: { _ in "" }) }
+        if case .execute(let source) = aim { _ = try PlaybookWithInputs(source.plan, providedInputs, ask: { _ in "" }) }
         let access = try SSHAccessResolver(settings, site)
         let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
         var launch = RunLauncher(
@@ -63,8 +63,10 @@ extension RunResumeOrAbortCommand {
             origin: SavedRunOptions(self, rules),
             release: ProgramVersion.version
         )
-        (launch.state, launch.config, launch.inputs) = (options.state, site.config, given)
-        (launch.off, launch.metrics, launch.hasBoard) = (off?.claim, serving?.metrics, serving?.board == true)
+        (launch.state, launch.config, launch.inputs) = (options.state, site.config, providedInputs)
+        (launch.powerOffProof, launch.metrics, launch.showsWebPage) = (
+            off?.proof, serving?.metrics, serving?.board == true
+        )
         (launch.requiresAll, launch.verbosity, launch.output) = (rules.requireAll, verbosity.level, options.output)
         let wait = await aim.serverWait(state: options.state, cluster: site.localClusterName(settings))
         launch.serverWait = wait

@@ -18,7 +18,7 @@ extension RunRecord {
     ///
     /// - Parameter cluster: the name that it is recorded under.
     init(of source: LoadedPlan, cluster: String, at now: Instant) {
-        let tail = SHA256.digest(of: "\(now)\(source.text)\(CurrentUser.process)".utf8).prefix(3).hexadecimal
+        let tail = SHA256.digest(of: "\(now)\(source.text)\(CurrentUser.processID)".utf8).prefix(3).hexadecimal
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         self.init(
             id: "run-\(moment)-\(tail)",
@@ -42,8 +42,8 @@ extension RunSession {
         release: String
     ) {
         self.init(
-            who: CurrentUser.name,
-            process: CurrentUser.process,
+            user: CurrentUser.name,
+            process: CurrentUser.processID,
             release: release,
             plan: LoadedPlan.digest(of: run.plan),
             steps: PlaybookStepNamesForNodes.lists(of: steps),

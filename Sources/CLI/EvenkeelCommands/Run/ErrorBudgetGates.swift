@@ -29,14 +29,14 @@ struct ErrorBudgetGates: BurnRateChecker {
             return "the settings have no objective \(name) any more"
         }
         let objective = NamedObjective(settings, labels: cluster?.labelsOfWorkloads ?? [:])
-        guard let burn = try await ledger(over: length).burn(of: objective, over: length) else {
+        guard let burn = try await loadHistory(over: length).burn(of: objective, over: length) else {
             return "nobody has seen a workload of the objective \(name) in the last \(DurationText.format(length))"
         }
         return burn.excess(over: limit)
     }
 
     /// Of runs only those that may reach into the time: what lies further back has no say in it.
-    private func ledger(over length: Duration) async throws -> AvailabilityHistory {
+    private func loadHistory(over length: Duration) async throws -> AvailabilityHistory {
         let now = time.now
         let window = Interval(from: now + (.zero - length), to: now)
         let journal = try SQLiteJournal.openForReading(path: file)
@@ -51,12 +51,12 @@ struct ErrorBudgetGates: BurnRateChecker {
                 events: try await journal.events(of: run.id),
                 samples: try await journal.samples(of: run.id)
             )
-            entry.isAtWork = run.id == recorded.first?.id
+            entry.isActive = run.id == recorded.first?.id
             entry.evictionRequests = try await journal.evictionRequests(of: run.id)
             entries.append(entry)
         }
         let observations = try ObservationDatabase.openForReading(path: ObservationDatabase.path(beside: file))
-        let start = AvailabilityHistory.begin(of: entries, reachingTo: window.start, now: now)
+        let start = AvailabilityHistory.earliestRelevantInstant(of: entries, reachingTo: window.start, now: now)
         let watch = try await observations?.record(in: Interval(from: start, to: now)) ?? RecordedClusterHealth()
         return AvailabilityHistory(cluster: runs.first?.cluster ?? "", watch: watch, runs: entries, now: now)
     }

@@ -6,32 +6,32 @@ import Support
 
 /// Lets the run that is at work on this machine do without a node.
 struct NodeSkipRequester {
-    private let place: JournalLocation
+    private let location: JournalLocation
     /// A run looks for requests every second.
-    private static let patience: Duration = .seconds(15)
+    private static let timeout: Duration = .seconds(15)
 
-    init(_ place: JournalLocation) { self.place = place }
+    init(_ location: JournalLocation) { self.location = location }
 
     /// - Returns: what becomes of the node, for a person.
     /// - Throws: `CommandFailure` where no run is at work, or the node is done or none of its own.
     func skip(_ node: String) async throws -> String {
-        let journal = try place.journal()
+        let journal = try location.journal()
         guard let record = try await journal.runs().first else {
             throw CommandError("no run is recorded: there is nothing to skip")
         }
-        let story = try await RunHistory.read(record, from: journal, isLast: true)
-        guard story.process != nil else {
-            let commands = SuggestedCommands(place: place, journal: journal.file)
+        let history = try await RunHistory.read(record, from: journal, isLast: true)
+        guard history.process != nil else {
+            let commands = SuggestedCommands(location: location, journal: journal.file)
             throw CommandError("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
         }
-        guard let progress = story.rollout.nodes[node] else {
+        guard let progress = history.stateMachine.nodes[node] else {
             throw CommandError("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")
         }
-        guard story.rollout.maySkip(node) || progress.phase == .failed else {
+        guard history.stateMachine.maySkip(node) || progress.phase == .failed else {
             throw CommandError("\(node): is done already: see `evenkeel status`")
         }
-        let file = try SkipRequest(node: node, who: CurrentUser.name).leave(beside: journal.file)
-        let end = ContinuousClock.now + Self.patience
+        let file = try SkipRequest(node: node, user: CurrentUser.name).write(beside: journal.file)
+        let end = ContinuousClock.now + Self.timeout
         while FileManager.default.fileExists(atPath: file) {
             guard ContinuousClock.now < end else {
                 tryOrLog { try FileManager.default.removeItem(atPath: file) }
@@ -39,7 +39,7 @@ struct NodeSkipRequester {
             }
             try await ContinuousClock().sleep(for: .milliseconds(100))
         }
-        let work = story.standing?.nodes.first { $0.node == node }?.work
+        let work = history.status?.nodes.first { $0.node == node }?.runningStep
         return work.map { "\(node): \u{201C}\($0.name)\u{201D} is told to end, and the run continues without the node" }
             ?? "the run continues without \(node)"
     }

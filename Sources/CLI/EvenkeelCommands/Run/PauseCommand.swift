@@ -48,12 +48,12 @@ struct PauseCommand: AsyncParsableCommand {
             guard kill(pid_t(process), SIGTERM) == 0 else {
                 throw CommandError("cannot signal process \(process): \(String(cString: strerror(errno)))")
             }
-            Console.result("process \(process) comes to a safe halt: watch it with `evenkeel status`")
-            let place = JournalLocation(state: state, clusterName: clusterName)
-            let commands = SuggestedCommands(place: place, journal: file)
-            let standing = RunStatusFile.read(beside: file, of: process)
-            for line in UnfinishedStepsMessage.lines(standing, commands, at: MonotonicWallClock().now) {
-                Console.result("it \(line)")
+            Console.printResult("process \(process) comes to a safe halt: watch it with `evenkeel status`")
+            let location = JournalLocation(state: state, clusterName: clusterName)
+            let commands = SuggestedCommands(location: location, journal: file)
+            let status = RunStatusFile.read(beside: file, of: process)
+            for line in UnfinishedStepsMessage.lines(status, commands, at: MonotonicWallClock().now) {
+                Console.printResult("it \(line)")
             }
             while wait, RunLock.process(journal: file) == process {
                 try await ContinuousClock().sleep(for: .milliseconds(200))
@@ -65,10 +65,10 @@ struct PauseCommand: AsyncParsableCommand {
     private func pauseWaitingRun(in file: String, _ files: ScheduledMaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {
-            let hint = files.lastLook == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
+            let hint = files.lastCheck == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
             throw CommandError("no run is active on this machine: see `evenkeel status`\(hint)")
         }
         try files.requestPause(by: by ?? CurrentUser.name)
-        Console.result("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")
+        Console.printResult("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")
     }
 }

@@ -15,7 +15,7 @@ struct PlannedNodeSSHAccess: Sendable {
     var options: SSHNodeShell.Options
 
     /// How many machines are logged in to at once.
-    private static let loginsAtOnce = 32
+    private static let maxConcurrentLogins = 32
 
     /// - Parameters:
     ///   - offNode: its machine is off, so nothing is done there.
@@ -38,7 +38,7 @@ struct PlannedNodeSSHAccess: Sendable {
             node in
             access.target(of: node)
         }
-        guard !jobs.atWork.isEmpty else {
+        guard !jobs.jobsWithWork.isEmpty else {
             options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(KnownHosts(text: "", source: "")))
             return
         }
@@ -58,45 +58,48 @@ struct PlannedNodeSSHAccess: Sendable {
     ///
     /// - Returns: why nothing can be done on some of the nodes.
     /// - Throws: ``Ports/Objection`` where that is so for all of them.
-    func reachAll(through shell: SSHNodeShell) async throws -> [String: String] {
-        let refusals = try await refusals(through: shell)
-        if refusals.count == jobs.atWork.count, let first = refusals.min(by: { $0.key < $1.key }) {
+    func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
+        let failures = try await loginFailures(through: shell)
+        if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {
             throw UserError("\(first.key): \(first.value)")
         }
-        return refusals
+        return failures
     }
 
     /// Why the login or sudo fails, for each such node.
-    func refusals(through shell: SSHNodeShell) async throws -> [String: String] {
+    func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
         // A busy machine may refuse a login for a moment, so each failed login is retried once.
-        let first = try await Self.reach(jobs.atWork, through: shell)
-        return try await Self.reach(jobs.atWork.filter { first[$0.target.node] != nil }, through: shell)
+        let first = try await Self.tryLogins(jobs.jobsWithWork, through: shell)
+        return try await Self.tryLogins(jobs.jobsWithWork.filter { first[$0.target.node] != nil }, through: shell)
     }
 
-    private static func reach(_ jobs: [NodePlaybookJob], through shell: SSHNodeShell) async throws -> [String: String] {
+    private static func tryLogins(
+        _ jobs: [NodePlaybookJob],
+        through shell: SSHNodeShell
+    ) async throws -> [String: String] {
         try await withThrowingTaskGroup(of: (String, String?).self) { group in
             var waiting = jobs[...]
             func add() {
                 guard let job = waiting.popFirst() else { return }
-                group.addTask { (job.target.node, try await refusal(of: job, through: shell)) }
+                group.addTask { (job.target.node, try await loginFailure(of: job, through: shell)) }
             }
-            for _ in 0..<loginsAtOnce { add() }
-            var refusals: [String: String] = [:]
-            while let (node, refusal) = try await group.next() {
-                refusals[node] = refusal
+            for _ in 0..<maxConcurrentLogins { add() }
+            var failures: [String: String] = [:]
+            while let (node, failure) = try await group.next() {
+                failures[node] = failure
                 add()
             }
-            return refusals
+            return failures
         }
     }
 
     /// - Returns: nil where everything can be done there.
-    private static func refusal(of job: NodePlaybookJob, through shell: SSHNodeShell) async throws -> String? {
+    private static func loginFailure(of job: NodePlaybookJob, through shell: SSHNodeShell) async throws -> String? {
         do {
-            try await shell.reach(job.target)
+            try await shell.checkConnection(job.target)
             let steps = job.preflight + job.preparations + job.steps
             guard job.needed != nil || steps.contains(where: { $0.become || $0.reboot }) else { return nil }
-            return try await shell.rootProblem(job.target)
+            return try await shell.checkRootAccess(job.target)
         } catch is CancellationError {
             throw CancellationError()
         } catch {

@@ -16,11 +16,11 @@ final class PlannedWaveTracker: Sendable {
     /// - Parameter past: what has happened in the run before.
     init(_ waves: [Wave], after past: [RecordedEvent] = []) {
         state = Mutex(State(open: waves.map { ($0.number, Set($0.nodes), false) }))
-        for entry in past { _ = news(of: entry.event) }
+        for entry in past { _ = translate(entry.event) }
     }
 
     /// - Returns: in place of the run's own waves, those of the plan that the event starts or ends; any other event as it is.
-    func news(of event: RunEvent) -> [RunEvent] {
+    func translate(_ event: RunEvent) -> [RunEvent] {
         state.withLock { state in
             switch event {
             case .waveAdmitted: return []

@@ -59,10 +59,10 @@ extension PlaybookWithInputs {
         keptIn file: String?,
         ask: SecretProvider?
     ) throws -> [String: String] {
-        let kept = missing.isEmpty ? [:] : try file.map(PlaybookInputParser.read(file:)) ?? [:]
+        let stored = missing.isEmpty ? [:] : try file.map(PlaybookInputParser.read(file:)) ?? [:]
         var values: [String: String] = [:]
         for input in missing {
-            if let value = kept[input.name] {
+            if let value = stored[input.name] {
                 values[input.name] = value
             } else if let ask {
                 values[input.name] = try ask(input)
@@ -79,7 +79,7 @@ extension PlaybookWithInputs {
     /// Only a node that leaves for good needs nothing done on it.
     private static func playbook(of plan: Plan) throws -> Playbook {
         if let attached = plan.playbook { return try Playbook.load(file: attached.file, text: attached.text) }
-        guard !plan.campaign.returnsNodes else {
+        guard !plan.request.returnsNodes else {
             throw UserError(
                 "the plan has no playbook, so there is nothing to run: plan again with --playbook FILE"
             )

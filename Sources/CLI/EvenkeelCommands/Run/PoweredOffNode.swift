@@ -8,7 +8,7 @@ struct PoweredOffNode {
     let name: String
     /// What this process was told; nil where the journal holds it already.
     let proof: String?
-    let site: PoweredOffNodeCleaner
+    let control: PoweredOffNodeCleaner
 
     /// - Parameters:
     ///   - events: what the run has recorded; the word once given holds until the machine reports again.
@@ -20,42 +20,42 @@ struct PoweredOffNode {
         after events: [RecordedEvent],
         _ claim: PowerOffProof?,
         _ access: SSHAccessResolver,
-        at site: RunContext
+        at control: RunContext
     ) async throws {
-        let told = events.reduce(nil as String?) { told, entry in
+        let recordedProof = events.reduce(nil as String?) { recordedProof, entry in
             switch entry.event {
             case .declaredOff(_, let proof): proof
             case .evictionAdmitted: nil
-            default: told
+            default: recordedProof
             }
         }
-        let isAsked = claim?.isMade == true
-        guard case .replace(let name, _) = plan.campaign.purpose else {
-            if !isAsked { return nil }
+        let isRequested = claim?.isProvided == true
+        guard case .replace(let name, _) = plan.request.purpose else {
+            if !isRequested { return nil }
             throw CommandError(
                 "a machine that is off cannot return to service, as this plan requires: skip it, and replace it with "
                     + "`evenkeel plan replace NODE`",
                 code: .usage
             )
         }
-        let node = site.cluster.node(name)
-        if let claim, isAsked, let node {
+        let node = control.cluster.node(name)
+        if let claim, isRequested, let node {
             proof = try await claim.prove(node, access)
         } else {
             proof = nil
         }
-        guard let words = proof ?? told else {
-            if claim != nil, let node { try Self.requireKubelet(of: node, in: site.cluster) }
+        guard let evidence = proof ?? recordedProof else {
+            if claim != nil, let node { try Self.requireKubelet(of: node, in: control.cluster) }
             return nil
         }
         self.name = name
-        self.site = try await PoweredOffNodeCleaner(
+        self.control = try await PoweredOffNodeCleaner(
             node,
-            proof: words,
-            deletesNode: plan.campaign.deletesNode,
-            removesEtcdMember: claim.map { $0.removesEtcdMember ?? plan.campaign.deletesNode } ?? false,
-            in: site.cluster,
-            on: site.backend,
+            proof: evidence,
+            deletesNode: plan.request.deletesNode,
+            removesEtcdMember: claim.map { $0.removesEtcdMember ?? plan.request.deletesNode } ?? false,
+            in: control.cluster,
+            on: control.backend,
             access
         )
     }

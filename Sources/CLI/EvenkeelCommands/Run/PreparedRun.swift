@@ -14,14 +14,14 @@ struct PreparedRun {
     let choice: SelectedRun
     let playbook: Playbook
     let machines: PlannedNodeSSHAccess
-    let outline: RunSpec
+    let spec: RunSpec
     /// A replaced node whose machine is off.
-    let offNode: PoweredOffNode?
+    let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
-    private let terms: RunStartConditions
+    private let conditions: RunStartConditions
     private let gates: [GateSettings]
     /// Nodes whose service is over, or has begun.
-    let begun: Set<String>
+    let startedNodes: Set<String>
     /// Nodes that have passed their checks and preparations, or need nothing.
     let prepared: Set<String>
     /// The files that the run has brought to nodes until now.
@@ -29,21 +29,27 @@ struct PreparedRun {
 
     var run: RunRecord { choice.record }
 
-    init(_ choice: SelectedRun, at site: RunContext, _ launch: RunLauncher) async throws {
+    init(_ choice: SelectedRun, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
         // What keeps a gate closed may be the very thing that is taken back.
-        let hasGates = plan.campaign.step?.kind != .back
+        let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
-        let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.aim.abortsRuns)
-        let events = try await site.journal.events(of: choice.record.id)
-        var rules = try await Self.rules(of: launch, for: choice, at: site)
+        let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
+        let events = try await context.journal.events(of: choice.record.id)
+        var rules = try await Self.rules(of: launch, for: choice, at: context)
         if !hasGates { rules.gates = GateNames() }
-        terms = rules.terms
-        let offNode = try await PoweredOffNode(of: plan, after: events, launch.off, launch.access, at: site)
+        conditions = rules.conditions
+        let offNode = try await PoweredOffNode(
+            of: plan,
+            after: events,
+            launch.powerOffProof,
+            launch.access,
+            at: context
+        )
         machines = try await PlannedNodeSSHAccess(
             plan,
             work,
-            in: site.cluster,
+            in: context.cluster,
             launch.access,
             become: launch.settings.ssh.become,
             sudoPassword: launch.sudoPassword,
@@ -51,7 +57,7 @@ struct PreparedRun {
             offNode: offNode?.name,
             skipsMissing: !choice.isNew
         )
-        let measured = await PastDurationLoader(playbook: plan.playbook).measured { site.journal }
+        let measured = await PastDurationLoader(playbook: plan.playbook).measured { context.journal }
         var outline = RunSpec(
             plan,
             machines.jobs,
@@ -59,14 +65,14 @@ struct PreparedRun {
             launch.settings.timeouts,
             expecting: measured.estimates()
         )
-        outline.podCheck = PodStartCheckOptions(notReadyDelay: site.backend.notReadyDelay)
-        self.outline = outline
-        (self.choice, self.offNode, inputs) = (choice, offNode, work.openInputs)
+        outline.podCheck = PodStartCheckOptions(notReadyDelay: context.backend.notReadyDelay)
+        self.spec = outline
+        (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
         let steps = machines.jobs.byNode.mapValues { job in
             Set(job.steps.indices.filter { !job.steps[$0].uploads.isEmpty })
         }
         uploads = UploadedFileTracker(events.map(\.event), steps: steps)
-        begun = Set(events.compactMap { $0.event.servicedNode })
+        startedNodes = Set(events.compactMap { $0.event.maintainedNode })
         prepared = Set(events.compactMap { $0.event.preparedNode })
         playbook = work.playbook
     }
@@ -75,34 +81,35 @@ struct PreparedRun {
     private static func rules(
         of launch: RunLauncher,
         for choice: SelectedRun,
-        at site: RunContext
+        at context: RunContext
     ) async throws -> RunExecutionSettings {
         if choice.isNew { return launch.rules }
-        let recorded = try await site.journal.story(of: choice.record.id).compactMap(\.event.hand).last?.terms
-        let options = launch.aim.takesOver ? nil : SavedRunOptions.read(beside: site.journal.file)?.windows
+        let recorded = try await context.journal.fullHistory(of: choice.record.id).compactMap(\.event.session).last?
+            .conditions
+        let options = launch.action.takesOver ? nil : SavedRunOptions.read(beside: context.journal.file)?.windows
         guard let earlier = recorded ?? options.map({ RunStartConditions(windows: $0, followsSettings: $0.isEmpty) })
         else {
             return launch.rules
         }
-        return try launch.rules.continuing(earlier, takesOver: launch.aim.takesOver, at: MonotonicWallClock().now)
+        return try launch.rules.continuing(earlier, takesOver: launch.action.takesOver, at: MonotonicWallClock().now)
     }
 
     /// Logs in to all machines, checks them and brings them their files, so that what is wrong is known before the first cordon.
     ///
     /// - Returns: the files that were brought, each with its digest, and nodes that nothing can be done on, each with the reason.
-    func readyMachines(
+    func prepareMachines(
         through shell: SSHNodeShell,
         in cluster: Cluster,
         isQuiet: Bool
     ) async throws -> (files: [String: String], unreached: [String: String]) {
-        if !machines.jobs.atWork.isEmpty, !isQuiet {
-            Console.note("evenkeel: logging in to \(machines.jobs.byNode.count.counted("node"))")
+        if !machines.jobs.jobsWithWork.isEmpty, !isQuiet {
+            Console.printNote("evenkeel: logging in to \(machines.jobs.byNode.count.counted("node"))")
         }
-        if machines.jobs.atWork.isEmpty { return ([:], [:]) }
-        var unreached = try await machines.reachAll(through: shell)
+        if machines.jobs.jobsWithWork.isEmpty { return ([:], [:]) }
+        var unreached = try await machines.checkAllLogins(through: shell)
         let failed = try await preflight(through: shell, in: cluster, without: Set(unreached.keys), isQuiet: isQuiet)
         unreached.merge(failed) { $1 }
-        let done = begun.union(unreached.keys)
+        let done = startedNodes.union(unreached.keys)
         return (try await machines.stageEverything(through: shell, but: done, isQuiet: isQuiet), unreached)
     }
 
@@ -110,28 +117,28 @@ struct PreparedRun {
         _ launch: RunLauncher,
         with files: [String: String],
         without unreached: [String: String],
-        at site: RunContext
+        at context: RunContext
     ) -> RunSetup {
-        var hand = RunSession(
+        var session = RunSession(
             on: run,
-            steps: outline.steps,
+            steps: spec.steps,
             inputs: inputs,
             files: uploads.record(of: files),
             release: launch.release
         )
-        hand.terms = terms
+        session.conditions = conditions
         return RunSetup(
             run: run,
-            outline: outline,
+            spec: spec,
             jobs: machines.jobs.byNode,
-            hand: hand,
-            abortsRun: launch.aim.abortsRuns,
-            holder: "\(run.id) \(site.holder)",
-            takesOver: launch.aim.takesOver,
+            session: session,
+            abortsRun: launch.action.abortsRuns,
+            holder: "\(run.id) \(context.holder)",
+            takesOver: launch.action.takesOver,
             storedPlan: choice.plan.storedText,
             gates: gates,
-            unreached: unreached,
-            off: offNode.flatMap { node in node.proof.map { (node.name, $0) } }
+            unreachableNodes: unreached,
+            poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }
         )
     }
 }

@@ -73,9 +73,11 @@ struct RunCommand: RunResumeOrAbortCommand {
     }
 
     /// No run is begun, so none can be said to have finished.
-    private func refuseEmpty(_ empty: Plan) throws {
+    private func reportEmptyPlan(_ empty: Plan) throws {
         let plan = plan ?? "the plan"
-        if empty.obstacles.isEmpty { return Console.note("evenkeel: \(plan) has no node in it: nothing is to be done") }
+        if empty.obstacles.isEmpty {
+            return Console.printNote("evenkeel: \(plan) has no node in it: nothing is to be done")
+        }
         let nodes = Set(empty.obstacles.compactMap(\.node)).count
         throw CommandError(
             "\(plan): nothing could be planned, as obstacles block \(nodes.counted("node")): fix what "
@@ -85,7 +87,7 @@ struct RunCommand: RunResumeOrAbortCommand {
     }
 
     /// The servers of a control plane behave alike.
-    private func refuseHalf(_ trial: Plan) throws {
+    private func requireWholeControlPlane(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
         throw CommandError(
             "the plan skips \(missing), and a trial needs the whole control plane: remove the obstacles that "
@@ -97,9 +99,9 @@ struct RunCommand: RunResumeOrAbortCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let source = try await source()
-            if source.plan.waves.isEmpty { return try refuseEmpty(source.plan) }
-            try refuseHalf(source.plan)
-            try await launch(.carryOut(source), rules, off: off, serving: serving)
+            if source.plan.waves.isEmpty { return try reportEmptyPlan(source.plan) }
+            try requireWholeControlPlane(source.plan)
+            try await launch(.execute(source), rules, off: off, serving: serving)
         }
     }
 }

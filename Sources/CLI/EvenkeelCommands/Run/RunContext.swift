@@ -14,7 +14,7 @@ struct RunContext {
     let name: String
     let journal: SQLiteJournal
     /// Where the record is, as it was named.
-    private let place: JournalLocation
+    private let location: JournalLocation
 
     /// This machine with this journal, as the lease knows it.
     var holder: String { CurrentUser.holder(journal: journal.file) }
@@ -26,16 +26,18 @@ struct RunContext {
     init(_ launch: RunLauncher, _ backend: any ClusterBackend) async throws {
         let name = await ClusterName(of: backend, launch.settings)
         let file = try StateFolder.file(state: launch.state, cluster: name)
-        if launch.aim.needsRecord { try StateFolder.require(file) }
-        let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-        cluster = try await patience.during("reading the cluster") { [wait = launch.serverWait] in
+        if launch.action.needsRecord { try StateFolder.require(file) }
+        let progressNotice = ProgressNotice.forTerminal(MonotonicWallClock())
+        cluster = try await progressNotice.during("reading the cluster") { [wait = launch.serverWait] in
             try await wait.retrying { try await backend.snapshot() }
         }
         try launch.settings.checkNodes(against: cluster, file: launch.config)
-        if case .carryOut(let source) = launch.aim { try await Self.requireOwnNodes(source, in: cluster, record: file) }
+        if case .execute(let source) = launch.action {
+            try await Self.requireOwnNodes(source, in: cluster, record: file)
+        }
         journal = try SQLiteJournal.open(path: file)
         try StateFolder.claim(file, for: name.identity)
-        (self.backend, self.name, place) = (backend, name.name, JournalLocation(state: launch.state))
+        (self.backend, self.name, location) = (backend, name.name, JournalLocation(state: launch.state))
     }
 
     /// A run that has begun goes on: its playbook may install the nodes again, which gives them other UIDs.
@@ -47,10 +49,10 @@ struct RunContext {
     }
 
     /// The run that the command is about. Only under the record's lock.
-    func choose(_ aim: RunLaunchAction) async throws -> SelectedRun {
-        let note: (String) -> Void = { Console.note("evenkeel: \($0)") }
-        try await RunTakeover.releaseLeftover(in: journal, of: backend, holder: holder)
-        if let approval = aim.approval {
+    func choose(_ action: RunLaunchAction) async throws -> SelectedRun {
+        let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
+        try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
+        if let approval = action.approval {
             guard let store = backend.store else {
                 throw UserError("\(backend.system) keeps no run that another machine could take over")
             }
@@ -62,16 +64,16 @@ struct RunContext {
         if let store = backend.store, try await RunTakeover.hasEnded(last, from: store, in: journal, note: note) {
             last?.hasEndedElsewhere = true
         }
-        guard case .carryOut(let source) = aim else { return try SelectedRun(toGoOnWith: last, note: note) }
-        let commands = SuggestedCommands(place: place, journal: journal.file)
+        guard case .execute(let source) = action else { return try SelectedRun(resuming: last, note: note) }
+        let commands = SuggestedCommands(location: location, journal: journal.file)
         let choice = try SelectedRun(
-            toCarryOut: source,
+            executing: source,
             after: last,
-            wayOn: (commands.resume, commands.abort),
+            commands: (commands.resume, commands.abort),
             new: { RunRecord(of: source, cluster: name, at: MonotonicWallClock().now) },
             note: note
         )
-        if choice.isNew { try await RunTakeover.requireNoneLeft(in: cluster, backend) }
+        if choice.isNew { try await RunTakeover.requireNoAbandonedRun(in: cluster, backend) }
         return choice
     }
 }

@@ -40,21 +40,21 @@ extension RunExecutionOptions {
     /// What the settings say, where no option says otherwise.
     func rules(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
-        let given = try windows.map { text in
+        let optionWindows = try windows.map { text in
             guard let window = MaintenanceWindowSettings(text) else {
-                throw CommandError("--window \"\(text)\": \(MaintenanceWindowSettings.form)", code: .usage)
+                throw CommandError("--window \"\(text)\": \(MaintenanceWindowSettings.formatHint)", code: .usage)
             }
             return window
         }
-        let schedule = try WindowSchedule(given.isEmpty ? settings.windows : given, from: now)
+        let schedule = try WindowSchedule(optionWindows.isEmpty ? settings.windows : optionWindows, from: now)
         var rules = RunExecutionSettings(policy, gates: settings.gates, windows: schedule)
         if let untilWave, untilWave < 1 {
             throw CommandError("--until-wave \(untilWave): must be at least 1, the first wave", code: .usage)
         }
         rules.lastWave = untilWave
-        rules.terms = RunStartConditions(
-            windows: (given.isEmpty ? settings.windows : given).map(\.text),
-            followsSettings: given.isEmpty,
+        rules.conditions = RunStartConditions(
+            windows: (optionWindows.isEmpty ? settings.windows : optionWindows).map(\.text),
+            followsSettings: optionWindows.isEmpty,
             maintenance: maintenance,
             order: order
         )

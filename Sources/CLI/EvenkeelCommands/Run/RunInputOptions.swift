@@ -16,7 +16,7 @@ struct RunInputOptions: ParsableArguments {
     )
     var inputFile: String?
 
-    func given(at site: Settings) -> PlaybookInputOptions {
+    func providedInputs(at site: Settings) -> PlaybookInputOptions {
         PlaybookInputOptions(pairs: inputs, file: inputFile, secrets: site.secrets)
     }
 }

@@ -14,12 +14,17 @@ extension RunLaunchAction {
     func serverWait(state: String?, cluster: String?) async -> APIServerWait? {
         for file in StateFolder.journals(state: state) {
             // A journal that cannot be read is reported later, when the run opens it.
-            guard let story = await tryOrLog({ try await Self.lastRun(in: file) }), story.isStopped else { continue }
-            if state == nil, let cluster, story.record.cluster != cluster { continue }
-            if case .carryOut(let source) = self, source.text != story.record.plan { continue }
-            return APIServerWait(run: story.record.id, steps: story.rollout.unfinishedSteps, time: MonotonicWallClock())
-            {
-                Console.note("evenkeel: \($0)")
+            guard let history = await tryOrLog({ try await Self.lastRun(in: file) }), history.isStopped else {
+                continue
+            }
+            if state == nil, let cluster, history.record.cluster != cluster { continue }
+            if case .execute(let source) = self, source.text != history.record.plan { continue }
+            return APIServerWait(
+                run: history.record.id,
+                steps: history.stateMachine.unfinishedSteps,
+                time: MonotonicWallClock()
+            ) {
+                Console.printNote("evenkeel: \($0)")
             }
         }
         return nil
@@ -37,8 +42,8 @@ extension RunStateMachine {
     /// The step that each node in maintenance has reached.
     fileprivate var unfinishedSteps: [String: String] {
         nodes.reduce(into: [:]) { steps, node in
-            guard node.value.phase == .servicing else { return }
-            steps[node.key] = outline.steps[node.key]?.dropFirst(node.value.stepsDone).first
+            guard node.value.phase == .inMaintenance else { return }
+            steps[node.key] = spec.steps[node.key]?.dropFirst(node.value.stepsDone).first
         }
     }
 }

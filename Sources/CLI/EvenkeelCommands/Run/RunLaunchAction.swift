@@ -3,7 +3,7 @@ import Execution
 /// Which run is carried out, and to which end.
 enum RunLaunchAction: Sendable {
     /// The plan of this file: a new run, or the one that it began before.
-    case carryOut(LoadedPlan)
+    case execute(LoadedPlan)
     /// The last run, from where it stopped.
     case resume
     /// The campaign that another machine has begun, as it lies in the cluster.
@@ -17,7 +17,7 @@ enum RunLaunchAction: Sendable {
     var approval: TakeoverApproval? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval
-        case .carryOut, .resume, .abort: nil
+        case .execute, .resume, .abort: nil
         }
     }
 
@@ -25,14 +25,14 @@ enum RunLaunchAction: Sendable {
     var abortsRuns: Bool {
         switch self {
         case .abort, .abortFromCluster: true
-        case .carryOut, .resume, .takeOver: false
+        case .execute, .resume, .takeOver: false
         }
     }
 
     /// A run must have been recorded here before.
     var needsRecord: Bool {
         switch self {
-        case .carryOut, .takeOver, .abortFromCluster: false
+        case .execute, .takeOver, .abortFromCluster: false
         case .resume, .abort: true
         }
     }

@@ -12,49 +12,53 @@ import Support
 /// What a person is told once a run has come to its end or its halt.
 struct RunResultPrinter {
     private let choice: SelectedRun
-    private let site: RunContext
+    private let context: RunContext
     private let launch: RunLauncher
 
-    init(_ choice: SelectedRun, _ site: RunContext, _ launch: RunLauncher) {
-        (self.choice, self.site, self.launch) = (choice, site, launch)
+    init(_ choice: SelectedRun, _ context: RunContext, _ launch: RunLauncher) {
+        (self.choice, self.context, self.launch) = (choice, context, launch)
     }
 
     /// Prints the run's report.
-    func show() async throws {
+    func printReport() async throws {
         let report = try await RunReportLoader.report(
             on: choice.record,
             choice.plan,
-            from: site.journal,
-            observationsBeside: site.journal.file,
+            from: context.journal,
+            observationsBeside: context.journal.file,
             at: MonotonicWallClock().now
         )
         try report.show(as: launch.output)
     }
 
     /// - Throws: ``CommandFailure`` with the exit code of a run that did not finish.
-    func tell(_ conclusion: InterruptibleRunResult, of run: RunExecutor) async throws {
+    func printResult(_ conclusion: InterruptibleRunResult, of run: RunExecutor) async throws {
         if case .aborted = conclusion.conclusion {
             let result = AbortResult(
                 choice.record.id,
-                left: await stillCordoned(await run.leftNodes),
+                cordonedNodes: await stillCordoned(await run.nodesLeftCordoned),
                 commands: launch.commands
             )
             warnOfNextWindow()
             return try result.show(as: launch.output)
         }
-        try await show()
+        try await printReport()
         guard case .halted(let reason) = conclusion.conclusion else {
-            if choice.plan.campaign.step?.kind == .back { try await PodTemplateCheck.tell(site.backend) }
-            let leftOut = SkippedNodeEntry.all(of: choice.plan, try await site.journal.events(of: choice.record.id))
+            if choice.plan.request.trialPhase?.kind == .back { try await PodTemplateCheck.runAndPrint(context.backend) }
+            let leftOut = SkippedNodeEntry.all(of: choice.plan, try await context.journal.events(of: choice.record.id))
             guard launch.requiresAll, !leftOut.isEmpty else { return }
             throw CommandError("finished, but not with all nodes; \(leftOut.words ?? "")", code: .incomplete)
         }
-        if await run.awaitsWindow { return Console.note("evenkeel: \(reason); the service continues the run then") }
-        if await run.isDoneForNow { return Console.note("evenkeel: \(reason); \(launch.farewell(to: []))") }
-        let isGate = await run.brokenGate != nil
-        let subject = choice.plan.campaign.trialOrRollback.map { "\($0) " } ?? ""
+        if await run.awaitsWindow {
+            return Console.printNote("evenkeel: \(reason); the service continues the run then")
+        }
+        if await run.isDoneForNow {
+            return Console.printNote("evenkeel: \(reason); \(launch.nextStepsMessage(cordoned: []))")
+        }
+        let isGate = await run.failedGate != nil
+        let subject = choice.plan.request.trialOrRollback.map { "\($0) " } ?? ""
         throw CommandError(
-            "\(subject)halted safely: \(reason); \(launch.farewell(to: await run.cordonedNodes))",
+            "\(subject)halted safely: \(reason); \(launch.nextStepsMessage(cordoned: await run.cordonedNodes))",
             code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
         )
     }
@@ -62,12 +66,13 @@ struct RunResultPrinter {
     /// A halted run keeps `maintain` from starting another one. After the abort nothing does, also if the patch is bad.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
-        guard launch.rules.terms.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) }) else {
+        guard launch.rules.conditions.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
+        else {
             return
         }
         for entry in launch.settings.maintenance
         where !entry.isPaused && name(entry.playbook) == playbook {
-            Console.note(
+            Console.printNote(
                 "evenkeel: `maintain` will try \(entry.name) again in its next window, with the same playbook; "
                     + "to prevent that, set `paused: true` in its entry under `maintenance`"
             )
@@ -78,8 +83,8 @@ struct RunResultPrinter {
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {
-            if let seen = await tryOrLog({ try await site.backend.readNode(node) }), !seen.unschedulable {
-                Console.note("evenkeel: \(node) is not cordoned any more, but check it: \(reason)")
+            if let seen = await tryOrLog({ try await context.backend.readNode(node) }), !seen.unschedulable {
+                Console.printNote("evenkeel: \(node) is not cordoned any more, but check it: \(reason)")
             } else {
                 cordoned.append((node, reason))
             }

@@ -15,7 +15,7 @@ enum RunSignalHandler {
     ///   - files: `evenkeel pause` leaves its sender's name there.
     ///   - note: tells the person that the signal has arrived.
     static func run(
-        _ campaign: RunExecutor,
+        _ executor: RunExecutor,
         _ commands: SuggestedCommands,
         serverWait: APIServerWait? = nil,
         files: ScheduledMaintenanceStateFiles? = nil,
@@ -26,11 +26,11 @@ enum RunSignalHandler {
         // A file that may not grow is an error of the journal, with its own message.
         signal(SIGXFSZ, SIG_IGN)
         return try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
-            let signals = await UnixSignalsSequence(trapping: endingSignals + [.sigusr1])
+            let signals = await UnixSignalsSequence(trapping: terminationSignals + [.sigusr1])
             let (marks, mark) = AsyncStream<Void>.makeStream()
-            group.addTask { try await campaign.run() }
+            group.addTask { try await executor.run() }
             group.addTask {
-                await listen(to: signals, campaign, commands, files, note) {
+                await listen(to: signals, executor, commands, files, note) {
                     mark.yield()
                     serverWait?.interrupt()
                 }
@@ -54,7 +54,7 @@ enum RunSignalHandler {
 
     /// Says after two seconds what is waited for, and returns when a signal ends the wait.
     static func wait(for what: String, note: @Sendable (String) -> Void) async {
-        let signals = await UnixSignalsSequence(trapping: endingSignals)
+        let signals = await UnixSignalsSequence(trapping: terminationSignals)
         let time = MonotonicWallClock()
         guard (try? await time.sleep(until: time.now + .seconds(2))) != nil else { return }
         note("evenkeel: the run is over; waiting for \(what) (Ctrl-C ends the wait)")
@@ -63,7 +63,7 @@ enum RunSignalHandler {
 
     private static func listen(
         to signals: UnixSignalsSequence,
-        _ campaign: RunExecutor,
+        _ executor: RunExecutor,
         _ commands: SuggestedCommands,
         _ files: ScheduledMaintenanceStateFiles?,
         _ note: @escaping @Sendable (String) -> Void,
@@ -75,22 +75,22 @@ enum RunSignalHandler {
             let who = files?.pauseRequest
             // A service sends SIGINT too, when its first request takes too long.
             if who != nil || signal != .sigint || stage == 0 {
-                campaign.noteStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
+                executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }
             if stage == 0 {
                 note(
                     "evenkeel: stopping safely: nodes in maintenance are finished first; press Ctrl-C again to stop sooner"
                 )
-                campaign.interrupt()
+                executor.interrupt()
                 marking()
             } else if signal == .sigint, stage == 1 {
                 note("evenkeel: each node stops after its present step; `evenkeel resume` continues from there")
-                campaign.hurry()
+                executor.hurry()
             } else {
                 note("evenkeel: the run stops once the present steps have ended")
             }
-            let standing = await campaign.standing()
-            for line in UnfinishedStepsMessage.lines(standing, commands, at: MonotonicWallClock().now) {
+            let status = await executor.status()
+            for line in UnfinishedStepsMessage.lines(status, commands, at: MonotonicWallClock().now) {
                 note("evenkeel: \(line)")
             }
         }

@@ -11,14 +11,14 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
     /// Those that only `resume` takes.
     var rules: [String]
     /// Those that tell the cluster, the settings and the record; nil in what an earlier release has kept.
-    var site: [String]?
+    var clusterOptions: [String]?
 
     private static let name = "origin.json"
 
     /// Of a run that is started here and now.
-    init(options: [String], rules: [String], site: [String]) {
+    init(options: [String], rules: [String], clusterOptions: [String]) {
         folder = FileManager.default.currentDirectoryPath
-        (self.options, self.rules, self.site) = (options, rules, site)
+        (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
     }
 
     /// - Parameter journal: the file of the run's record.
@@ -32,55 +32,60 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
     var windows: [String] { zip(rules, rules.dropFirst()).filter { $0.0 == "--window" }.map(\.1) }
 
     /// A run is as good without it, so a failure is none of the run's.
-    func keep(beside journal: String) {
+    func save(beside journal: String) {
         tryOrLog { try StateFolder.write(Data(Console.json(self).utf8), as: Self.name, beside: journal) }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case folder, options, rules
+        case clusterOptions = "site"
     }
 }
 
 /// The commands that somebody may need next, each as it must be typed.
 struct SuggestedCommands: Hashable, Sendable {
-    private let place: [String]
+    private let locationOptions: [String]
     private let origin: SavedRunOptions?
     private let folder: String
 
     /// - Parameters:
     ///   - place: options of the command that looked the run up.
     ///   - folder: the working folder.
-    init(place: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
-        (self.place, self.origin, self.folder) = (place, origin, folder)
+    init(locationOptions: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
+        (self.locationOptions, self.origin, self.folder) = (locationOptions, origin, folder)
     }
 
     /// As somebody must type them who looks at a record now.
-    init(place: JournalLocation, journal: String) {
+    init(location locationOptions: JournalLocation, journal: String) {
         self.init(
-            place: place.words,
+            locationOptions: locationOptions.arguments,
             origin: SavedRunOptions.read(beside: journal),
             folder: FileManager.default.currentDirectoryPath
         )
     }
 
-    var pause: String { ShellCommandText.command(["pause"] + place) }
+    var pause: String { ShellCommandText.command(["pause"] + locationOptions) }
     /// Lets the run that is at work do without a node.
-    func skip(_ node: String) -> String { ShellCommandText.command(["skip", node] + place) }
-    var report: String { ShellCommandText.command(["report"] + place) }
-    var resume: String { launch("resume", (origin?.options ?? place) + (origin?.rules ?? [])) }
+    func skip(_ node: String) -> String { ShellCommandText.command(["skip", node] + locationOptions) }
+    var report: String { ShellCommandText.command(["report"] + locationOptions) }
+    var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
     /// - Parameter part: of an upgrade with a way back: `--finish-upgrade` or `--rollback`.
     func run(_ part: String) -> String {
-        launch("run", [part] + (origin?.options ?? place) + (origin?.rules ?? []))
+        launch("run", [part] + (origin?.options ?? locationOptions) + (origin?.rules ?? []))
     }
 
-    var abort: String { launch("abort", origin?.options ?? place) }
+    var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
     /// Takes all marks of a run off a node that it has left cordoned.
     func uncordon(_ node: String, of run: String) -> String {
-        launch("uncordon", [node, "--owner", run] + (origin?.site ?? []))
+        launch("uncordon", [node, "--owner", run] + (origin?.clusterOptions ?? []))
     }
 
     /// After a drain without a plan.
-    func uncordon(_ node: String) -> String { launch("uncordon", [node] + (origin?.site ?? [])) }
+    func uncordon(_ node: String) -> String { launch("uncordon", [node] + (origin?.clusterOptions ?? [])) }
 
-    func history(of node: String) -> String { ShellCommandText.command(["history", "show", node] + place) }
+    func history(of node: String) -> String { ShellCommandText.command(["history", "show", node] + locationOptions) }
 
     private func launch(_ command: String, _ options: [String]) -> String {
         let text = ShellCommandText.command([command] + options)

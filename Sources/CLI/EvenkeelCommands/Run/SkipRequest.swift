@@ -7,17 +7,17 @@ import Support
 struct SkipRequest: Codable, Hashable, Sendable {
     var node: String
     /// USER@HOST.
-    var who: String
+    var user: String
 
     private static let prefix = "skip."
-    private static let pause: Duration = .seconds(1)
+    private static let pollInterval: Duration = .seconds(1)
 
-    init(node: String, who: String) { (self.node, self.who) = (node, who) }
+    init(node: String, user: String) { (self.node, self.user) = (node, user) }
 
     /// Leaves the request beside the run's record.
     ///
     /// - Returns: the file, which is gone once the run has taken it.
-    func leave(beside journal: String) throws -> String {
+    func write(beside journal: String) throws -> String {
         let name = Self.prefix + UUID().uuidString
         try StateFolder.write(try JSONEncoder().encode(self), as: name, beside: journal)
         return "\(StateFolder.folder(of: journal))/\(name)"
@@ -29,13 +29,13 @@ struct SkipRequest: Codable, Hashable, Sendable {
         time: any WallClock,
         _ take: @Sendable (SkipRequest) -> Void
     ) async {
-        _ = taken(from: StateFolder.folder(of: journal))
-        while (try? await time.sleep(until: time.now + pause)) != nil {
-            for request in taken(from: StateFolder.folder(of: journal)) { take(request) }
+        _ = consumeRequests(from: StateFolder.folder(of: journal))
+        while (try? await time.sleep(until: time.now + pollInterval)) != nil {
+            for request in consumeRequests(from: StateFolder.folder(of: journal)) { take(request) }
         }
     }
 
-    private static func taken(from folder: String) -> [SkipRequest] {
+    private static func consumeRequests(from folder: String) -> [SkipRequest] {
         let files = tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []
         return files.filter { $0.hasPrefix(prefix) && UUID(uuidString: String($0.dropFirst(prefix.count))) != nil }
             .sorted().compactMap { file in
@@ -45,5 +45,10 @@ struct SkipRequest: Codable, Hashable, Sendable {
                     tryOrLog { try JSONDecoder().decode(SkipRequest.self, from: data) }
                 }
             }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case node
+        case user = "who"
     }
 }

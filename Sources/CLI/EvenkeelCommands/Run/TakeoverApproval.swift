@@ -20,10 +20,10 @@ struct TakeoverApproval: Sendable {
         }
         let content = try Playbook.load(file: playbook.file, text: playbook.text)
         let inputs = playbook.inputs.sorted { $0.key < $1.key }.map { "  \($0.key)=\($0.value)" }
-        let picture = PlaybookSummary(content, roles: PlaybookNodeRole.allCases).text(withScripts: false)
-        Console.note("\nThe cluster's copy has this playbook:\n\n\(picture)")
-        if !inputs.isEmpty { Console.note("\nwith the inputs\n\(inputs.joined(separator: "\n"))") }
-        Console.note("\nDigest: \(playbook.digest)\n")
+        let overview = PlaybookSummary(content, roles: PlaybookNodeRole.allCases).text(withScripts: false)
+        Console.printNote("\nThe cluster's copy has this playbook:\n\n\(overview)")
+        if !inputs.isEmpty { Console.printNote("\nwith the inputs\n\(inputs.joined(separator: "\n"))") }
+        Console.printNote("\nDigest: \(playbook.digest)\n")
         if SecretPrompt.canAsk, !ConfirmationPrompt.confirm("Anyone who can edit this copy controls what runs. Run it?")
         {
             throw CommandError("nothing was taken over", code: .interrupted)

@@ -4,7 +4,7 @@ import Rollout
 /// one between two nodes.
 struct UploadedFileTracker: Sendable {
     /// The record of a run is also kept in the cluster, where there is little room.
-    private static let mostFiles = 100
+    private static let maxFiles = 100
 
     /// By path: the digest that was brought last.
     private var digests: [String: String] = [:]
@@ -18,7 +18,7 @@ struct UploadedFileTracker: Sendable {
     init(_ events: [RunEvent], steps: [String: Set<Int>] = [:]) {
         for event in events {
             switch event {
-            case .takenUp(let hand): digests.merge(hand.files ?? [:]) { $1 }
+            case .takenUp(let session): digests.merge(session.files ?? [:]) { $1 }
             case .stepFinished(let node, let step, let report) where report.outcome != .failed:
                 if steps[node]?.contains(step) == true { done[node, default: []].insert(step) }
             case .undone(let node, let step, let report) where report.outcome != .failed: done[node]?.remove(step)
@@ -46,6 +46,6 @@ struct UploadedFileTracker: Sendable {
     /// What the run's record says of the files from now on.
     func record(of files: [String: String]) -> [String: String]? {
         let all = digests.merging(files) { $1 }
-        return all.isEmpty || all.count > Self.mostFiles ? nil : all
+        return all.isEmpty || all.count > Self.maxFiles ? nil : all
     }
 }

@@ -54,7 +54,7 @@ struct ClusterOptions: ParsableArguments {
     )
     var jumps: [String] = []
 
-    private static let standardFile = "evenkeel.yaml"
+    private static let defaultSettingsFile = "evenkeel.yaml"
 
     func validate() throws {
         if let port, !(1...65_535).contains(port) {
@@ -67,7 +67,7 @@ struct ClusterOptions: ParsableArguments {
 
     /// The settings, their paths made absolute.
     func settings() throws -> Settings {
-        let path = config ?? Self.standardFile
+        let path = config ?? Self.defaultSettingsFile
         let home = HomeFolder.path
         let here = FileManager.default.currentDirectoryPath
         guard let text = try SettingsFile.trustedText(of: path) else {

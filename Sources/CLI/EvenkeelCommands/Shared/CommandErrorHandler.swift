@@ -11,16 +11,16 @@ enum CommandErrorHandler {
         } catch let error as ExitCode {
             throw error
         } catch let failure as CommandError {
-            Console.note("evenkeel: \(failure)")
+            Console.printNote("evenkeel: \(failure)")
             throw ExitCode(failure.code.rawValue)
-        } catch let objection as UserError {
-            Console.note("evenkeel: \(objection)")
-            throw ExitCode((objection.isUsage ? ExitStatus.usage : .failed).rawValue)
+        } catch let userError as UserError {
+            Console.printNote("evenkeel: \(userError)")
+            throw ExitCode((userError.isUsage ? ExitStatus.usage : .failed).rawValue)
         } catch is CancellationError {
             throw ExitCode(ExitStatus.interrupted.rawValue)
         } catch {
             DebugLog.record("command", "failed", error: error)
-            Console.note("evenkeel: \(message(for: error))")
+            Console.printNote("evenkeel: \(message(for: error))")
             throw ExitCode(ExitStatus.failed.rawValue)
         }
     }

@@ -20,7 +20,7 @@ enum DeprecatedCLINames {
     ]
 
     /// The arguments with the present names. What comes after `--` belongs to another program.
-    static func renewed(_ arguments: [String]) -> [String] {
+    static func modernized(_ arguments: [String]) -> [String] {
         var own = Array(arguments.prefix { $0 != "--" })
         let rest = arguments.dropFirst(own.count)
         if let row = commands.first(where: { own.starts(with: $0.former) }) {

@@ -22,7 +22,8 @@ extension JournalLocation {
         var settings =
             try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }
             ?? .default
-        guard config == nil, settings.promises == nil, let text = try await observations()?.promises() else {
+        guard config == nil, settings.reportSettingsYAML == nil, let text = try await observations()?.objectives()
+        else {
             return settings
         }
         let noted = try Settings.load(file: "the record's promises", text: text)

@@ -17,7 +17,7 @@ struct JournalLocation: Hashable, Sendable {
     }
 
     /// The options that lead another command there.
-    var words: [String] {
+    var arguments: [String] {
         [("--state-dir", state), ("--cluster-name", clusterName)].flatMap { option, value in
             value.map { [option, $0] } ?? []
         }

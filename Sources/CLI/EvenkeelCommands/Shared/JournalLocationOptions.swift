@@ -12,5 +12,5 @@ struct JournalLocationOptions: ParsableArguments {
     @Option(help: "The cluster's name, if runs on several clusters are recorded.")
     var clusterName: String?
 
-    var place: JournalLocation { JournalLocation(state: state, clusterName: clusterName) }
+    var location: JournalLocation { JournalLocation(state: state, clusterName: clusterName) }
 }

@@ -1,7 +1,7 @@
 // Options as they were typed, for another command that needs them too.
 
 extension ClusterOptions {
-    var words: [String] {
+    var arguments: [String] {
         Self.pairs(
             ("--config", config),
             ("--kubeconfig", kubeconfig),
@@ -20,28 +20,33 @@ extension ClusterOptions {
 }
 
 extension SudoOptions {
-    var words: [String] {
+    var arguments: [String] {
         ClusterOptions.pairs(("--sudo-password-file", sudoPasswordFile))
             + (askSudoPassword ? ["--ask-sudo-password"] : [])
     }
 }
 
 extension RunResumeOrAbortCommand {
-    var words: [String] {
-        site.words + ClusterOptions.pairs(("--state-dir", options.state)) + inputs.inputs.flatMap { ["--input", $0] }
-            + ClusterOptions.pairs(("--input-file", inputs.inputFile)) + sudo.words
+    var arguments: [String] {
+        site.arguments + ClusterOptions.pairs(("--state-dir", options.state))
+            + inputs.inputs.flatMap { ["--input", $0] }
+            + ClusterOptions.pairs(("--input-file", inputs.inputFile)) + sudo.arguments
     }
 }
 
 extension RunExecutionOptions {
-    var words: [String] {
-        windows.flatMap { ["--window", $0] } + flags.words + (requireAll ? ["--require-all"] : [])
+    var arguments: [String] {
+        windows.flatMap { ["--window", $0] } + flags.arguments + (requireAll ? ["--require-all"] : [])
     }
 }
 
 extension SavedRunOptions {
     init(_ command: any RunResumeOrAbortCommand, _ rules: RunExecutionOptions) {
-        let place = ClusterOptions.pairs(("--state-dir", command.options.state))
-        self.init(options: command.words, rules: rules.words, site: command.site.words + place)
+        let stateArguments = ClusterOptions.pairs(("--state-dir", command.options.state))
+        self.init(
+            options: command.arguments,
+            rules: rules.arguments,
+            clusterOptions: command.site.arguments + stateArguments
+        )
     }
 }

@@ -7,12 +7,12 @@ struct ReadOnlyHTTPServer: Sendable {
     let host: String
     let port: Int
 
-    private static let longestRequest = 8192
+    private static let maxRequestBytes = 8192
 
     /// Reads `HOST:PORT`, or a port alone for one that only this machine reaches; the host of an IPv6 address stands in
     /// brackets. Nil where it is no address. Port 0 takes any free one.
-    init?(address given: String) {
-        let address = given.contains(":") ? given : "127.0.0.1:\(given)"
+    init?(address addressText: String) {
+        let address = addressText.contains(":") ? addressText : "127.0.0.1:\(addressText)"
         guard let colon = address.lastIndex(of: ":"), let port = Int(address[address.index(after: colon)...]),
             (0...65535).contains(port), colon != address.startIndex
         else { return nil }
@@ -65,7 +65,7 @@ struct ReadOnlyHTTPServer: Sendable {
             var text = ""
             for try await part in inbound {
                 text += String(buffer: part)
-                if text.contains("\r\n\r\n") || text.utf8.count > longestRequest { break }
+                if text.contains("\r\n\r\n") || text.utf8.count > maxRequestBytes { break }
             }
             let reply = await PageRequest.answer(to: text, answer)
             try await outbound.write(ByteBuffer(string: reply.head))

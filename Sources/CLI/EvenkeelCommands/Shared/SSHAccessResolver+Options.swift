@@ -8,6 +8,6 @@ extension SSHAccessResolver {
         (flags.user, flags.port, flags.identity) = (site.user, site.port, site.identity)
         (flags.knownHosts, flags.acceptNewHostKeys, flags.jumps) = (site.knownHosts, site.acceptNewHostKeys, site.jumps)
         let ask: @Sendable (String) throws -> String = { try SecretPrompt.ask($0) }
-        try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.note)
+        try self.init(settings, flags, ask: SecretPrompt.canAsk ? ask : nil, note: Console.printNote)
     }
 }

@@ -31,13 +31,15 @@ struct SnapshotOptions: ParsableArguments {
     ) async throws -> (cluster: Cluster, name: ClusterName?) {
         let stated = try statedVersion()
         if !cluster.isEmpty {
-            var picture = try Cluster(snapshots: cluster, startsFirst: settings.policy.startFirst)
-            picture.serverVersion = stated ?? picture.serverVersion
-            return (picture, settings.cluster.map { ClusterName($0) })
+            var loaded = try Cluster(snapshots: cluster, startsFirst: settings.policy.startFirst)
+            loaded.serverVersion = stated ?? loaded.serverVersion
+            return (loaded, settings.cluster.map { ClusterName($0) })
         }
         return try await site.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
-            if forUpgrade, let found = try await backend.health?.upgradeEvidence() { cluster.evidence.merge(found) }
+            if forUpgrade, let found = try await backend.health?.upgradeEvidence() {
+                cluster.upgradeCheckData.merge(found)
+            }
             return (cluster, await ClusterName(of: backend, settings))
         }
     }

@@ -60,7 +60,7 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
         // A bad value is told by the parser, as that of any other option.
         let checked: @Sendable (String) throws -> String = { text in
             var policy = PolicySettings()
-            try row.option.take([text], &policy)
+            try row.option.applyFlag([text], &policy)
             return text
         }
         switch row.option.form {
@@ -75,11 +75,11 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
 
     /// What the settings say, where no flag says otherwise.
     func policy(over settings: PolicySettings) throws -> PolicySettings {
-        try given.reduce(into: settings) { try $1.row.option.take($1.typed, &$0) }
+        try given.reduce(into: settings) { try $1.row.option.applyFlag($1.typed, &$0) }
     }
 
     /// The flags as they were typed, for another command that needs them too.
-    var words: [String] {
+    var arguments: [String] {
         given.flatMap { row, typed in
             if row.option.form == .toggle { return [(typed == ["true"] ? "--" : "--no-") + row.flag.name] }
             return typed.flatMap { ["--\(row.flag.name)", $0] }
@@ -90,7 +90,9 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
     var systemOptions: [OrchestratorSpecificOption] {
         let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
         return given.compactMap { row, _ in
-            row.option.systems(policy).map { OrchestratorSpecificOption(name: "--\(row.flag.name)", systems: $0) }
+            row.option.supportedOrchestrators(policy).map {
+                OrchestratorSpecificOption(name: "--\(row.flag.name)", systems: $0)
+            }
         }
     }
 }

@@ -14,12 +14,12 @@ struct UnattendedCommandOptions: ParsableArguments {
     )
     var state: String?
 
-    func renewal(at site: ClusterOptions) -> SelfUpdate {
+    func selfUpdate(at site: ClusterOptions) -> SelfUpdate {
         SelfUpdate(in: StateFolder.programs(state: state, settings: site.file), release: ProgramVersion.version)
     }
 
     /// The folder with the records of a cluster.
-    func runs(on cluster: ClusterName) throws -> String {
+    func stateFolder(on cluster: ClusterName) throws -> String {
         StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
     }
 
@@ -30,12 +30,12 @@ struct UnattendedCommandOptions: ParsableArguments {
         arguments: [String] = []
     ) throws -> AgentCommandRunner {
         AgentCommandRunner(
-            clusterOptions: site.words,
+            clusterOptions: site.arguments,
             config: site.config,
-            runs: try runs(on: cluster),
-            renewal: renewal(at: site),
+            stateFolder: try stateFolder(on: cluster),
+            selfUpdate: selfUpdate(at: site),
             arguments: arguments,
-            tell: { Console.note($0) }
+            log: { Console.printNote($0) }
         )
     }
 }

@@ -45,11 +45,11 @@ struct SitesCommand: AsyncParsableCommand {
             }
             let entries = SiteStatus.all(found.reports, unsigned: Set(found.unsigned.keys), now: now)
             switch output {
-            case .json: Console.result(try Console.json(entries))
-            case .html: Console.output(SitesHTMLRenderer(entries, now: now, language: language).text)
+            case .json: Console.printResult(try Console.json(entries))
+            case .html: Console.writeOutput(SitesHTMLRenderer(entries, now: now, language: language).text)
             case .text:
                 let table = SitesTableRenderer(entries, now: now)
-                Console.output(table.text(width: Console.resultWidth, color: Console.usesColor))
+                Console.writeOutput(table.text(width: Console.resultWidth, color: Console.usesColor))
             }
             try found.requireSignatures()
         }

@@ -52,16 +52,16 @@ struct SnapshotCommand: AsyncParsableCommand {
             if let key, key.path == file.path || key.isStandardOutput {
                 throw CommandError("--names \(key.path): name another file: it must stay at the site", code: .usage)
             }
-            for file in [file, key].compactMap(\.self) { try file.check() }
+            for file in [file, key].compactMap(\.self) { try file.checkWritable() }
             let settings = try site.settings()
-            let patience = ProgressNotice.ofTerminal(MonotonicWallClock())
-            var taken = try await patience.during("reading the cluster") { [self] in
+            let progress = ProgressNotice.forTerminal(MonotonicWallClock())
+            var taken = try await progress.during("reading the cluster") { [self] in
                 try await snapshot.take(settings, at: site)
             }
             let cluster = taken.cluster
             let version = try snapshot.statedVersion()
             if anonymous {
-                let (other, names) = try taken.anonymous()
+                let (other, names) = try taken.anonymized()
                 let now = MonotonicWallClock().now
                 (taken, taken.namesReplacedAt) = (other, now)
                 try key?.write(Data(AnonymizedNameMap(names, at: now).text.utf8), isSecret: true)
@@ -73,10 +73,10 @@ struct SnapshotCommand: AsyncParsableCommand {
     }
 
     private func note(_ cluster: Cluster, _ stated: Version?, size: Int) {
-        for note in cluster.notes { Console.note("note: \(note.message)") }
+        for note in cluster.notes { Console.printNote("note: \(note.message)") }
         let version =
             (stated ?? cluster.knownServerVersion).map { "Kubernetes \($0)" } ?? "no version of the API server"
-        Console.note(
+        Console.printNote(
             "evenkeel: \(output == "-" ? "standard output" : output): \(cluster.nodes.count.counted("node")), "
                 + "\(cluster.pods.count.counted("pod")), \(version), \(ByteCount.text(UInt64(size)))"
                 + (anonymous ? ", names replaced" : "")
@@ -97,7 +97,7 @@ extension SnapshotOptions {
             }
             var taken = try await source.portableSnapshot()
             if let found = try await backend.health?.upgradeEvidence() { taken.evidence.merge(found) }
-            for missed in taken.evidence.missedChecks { Console.note("evenkeel: \(missed.message)") }
+            for missed in taken.evidence.missedChecks { Console.printNote("evenkeel: \(missed.message)") }
             return taken
         }
     }

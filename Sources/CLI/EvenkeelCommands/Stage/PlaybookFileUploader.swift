@@ -57,7 +57,8 @@ struct PlaybookFileUploader: Sendable {
     /// A run has an identifier of its own, which is not known before.
     private static func refuseRunID(in playbook: Playbook) throws {
         for step in playbook.distinctSteps {
-            for text in step.uploads.flatMap({ [$0.file, $0.target] }) where text.names?.contains("RUN_ID") == true {
+            for text in step.uploads.flatMap({ [$0.file, $0.target] })
+            where text.variableNames?.contains("RUN_ID") == true {
                 throw UserError(
                     "step \u{201C}\(step.name)\u{201D}: the path \(text.text) has RUN_ID in it, which only a run knows: "
                         + "`evenkeel run` brings that file"

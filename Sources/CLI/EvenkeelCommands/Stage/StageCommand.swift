@@ -56,7 +56,7 @@ struct StageCommand: AsyncParsableCommand {
             }
             let settings = try site.settings()
             let source = try LoadedPlan.readForRun(plan)
-            let files = try PlaybookFileUploader(of: source.plan, inputs.given(at: settings))
+            let files = try PlaybookFileUploader(of: source.plan, inputs.providedInputs(at: settings))
             let access = try SSHAccessResolver(settings, site)
             let password = try sudo.password(orFrom: settings.ssh.sudoPasswordFile)
             let cluster = try await site.withBackend(settings, access: access, sudoPassword: password) {
@@ -70,7 +70,7 @@ struct StageCommand: AsyncParsableCommand {
                 sudoPassword: password,
                 parallel: parallel,
                 bytesPerSecond: limit,
-                note: verbosity.level == .quiet ? nil : Console.note
+                note: verbosity.level == .quiet ? nil : Console.printNote
             )
             try Task.checkCancellation()
             try show(lines)
@@ -79,10 +79,10 @@ struct StageCommand: AsyncParsableCommand {
 
     private func show(_ lines: [NodeUploadResult]) throws {
         switch output {
-        case .json: Console.result(try Console.json(lines))
-        case .text: for line in lines { Console.result(line.text) }
+        case .json: Console.printResult(try Console.json(lines))
+        case .text: for line in lines { Console.printResult(line.text) }
         }
-        for line in lines { if let error = line.error { Console.note("\(line.node): \(error)") } }
+        for line in lines { if let error = line.error { Console.printNote("\(line.node): \(error)") } }
         let failed = lines.filter { $0.error != nil }.count
         if failed > 0 {
             throw CommandError("\(failed) of \(lines.count) nodes lack a file: fix that, and stage again")

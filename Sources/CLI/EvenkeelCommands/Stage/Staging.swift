@@ -8,20 +8,20 @@ import Synchronization
 
 /// Says how far the files are, a line for each node and tenth of its way.
 final class UploadProgressPrinter: Sendable {
-    private let said = Mutex([String: UInt64]())
+    private let printedTenths = Mutex([String: UInt64]())
     private let write: @Sendable (String) -> Void
 
     init(write: @escaping @Sendable (String) -> Void) { self.write = write }
 
-    func tell(_ node: String, _ file: String, _ progress: SSHTransferProgress) {
+    func update(_ node: String, _ file: String, _ progress: SSHTransferProgress) {
         guard progress.total > 0 else { return }
         let tenth = progress.done * 10 / progress.total
-        let isNews = said.withLock { said in
+        let isNewTenth = printedTenths.withLock { printed in
             let key = "\(node)\n\(file)"
-            defer { said[key] = max(tenth, said[key] ?? 0) }
-            return said[key].map { tenth > $0 } ?? true
+            defer { printed[key] = max(tenth, printed[key] ?? 0) }
+            return printed[key].map { tenth > $0 } ?? true
         }
-        guard isNews else { return }
+        guard isNewTenth else { return }
         let name = file.split(separator: "/").last.map(String.init) ?? file
         write("\(node): \(name): \(ByteCount.text(progress.done)) of \(ByteCount.text(progress.total))")
     }
@@ -68,7 +68,7 @@ extension PlannedNodeSSHAccess {
         if steps.allSatisfy(\.uploads.isEmpty) { return line }
         do {
             let outcome = try await shell.stage(steps, on: job.target, variables: job.variables) { file, report in
-                progress?.tell(node, file, report)
+                progress?.update(node, file, report)
             }
             line.files = outcome.files
             line.error = outcome.failure
@@ -85,9 +85,9 @@ extension PlannedNodeSSHAccess {
         but done: Set<String>,
         isQuiet: Bool
     ) async throws -> [String: String] {
-        guard jobs.bringFiles else { return [:] }
-        if !isQuiet { Console.note("evenkeel: uploading the playbook's files to the nodes") }
-        let progress = isQuiet ? nil : UploadProgressPrinter { Console.note($0) }
+        guard jobs.hasUploads else { return [:] }
+        if !isQuiet { Console.printNote("evenkeel: uploading the playbook's files to the nodes") }
+        let progress = isQuiet ? nil : UploadProgressPrinter { Console.printNote($0) }
         var digests: [String: String] = [:]
         for line in await stage(through: shell, parallel: 16, but: done, progress: progress) {
             if let error = line.error { throw UserError("\(line.node): \(error)") }
@@ -99,7 +99,7 @@ extension PlannedNodeSSHAccess {
 
 extension RunEvent {
     /// The node whose service this shows to have begun.
-    var servicedNode: String? {
+    var maintainedNode: String? {
         switch self {
         case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
             .uncordoned(let node):

@@ -8,7 +8,7 @@ struct LiveStatusDisplay {
     mutating func draw(_ screen: RunStatusRenderer) {
         guard let size = Console.liveTerminal() else {
             let line = screen.lines.first ?? ""
-            if line != last { Console.note(line) }
+            if line != last { Console.printNote(line) }
             last = line
             return
         }
@@ -17,12 +17,12 @@ struct LiveStatusDisplay {
         screen.style.usesColor = false
         screen.style.height = size.rows
         let lines = screen.lines.prefix(max(1, size.rows - 1))
-        Console.write(terminal.frame(history: [], table: Array(lines), in: size))
+        Console.writeError(terminal.frame(history: [], table: Array(lines), in: size))
     }
 
     /// Leaves nothing on a terminal.
     mutating func erase() {
         guard let size = Console.liveTerminal() else { return }
-        Console.write(terminal.frame(history: [], table: [], in: size))
+        Console.writeError(terminal.frame(history: [], table: [], in: size))
     }
 }

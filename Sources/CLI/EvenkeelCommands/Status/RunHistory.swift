@@ -19,7 +19,7 @@ struct RunHistory: Sendable {
         /// It stopped by itself; `resume` goes on once the cause is gone.
         case halted
         /// Its process ended without a word: killed, a crash, a power failure; `resume` goes on.
-        case brokenOff
+        case crashed = "brokenOff"
         /// A process is giving it up.
         case aborting
         case aborted
@@ -29,18 +29,18 @@ struct RunHistory: Sendable {
     var record: RunRecord
     var plan: Plan
     var events: [RecordedEvent]
-    var rollout: RunStateMachine
+    var stateMachine: RunStateMachine
     /// The process on this machine that is at work; nil where none is.
     private(set) var process: Int?
     /// How the run stands, by the word of that process; nil where it has not said anything yet.
-    private(set) var standing: RunStatus?
+    private(set) var status: RunStatus?
 
     /// - Parameter isLast: only the last run can be at work.
     static func read(_ record: RunRecord, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
-        var story = RunHistory(record, try LoadedPlan(of: record).plan)
-        story.add(try await journal.events(of: record.id))
-        story.look(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
-        return story
+        var history = RunHistory(record, try LoadedPlan(of: record).plan)
+        history.add(try await journal.events(of: record.id))
+        history.loadStatus(for: isLast ? RunLock.process(journal: journal.file) : nil, beside: journal.file)
+        return history
     }
 
     /// The last run of a journal; nil where none was ever begun.
@@ -57,66 +57,67 @@ struct RunHistory: Sendable {
     }
 
     /// - Parameter process: the one that is at work; nil where none is.
-    mutating func look(for process: Int?, beside journal: String) {
+    mutating func loadStatus(for process: Int?, beside journal: String) {
         self.process = process
-        standing = process.flatMap { RunStatusFile.read(beside: journal, of: $0) }
+        status = process.flatMap { RunStatusFile.read(beside: journal, of: $0) }
     }
 
     /// Goes on with what has been recorded since.
     mutating func add(_ entries: [RecordedEvent]) {
         events += entries
-        for entry in entries { rollout.apply(entry.event, at: entry.at) }
+        for entry in entries { stateMachine.apply(entry.event, at: entry.at) }
     }
 
     /// The newest first.
     static func all(in journal: SQLiteJournal) async throws -> [RunHistory] {
         let runs = try await journal.runs()
-        var stories: [RunHistory] = []
+        var histories: [RunHistory] = []
         for record in runs {
-            stories.append(try await read(record, from: journal, isLast: record.id == runs.first?.id))
+            histories.append(try await read(record, from: journal, isLast: record.id == runs.first?.id))
         }
-        return stories
+        return histories
     }
 
     /// Whether it has stopped before its end, and somebody has to go on with it.
-    var isStopped: Bool { [.paused, .halted, .brokenOff].contains(state) && !awaitsWindow }
+    var isStopped: Bool { [.paused, .halted, .crashed].contains(state) && !awaitsWindow }
 
     /// What decides whether `evenkeel maintain` continues it.
-    var summary: RunSummary { RunSummary(id: record.id, events, rollout, isAtWork: process != nil) }
+    var summary: RunSummary { RunSummary(id: record.id, events, stateMachine, isRunning: process != nil) }
 
     /// It has ended its process until the next maintenance window, in which its service continues it.
     var awaitsWindow: Bool { state == .paused && summary.state == .stopped(.window) }
 
     var state: State {
-        switch rollout.conclusion {
+        switch stateMachine.conclusion {
         case .finished: return .finished
         case .aborted: return .aborted
-        case .halted: return wasInterrupted || rollout.isDoneForNow ? .paused : .halted
+        case .halted: return wasInterrupted || stateMachine.isDoneForNow ? .paused : .halted
         case nil: break
         }
-        guard process != nil else { return .brokenOff }
-        if rollout.isAborting { return .aborting }
-        return rollout.stopping == nil ? .running : .stopping
+        guard process != nil else { return .crashed }
+        if stateMachine.isAborting { return .aborting }
+        return stateMachine.stopReason == nil ? .running : .stopping
     }
 
     /// Why it stopped, stops or waits; nil where it goes on as planned.
     var reason: String? {
-        switch rollout.conclusion {
+        switch stateMachine.conclusion {
         case .halted(let reason): return reason
         case .finished, .aborted: return nil
         case nil: break
         }
-        return rollout.stopping ?? standing?.wait?.reason ?? (rollout.isAdmitted ? nil : rollout.holding)
+        return stateMachine.stopReason ?? status?.wait?.reason
+            ?? (stateMachine.isAdmitted ? nil : stateMachine.pauseReason)
     }
 
     /// Says of each node what its state means.
-    var words: NodeStatusText { NodeStatusText(rollout, reason: reason, isAtWork: process != nil) }
+    var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: process != nil) }
 
     /// SHA-256 of the plan.
-    var hash: String { LoadedPlan.digest(of: record.plan) }
+    var planDigest: String { LoadedPlan.digest(of: record.plan) }
 
     /// The processes that took it up, in their order.
-    var hands: [(hand: RunSession, at: Instant)] {
+    var sessions: [(hand: RunSession, at: Instant)] {
         events.compactMap { if case .takenUp(let hand) = $0.event { (hand, $0.at) } else { nil } }
     }
 
@@ -125,9 +126,9 @@ struct RunHistory: Sendable {
         switch state {
         case .running: commands.pause
         case .stopping, .aborting, .aborted, .finished: nil
-        case .brokenOff where rollout.isAborting: commands.abort
+        case .crashed where stateMachine.isAborting: commands.abort
         case .paused where awaitsWindow: commands.pause
-        case .paused, .halted, .brokenOff: commands.resume
+        case .paused, .halted, .crashed: commands.resume
         }
     }
 
@@ -147,14 +148,14 @@ struct RunHistory: Sendable {
 extension RunHistory {
     /// Before anything has happened.
     init(_ record: RunRecord, _ plan: Plan) {
-        let outline = RunSpec(
+        let spec = RunSpec(
             waves: plan.waves,
             steps: [:],
-            targetVersion: plan.campaign.targetVersion,
+            targetVersion: plan.request.targetVersion,
             soak: plan.policy.canary?.soak ?? .zero,
-            returnsNodes: plan.campaign.returnsNodes
+            returnsNodes: plan.request.returnsNodes
         )
-        self.init(record: record, plan: plan, events: [], rollout: RunStateMachine(outline))
+        self.init(record: record, plan: plan, events: [], stateMachine: RunStateMachine(spec))
     }
 }
 
@@ -167,5 +168,5 @@ extension RunHistory {
 
 extension RunHistory.State {
     /// For texts; the raw value is for programs.
-    var words: String { self == .brokenOff ? "crashed" : rawValue }
+    var text: String { self == .crashed ? "crashed" : rawValue }
 }

@@ -30,20 +30,20 @@ struct RunStatusRenderer {
     }
 
     var lines: [String] {
-        let (head, end) = (verdict + origin, next)
+        let (head, end) = (verdict + startedByLines, nextCommands)
         // Empty lines, and those above and below the rows of the table.
-        let room = max(8, style.height - head.count - end.count - 7)
-        let needs = folded(needs, into: room * 2 / 3)
-        let parts = [head, table(rows: max(3, room - needs.count)), needs + end]
+        let maxLines = max(8, style.height - head.count - end.count - 7)
+        let needs = folded(actionItems, into: maxLines * 2 / 3)
+        let parts = [head, table(rows: max(3, maxLines - needs.count)), needs + end]
         return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
     }
 
     // MARK: The verdict
 
     private var verdict: [String] {
-        let (word, look) = report.state.shown
+        let (word, textStyle) = report.state.label
         let indent = String(repeating: " ", count: word.count + 2)
-        var text = "\(plan.campaign.title): \(report.nodesDone) of \(report.nodesTotal) nodes done"
+        var text = "\(plan.request.title): \(report.nodesDone) of \(report.nodesTotal) nodes done"
         if report.state == .running {
             let left = RemainingTimeEstimator(estimate: plan.estimate, start: start)
             text += left.text(at: now, done: report.nodesDone, of: report.nodesTotal).map { ", \($0)" } ?? ""
@@ -52,7 +52,7 @@ struct RunStatusRenderer {
         if let reason = shortReason {
             lines += TextWrapper.lines(reason, width: style.textWidth, first: indent, rest: indent)
         }
-        lines[0] = look.apply(to: word, color: style.usesColor) + lines[0].dropFirst(word.count)
+        lines[0] = textStyle.apply(to: word, color: style.usesColor) + lines[0].dropFirst(word.count)
         return lines
     }
 
@@ -65,12 +65,12 @@ struct RunStatusRenderer {
         }
     }
 
-    private var origin: [String] {
-        let indent = String(repeating: " ", count: report.state.shown.word.count + 2)
-        let begun = Instant(text: report.startedAt).map { style.clock.moment($0, now: now) } ?? report.startedAt
+    private var startedByLines: [String] {
+        let indent = String(repeating: " ", count: report.state.label.word.count + 2)
+        let begun = Instant(text: report.startedAt).map { style.clock.shortTime($0, now: now) } ?? report.startedAt
         var text = "\(report.run) on \(report.cluster), started \(begun) (\(style.clock.name)) by \(report.startedBy)"
-        if let last = report.hands.last, report.hands.count > 1 {
-            let at = Instant(text: last.at).map { style.clock.moment($0, now: now) } ?? last.at
+        if let last = report.sessions.last, report.sessions.count > 1 {
+            let at = Instant(text: last.at).map { style.clock.shortTime($0, now: now) } ?? last.at
             text += ", resumed \(at) by \(last.who)"
         }
         if let process = report.process { text += ", process \(process)" }
@@ -83,26 +83,26 @@ struct RunStatusRenderer {
     // MARK: The nodes
 
     /// - Parameter mostRows: a longer table is folded to the nodes that are worth a look.
-    private func table(rows mostRows: Int) -> [String] {
+    private func table(rows maxRows: Int) -> [String] {
         var table = TextTable([
             .left("NODE"), .right("WAVE"), .left("STATE"), .right("FOR"), .left("WHAT HAPPENS", mayShrink: true),
         ])
-        let isFolded = !style.isVerbose && report.nodes.count > mostRows
-        let shown = isFolded ? Array(report.nodes.filter(\.isWorthALook).prefix(mostRows)) : report.nodes
+        let isFolded = !style.isVerbose && report.nodes.count > maxRows
+        let shown = isFolded ? Array(report.nodes.filter(\.needsAttention).prefix(maxRows)) : report.nodes
         for node in shown {
             let since = node.since.flatMap { Instant(text: $0) }.map { max(.zero, now.since($0)) }
             let time = since.map { DurationFormatter.text(.seconds($0.components.seconds)) } ?? "-"
             let style: TextStyle = node.phase == .failed ? .bad : .plain
             table.add([
-                .init(node.node), .init("\(node.wave)"), .init(node.phase.shown, style), .init(time),
+                .init(node.node), .init("\(node.wave)"), .init(node.phase.label, style), .init(time),
                 .init(node.failure == nil || report.state == .finished ? node.explanation : "see below"),
             ])
         }
         let lines = table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
-        return lines + (isFolded ? [rest(without: Set(shown.map(\.node)))] : [])
+        return lines + (isFolded ? [omittedNodesLine(without: Set(shown.map(\.node)))] : [])
     }
 
-    private func rest(without shown: Set<String>) -> String {
+    private func omittedNodesLine(without shown: Set<String>) -> String {
         let others = Dictionary(grouping: report.nodes.filter { !shown.contains($0.node) }, by: \.phase.group)
         let parts = NodePhaseCategory.allCases.compactMap { group in
             others[group].map { ($0.count, group.rawValue) }
@@ -112,22 +112,22 @@ struct RunStatusRenderer {
 
     // MARK: What somebody has to do
 
-    private var needs: [[String]] {
+    private var actionItems: [[String]] {
         var needs: [[String]] = []
         func need(_ text: String, _ more: [String] = []) {
             needs.append(TextWrapper.lines(text, width: style.textWidth, rest: "    ") + more)
         }
         for (nodes, why, output) in failures {
             let others = nodes.count - 1
-            let who = others == 0 ? "\(nodes[0]) needs" : "\(nodes[0]) and \(others.counted("other node")) need"
-            need("\(who) you: \(why)", quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"])
+            let subject = others == 0 ? "\(nodes[0]) needs" : "\(nodes[0]) and \(others.counted("other node")) need"
+            need("\(subject) you: \(why)", quoted(output) + ["    see its history:  \(commands.history(of: nodes[0]))"])
         }
-        for left in report.leftOut { need("\(left.node) was skipped: \(left.reason)") }
+        for left in report.skippedNodes { need("\(left.node) was skipped: \(left.reason)") }
         for node in report.nodes {
             if let reason = node.leftCordoned { need("\(node.node) is done, and was left cordoned: \(reason)") }
         }
-        for drained in report.drainedByHand {
-            let at = Instant(text: drained.at).map { style.clock.moment($0, now: now) } ?? drained.at
+        for drained in report.manuallyDrained {
+            let at = Instant(text: drained.at).map { style.clock.shortTime($0, now: now) } ?? drained.at
             need(
                 "\(drained.node) was \(drained.wasDrained ? "drained" : "cordoned") by \(drained.who) at \(at), and has not been uncordoned with Evenkeel since:",
                 ["    \(commands.uncordon(drained.node))"]
@@ -145,8 +145,8 @@ struct RunStatusRenderer {
             // The reason ends with the last of the lines below.
             let last = output.last.map { ": \($0)" } ?? ""
             let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
-            if let place = all.firstIndex(where: { $0.why == why && $0.output == output }) {
-                all[place].nodes.append(node.node)
+            if let index = all.firstIndex(where: { $0.why == why && $0.output == output }) {
+                all[index].nodes.append(node.node)
             } else {
                 all.append(([node.node], why, output))
             }
@@ -155,11 +155,11 @@ struct RunStatusRenderer {
     }
 
     /// As much as there is room for.
-    private func folded(_ needs: [[String]], into room: Int) -> [String] {
+    private func folded(_ needs: [[String]], into maxLines: Int) -> [String] {
         var lines: [String] = []
-        for (place, need) in needs.enumerated() {
-            if !style.isVerbose, place > 0, lines.count + need.count > room {
-                return lines + ["and \(needs.count - place) more like these (--verbose lists them)"]
+        for (index, need) in needs.enumerated() {
+            if !style.isVerbose, index > 0, lines.count + need.count > maxLines {
+                return lines + ["and \(needs.count - index) more like these (--verbose lists them)"]
             }
             lines += need
         }
@@ -167,13 +167,13 @@ struct RunStatusRenderer {
     }
 
     private func quoted(_ output: [String]) -> [String] {
-        output.map { "    | \(TerminalText.cut(TerminalText.plain($0), to: style.textWidth - 6))" }
+        output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
     }
 
     /// Steps that take far longer than elsewhere, with what they say and the way out.
     private var slowSteps: [[String]] {
         report.nodes.compactMap { node -> [String]? in
-            guard let work = node.work, work.isSlow || report.state == .stopping else { return nil }
+            guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
             let text = "\(node.node) is still at work: \(node.explanation)"
             return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
                 + quoted(work.output.dropLast())
@@ -181,21 +181,22 @@ struct RunStatusRenderer {
         }
     }
 
-    private var next: [String] {
+    private var nextCommands: [String] {
         switch report.state {
         case .running: ["Nothing to do. To stop it safely:  \(commands.pause)"]
         case .stopping, .aborting: ["It stops once the nodes in maintenance are done."]
-        case .brokenOff where report.next == commands.abort:
+        case .crashed where report.next == commands.abort:
             ["Finish the abort:   \(commands.abort)", "Or resume the run:  \(commands.resume)"]
-        case .paused, .halted, .brokenOff: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
+        case .paused, .halted, .crashed: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
         case .finished: afterTrial + ["See the downtime:  \(commands.report)"]
-        case .aborted: (cordoned.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordoned) + afterGivenUp
+        case .aborted:
+            (cordoned.isEmpty ? ["Nothing to do: its nodes are back in service."] : cordoned) + afterAbortedFinish
         }
     }
 
     /// The way back is open until somebody closes it.
     private var afterTrial: [String] {
-        guard let step = plan.campaign.step else { return [] }
+        guard let step = plan.request.trialPhase else { return [] }
         switch step.kind {
         case .trial:
             let text =
@@ -210,8 +211,8 @@ struct RunStatusRenderer {
     }
 
     /// A confirmation that was given up before any server was changed leaves the trial as it was.
-    private var afterGivenUp: [String] {
-        guard plan.campaign.step?.kind == .confirm else { return [] }
+    private var afterAbortedFinish: [String] {
+        guard plan.request.trialPhase?.kind == .confirm else { return [] }
         let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"
         let isUntouched = report.nodes.allSatisfy { $0.stepsDone == 0 && $0.phase != .failed }
         return isUntouched ? [confirm, "Or go back:          \(commands.run("--rollback"))"] : [confirm]
@@ -231,7 +232,7 @@ struct RunStatusRenderer {
 /// How nodes are counted that a table has no room for.
 private enum NodePhaseCategory: String, CaseIterable {
     case failed, skipped
-    case out = "in maintenance"
+    case inMaintenance = "in maintenance"
     case done
     case waiting = "waiting for their wave"
 }
@@ -239,29 +240,29 @@ private enum NodePhaseCategory: String, CaseIterable {
 extension NodePhase {
     fileprivate var group: NodePhaseCategory {
         switch self {
-        case .waiting: .waiting
+        case .pending: .waiting
         case .returned, .recovered: .done
         case .failed: .failed
         case .skipped: .skipped
-        default: .out
+        default: .inMaintenance
         }
     }
 }
 
 extension RunStatusReport.NodeEntry {
     /// It is neither done nor waiting for its turn.
-    fileprivate var isWorthALook: Bool { ![.waiting, .done].contains(phase.group) }
+    fileprivate var needsAttention: Bool { ![.waiting, .done].contains(phase.group) }
 }
 
 extension RunHistory.State {
     /// In one word, and how that looks.
-    var shown: (word: String, style: TextStyle) {
+    var label: (word: String, style: TextStyle) {
         switch self {
         case .running: ("RUNNING", .good)
         case .stopping: ("STOPPING", .warning)
         case .paused: ("PAUSED", .warning)
         case .halted: ("HALTED", .bad)
-        case .brokenOff: ("CRASHED", .bad)
+        case .crashed: ("CRASHED", .bad)
         case .aborting: ("ABORTING", .warning)
         case .aborted: ("ABORTED", .warning)
         case .finished: ("DONE", .good)

@@ -20,11 +20,17 @@ struct RunStatusReport: Encodable {
         /// What its next phase waits for; nil where it waits for nothing, and where no process is at work.
         var wait: WaitEntry?
         /// The step that is at work on its machine.
-        var work: RunningStepEntry?
+        var runningStep: RunningStepEntry?
         /// Why it has failed.
         var failure: String?
         /// The last lines that its failed step has written.
         var output: [String]?
+
+        private enum CodingKeys: String, CodingKey {
+            case node, wave, phase, stepsDone, steps, cordoned, since, explanation, leftCordoned, wait
+            case runningStep = "work"
+            case failure, output
+        }
     }
 
     struct WaitEntry: Encodable {
@@ -52,7 +58,7 @@ struct RunStatusReport: Encodable {
 
         init(_ work: RunningStepStatus, at now: Instant) {
             (step, since, until) = (work.name, "\(work.since)", work.until.map { "\($0)" })
-            (usualSeconds, isSlow, output) = (work.usual?.seconds, work.isSlow(at: now), work.output)
+            (usualSeconds, isSlow, output) = (work.medianDuration?.seconds, work.isSlow(at: now), work.output)
         }
     }
 
@@ -91,11 +97,11 @@ struct RunStatusReport: Encodable {
     var nodesTotal: Int
     var nodes: [NodeEntry]
     /// Nodes that the campaign was about and that it does not serve.
-    var leftOut: [SkippedNodeEntry]
-    var hands: [SessionEntry]
+    var skippedNodes: [SkippedNodeEntry]
+    var sessions: [SessionEntry]
     var waivers: [String]
     /// Nodes that people may have forgotten.
-    var drainedByHand: [ManuallyDrainedNode]
+    var manuallyDrained: [ManuallyDrainedNode]
     /// What to type next.
     var next: String?
     /// Why a run that is not over has no process.
@@ -106,55 +112,61 @@ struct RunStatusReport: Encodable {
     var maintenance: UnattendedMaintenanceStatus?
 
     init(
-        _ story: RunHistory,
+        _ history: RunHistory,
         _ commands: SuggestedCommands = SuggestedCommands(),
         _ drained: [ManualDrainRecords.CordonedNode] = []
     ) {
-        drainedByHand = drained.map {
+        manuallyDrained = drained.map {
             ManuallyDrainedNode(node: $0.node, who: $0.who, at: "\($0.at)", wasDrained: $0.wasDrained)
         }
-        let rollout = story.rollout
-        run = story.record.id
-        cluster = story.record.cluster
-        state = story.state
-        reason = story.reason
-        wait = story.standing?.wait.map(WaitEntry.init)
-        process = story.process
-        startedAt = "\(story.record.startedAt)"
-        startedBy = story.record.startedBy
-        plan = story.hash
-        (wave, waves) = rollout.waveNumbers
-        nodes = Self.entries(story)
-        leftOut = SkippedNodeEntry.all(of: story.plan, story.events)
-        let missing = Set(leftOut.map(\.node))
+        let stateMachine = history.stateMachine
+        run = history.record.id
+        cluster = history.record.cluster
+        state = history.state
+        reason = history.reason
+        wait = history.status?.wait.map(WaitEntry.init)
+        process = history.process
+        startedAt = "\(history.record.startedAt)"
+        startedBy = history.record.startedBy
+        plan = history.planDigest
+        (wave, waves) = stateMachine.waveNumbers
+        nodes = Self.entries(history)
+        skippedNodes = SkippedNodeEntry.all(of: history.plan, history.events)
+        let missing = Set(skippedNodes.map(\.node))
         nodesDone = nodes.count {
             [.returned, .recovered, .skipped].contains($0.phase) && !missing.contains($0.node)
         }
         nodesTotal = missing.union(nodes.map(\.node)).count
-        hands = story.hands.map { hand, at in
-            SessionEntry(who: hand.who, process: hand.process, release: hand.release, plan: hand.plan, at: "\(at)")
+        sessions = history.sessions.map { session, at in
+            SessionEntry(
+                who: session.user,
+                process: session.process,
+                release: session.release,
+                plan: session.plan,
+                at: "\(at)"
+            )
         }
-        waivers = story.waivers
-        next = story.next(commands)
-        let summary = story.summary
+        waivers = history.waivers
+        next = history.next(commands)
+        let summary = history.summary
         if case .stopped(let stop) = summary.state { stoppedBy = stop }
-        terms = summary.terms.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
+        terms = summary.conditions.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
     }
 
     /// In the order of the waves.
-    private static func entries(_ story: RunHistory) -> [NodeEntry] {
-        let explanation = story.words
-        let left = leftCordoned(story.events)
-        let output = lastWords(story.events)
+    private static func entries(_ history: RunHistory) -> [NodeEntry] {
+        let explanation = history.nodeStatusText
+        let left = leftCordoned(history.events)
+        let output = failedStepOutput(history.events)
         let live = Dictionary(
-            (story.standing?.nodes ?? []).map { ($0.node, $0) },
+            (history.status?.nodes ?? []).map { ($0.node, $0) },
             uniquingKeysWith: { _, last in last }
         )
-        let now = story.standing?.at ?? Instant(milliseconds: 0)
+        let now = history.status?.at ?? Instant(milliseconds: 0)
         var seen: Set<String> = []
-        return story.rollout.outline.waves.flatMap { wave in
+        return history.stateMachine.spec.waves.flatMap { wave in
             wave.nodes.filter { seen.insert($0).inserted }.compactMap { node in
-                guard let progress = story.rollout.nodes[node] else { return nil }
+                guard let progress = history.stateMachine.nodes[node] else { return nil }
                 // The journal may be further by now.
                 let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
                 return NodeEntry(
@@ -162,13 +174,14 @@ struct RunStatusReport: Encodable {
                     wave: wave.number,
                     phase: progress.phase,
                     stepsDone: progress.stepsDone,
-                    steps: story.rollout.outline.steps[node, default: []].count,
+                    steps: history.stateMachine.spec.steps[node, default: []].count,
                     cordoned: progress.isCordoned,
                     since: progress.since.milliseconds == 0 ? nil : "\(progress.since)",
-                    explanation: present?.work?.text(at: now) ?? present?.wait?.reason ?? explanation.text(of: node),
+                    explanation: present?.runningStep?.text(at: now) ?? present?.wait?.reason
+                        ?? explanation.text(of: node),
                     leftCordoned: [.returned, .recovered].contains(progress.phase) ? left[node] : nil,
                     wait: present?.wait.map(WaitEntry.init),
-                    work: present?.work.map { RunningStepEntry($0, at: now) },
+                    runningStep: present?.runningStep.map { RunningStepEntry($0, at: now) },
                     failure: progress.phase == .failed ? progress.failure?.reason : nil,
                     output: progress.phase == .failed ? output[node] : nil
                 )
@@ -177,11 +190,11 @@ struct RunStatusReport: Encodable {
     }
 
     /// By node, the last three lines of the step that failed last: the very last one often says the least.
-    private static func lastWords(_ events: [RecordedEvent]) -> [String: [String]] {
-        events.reduce(into: [:]) { words, entry in
+    private static func failedStepOutput(_ events: [RecordedEvent]) -> [String: [String]] {
+        events.reduce(into: [:]) { outputByNode, entry in
             guard case .stepFinished(let node, _, let report) = entry.event else { return }
             let lines = report.output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
-            words[node] = report.outcome == .failed && !lines.isEmpty ? lines.suffix(3).map(String.init) : nil
+            outputByNode[node] = report.outcome == .failed && !lines.isEmpty ? lines.suffix(3).map(String.init) : nil
         }
     }
 
@@ -194,5 +207,15 @@ struct RunStatusReport: Encodable {
             default: break
             }
         }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case run, cluster, state, reason, wait, process, startedAt, startedBy, plan, wave, waves, nodesDone, nodesTotal,
+            nodes
+        case skippedNodes = "leftOut"
+        case sessions = "hands"
+        case waivers
+        case manuallyDrained = "drainedByHand"
+        case next, stoppedBy, terms, maintenance
     }
 }

@@ -48,31 +48,31 @@ struct StatusCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let maintenance = try maintenanceStatus()
             if let maintenance, try await hasNoRun() { return try show(only: maintenance) }
-            let journal = try records.place.journal()
+            let journal = try records.location.journal()
             let runs = try await journal.runs()
             let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
-            let commands = SuggestedCommands(place: records.place, journal: journal.file)
-            var story: RunHistory
-            var view = LiveStatusDisplay()
+            let commands = SuggestedCommands(location: records.location, journal: journal.file)
+            var history: RunHistory
+            var display = LiveStatusDisplay()
             while true {
-                story = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
-                guard watch || wait, story.process != nil else { break }
-                if watch { view.draw(screen(story, commands)) }
+                history = try await RunHistory.read(record, from: journal, isLast: record.id == runs.first?.id)
+                guard watch || wait, history.process != nil else { break }
+                if watch { display.draw(screen(history, commands)) }
                 try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + .seconds(1))
             }
-            view.erase()
+            display.erase()
             let drained = await ManualDrainRecords.cordoned(beside: journal.file)
             switch output {
             case .json:
-                var report = RunStatusReport(story, commands, drained)
+                var report = RunStatusReport(history, commands, drained)
                 report.maintenance = maintenance
-                Console.result(try Console.json(report))
+                Console.printResult(try Console.json(report))
             case .text:
-                let more = maintenance.map { [""] + $0.lines(.ofTerminal(), now: MonotonicWallClock().now) } ?? []
-                Console.screen((screen(story, commands, drained).lines + more).joined(separator: "\n"))
+                let more = maintenance.map { [""] + $0.lines(.forTerminal(), now: MonotonicWallClock().now) } ?? []
+                Console.printStyled((screen(history, commands, drained).lines + more).joined(separator: "\n"))
             }
-            if story.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
-            if watch || wait, story.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
+            if history.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
+            if watch || wait, history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
         }
     }
 
@@ -101,26 +101,26 @@ struct StatusCommand: AsyncParsableCommand {
     /// A service that has never come as far as a run is the one that people must hear of most.
     private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
-        case .json: Console.result(try Console.json(["maintenance": maintenance]))
+        case .json: Console.printResult(try Console.json(["maintenance": maintenance]))
         case .text:
             let lines =
-                ["No run is recorded here.", ""] + maintenance.lines(.ofTerminal(), now: MonotonicWallClock().now)
-            Console.screen(lines.joined(separator: "\n"))
+                ["No run is recorded here.", ""] + maintenance.lines(.forTerminal(), now: MonotonicWallClock().now)
+            Console.printStyled(lines.joined(separator: "\n"))
         }
     }
 
     private func screen(
-        _ story: RunHistory,
+        _ history: RunHistory,
         _ commands: SuggestedCommands,
         _ drained: [ManualDrainRecords.CordonedNode] = []
     ) -> RunStatusRenderer {
         RunStatusRenderer(
-            report: RunStatusReport(story, commands, drained),
-            plan: story.plan,
+            report: RunStatusReport(history, commands, drained),
+            plan: history.plan,
             commands: commands,
             now: MonotonicWallClock().now,
-            style: .ofTerminal(isVerbose: verbose, since: story.record.startedAt),
-            start: story.standing?.start
+            style: .forTerminal(isVerbose: verbose, since: history.record.startedAt),
+            start: history.status?.start
         )
     }
 }

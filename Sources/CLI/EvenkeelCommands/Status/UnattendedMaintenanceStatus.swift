@@ -16,25 +16,25 @@ struct UnattendedMaintenanceStatus: Encodable {
     }
 
     /// When `maintain` or the agent has last looked whether something is due.
-    let lastLook: String?
+    let lastCheck: String?
     /// No look for so long that the service is probably not running.
-    let isSilent: Bool
+    let isStale: Bool
     /// The last window of each entry.
     let entries: [Entry]
     /// Why nothing could be done in a window that is still open, by entry.
-    let troubles: [String: String]
+    let problems: [String: String]
     let undeliveredNotices: Int
     /// Who has paused a run that was waiting.
     let pausedBy: String?
 
     /// The service looks every minute, and an agent as often as `orders.every` says.
-    private static let silence: Duration = .seconds(3600)
+    private static let staleAfter: Duration = .seconds(3600)
 
     /// Nil where no unattended maintenance has ever run here.
     init?(_ files: ScheduledMaintenanceStateFiles, now: Instant) throws {
         guard let record = try files.readRecord() else { return nil }
-        lastLook = files.lastLook.map { "\($0)" }
-        isSilent = files.lastLook.map { now.since($0) > Self.silence } ?? false
+        lastCheck = files.lastCheck.map { "\($0)" }
+        isStale = files.lastCheck.map { now.since($0) > Self.staleAfter } ?? false
         entries = record.lastOutcomes.map { last in
             Entry(
                 name: last.maintenance,
@@ -46,28 +46,36 @@ struct UnattendedMaintenanceStatus: Encodable {
                 lastSuccess: record.lastSuccess?[last.maintenance].map { "\($0)" }
             )
         }
-        troubles = (record.open ?? [:]).compactMapValues(\.trouble)
+        problems = (record.open ?? [:]).compactMapValues(\.problem)
         undeliveredNotices = record.notices?.count ?? 0
         pausedBy = record.pause?.who ?? files.pauseRequest
     }
 
     func lines(_ style: TextLayoutOptions, now: Instant) -> [String] {
         func moment(_ text: String?) -> String {
-            text.flatMap { Instant(text: $0) }.map { style.clock.moment($0, now: now) } ?? "never"
+            text.flatMap { Instant(text: $0) }.map { style.clock.shortTime($0, now: now) } ?? "never"
         }
         var texts = entries.map {
-            "\($0.name): last window \($0.outcome.words) (\(moment($0.at))): \($0.text). Last success: \(moment($0.lastSuccess))"
+            "\($0.name): last window \($0.outcome.text) (\(moment($0.at))): \($0.text). Last success: \(moment($0.lastSuccess))"
         }
-        texts += troubles.sorted { $0.key < $1.key }.map { "\($0.key): its window is open, but \($0.value)" }
+        texts += problems.sorted { $0.key < $1.key }.map { "\($0.key): its window is open, but \($0.value)" }
         if let pausedBy {
             texts.append("paused by \(pausedBy): nothing starts until `evenkeel resume` or `evenkeel abort`")
         }
         if undeliveredNotices > 0 {
             texts.append("\(undeliveredNotices.counted("notice")) could not be delivered to a hook yet")
         }
-        let look =
-            lastLook == nil ? "" : ", last check \(moment(lastLook))\(isSilent ? ": is the service running?" : "")"
-        return ["Unattended maintenance\(look)"]
+        let lastCheckText =
+            lastCheck == nil ? "" : ", last check \(moment(lastCheck))\(isStale ? ": is the service running?" : "")"
+        return ["Unattended maintenance\(lastCheckText)"]
             + texts.flatMap { TextWrapper.lines($0, width: style.textWidth, first: "    ", rest: "        ") }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case lastCheck = "lastLook"
+        case isStale = "isSilent"
+        case entries
+        case problems = "troubles"
+        case undeliveredNotices, pausedBy
     }
 }

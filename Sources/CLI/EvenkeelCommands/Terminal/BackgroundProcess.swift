@@ -5,15 +5,17 @@ import Foundation
 /// The program starts itself once more. The first process ends when the second has left the terminal.
 enum BackgroundProcess {
     /// Names the second process's descriptor of the pipe by which it says that it has left.
-    private static let variable = "EVENKEEL_BACKGROUND"
+    private static let pipeVariable = "EVENKEEL_BACKGROUND"
 
     /// This is the second process.
-    static var isMeant: Bool { descriptor != nil }
+    static var isChild: Bool { descriptor != nil }
 
     private static let descriptor: Int32? = {
-        guard let text = ProcessInfo.processInfo.environment[variable], let descriptor = Int32(text) else { return nil }
+        guard let text = ProcessInfo.processInfo.environment[pipeVariable], let descriptor = Int32(text) else {
+            return nil
+        }
         // None of this process's own children may have either.
-        unsetenv(variable)
+        unsetenv(pipeVariable)
         return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? descriptor : nil
     }()
 
@@ -22,20 +24,20 @@ enum BackgroundProcess {
     /// - Throws: ``CommandFailure`` where it cannot be started.
     /// - Returns: its exit code where it has ended before; nil where it is at work.
     static func start() throws -> Int32? {
-        var ends: [Int32] = [0, 0]
-        guard pipe(&ends) == 0 else { throw failure(errno) }
-        _ = fcntl(ends[0], F_SETFD, FD_CLOEXEC)
-        setenv(variable, "\(ends[1])", 1)
+        var pipeEnds: [Int32] = [0, 0]
+        guard pipe(&pipeEnds) == 0 else { throw failure(errno) }
+        _ = fcntl(pipeEnds[0], F_SETFD, FD_CLOEXEC)
+        setenv(pipeVariable, "\(pipeEnds[1])", 1)
         let program = "/proc/self/exe"
         var arguments: [UnsafeMutablePointer<CChar>?] = CommandLine.arguments.map { strdup($0) } + [nil]
         defer { for argument in arguments { free(argument) } }
         var process: pid_t = 0
         let code = posix_spawn(&process, program, nil, nil, &arguments, environ)
-        close(ends[1])
+        close(pipeEnds[1])
         guard code == 0 else { throw failure(code) }
         var byte: UInt8 = 0
         while true {
-            let count = read(ends[0], &byte, 1)
+            let count = read(pipeEnds[0], &byte, 1)
             if count == 1 { return nil }
             if count == 0 || errno != EINTR { break }
         }
@@ -48,16 +50,16 @@ enum BackgroundProcess {
     /// Leaves the terminal: from here on, all output goes to the end of this file, and no signal comes from there.
     ///
     /// Nothing happens in a process that ``start()`` has not started.
-    static func leave(to log: String) {
+    static func detach(logTo log: String) {
         guard let descriptor else { return }
         let file = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
-        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
+        let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)
         setsid()
-        dup2(nothing, 0)
-        for stream: Int32 in [1, 2] { dup2(file >= 0 ? file : nothing, stream) }
+        dup2(devNull, 0)
+        for stream: Int32 in [1, 2] { dup2(file >= 0 ? file : devNull, stream) }
         var byte: UInt8 = 1
         _ = write(descriptor, &byte, 1)
-        for one in [file, nothing, descriptor] where one >= 0 { close(one) }
+        for one in [file, devNull, descriptor] where one >= 0 { close(one) }
     }
 
     private static func failure(_ code: Int32) -> CommandError {

@@ -4,7 +4,7 @@ enum ConfirmationPrompt {
     ///
     /// - Parameter question: asks for yes or no; where nobody can be asked, do not ask.
     static func confirm(_ question: String) -> Bool {
-        Console.write("\(question) [y/N] ")
+        Console.writeError("\(question) [y/N] ")
         return ["y", "yes"].contains(readLine()?.lowercased())
     }
 }

@@ -5,42 +5,42 @@ import SystemPackage
 /// Results go to standard output, everything else to standard error.
 enum Console {
     /// A result in whole lines; a terminal does not obey what stands in them.
-    static func result(_ text: String) { output(TerminalSafeText.of(text) + "\n") }
+    static func printResult(_ text: String) { writeOutput(TerminalSafeText.of(text) + "\n") }
 
     /// A result with colours of its own, in which the texts of others are clean already.
-    static func screen(_ text: String) { output(text + "\n") }
+    static func printStyled(_ text: String) { writeOutput(text + "\n") }
 
     /// A result for people or for programs.
-    static func result(
+    static func printResult(
         _ value: some Encodable,
         as format: OutputFormat,
         text: @autoclosure () -> String
     ) throws {
         switch format {
-        case .json: result(try json(value))
-        case .text: result(text())
+        case .json: printResult(try json(value))
+        case .text: printResult(text())
         }
     }
 
     /// A result that brings its own line ends. Where it cannot be written the program has failed, and ends.
-    static func output(_ text: String) {
+    static func writeOutput(_ text: String) {
         do { _ = try FileDescriptor.standardOutput.writeAll(text.utf8) } catch {
-            note("evenkeel: the result cannot be written: \(error): make room there, or write it elsewhere")
+            printNote("evenkeel: the result cannot be written: \(error): make room there, or write it elsewhere")
             exit(ExitStatus.failed.rawValue)
         }
     }
 
     /// What a person may want to know, in whole lines; a terminal does not obey what stands in them.
-    static func note(_ text: String) { write(TerminalSafeText.of(text) + "\n") }
+    static func printNote(_ text: String) { writeError(TerminalSafeText.of(text) + "\n") }
 
     /// Characters for standard error as they are.
     /// A terminal that is gone must not end a run.
-    @Sendable static func write(_ text: String) {
+    @Sendable static func writeError(_ text: String) {
         tryOrLog { try FileHandle.standardError.write(contentsOf: Data(text.utf8)) }
     }
 
     /// Whether results may carry colour: a terminal, and nobody asked for none (no-color.org).
-    static var usesColor: Bool { isatty(1) == 1 && !refusesControl }
+    static var usesColor: Bool { isatty(1) == 1 && !isPlainOutputRequested }
 
     /// The size of the terminal behind standard error; nil where there is none, or none that may be drawn on.
     @Sendable static func liveTerminal() -> TerminalSize? {
@@ -49,7 +49,7 @@ enum Console {
     }
 
     private static var errorTerminalSize: TerminalSize? {
-        guard isatty(2) == 1, !refusesControl else { return nil }
+        guard isatty(2) == 1, !isPlainOutputRequested else { return nil }
         return terminalSize(of: 2) ?? TerminalSize(columns: 80, rows: 24)
     }
 
@@ -69,7 +69,7 @@ enum Console {
         return TerminalSize(columns: Int(size.ws_col), rows: Int(size.ws_row))
     }
 
-    private static var refusesControl: Bool {
+    private static var isPlainOutputRequested: Bool {
         let environment = ProcessInfo.processInfo.environment
         return environment["NO_COLOR"] != nil || environment["TERM"] == "dumb"
     }

@@ -9,5 +9,5 @@ enum CurrentUser {
     }
 
     /// The number of this process.
-    static var process: Int { Int(ProcessInfo.processInfo.processIdentifier) }
+    static var processID: Int { Int(ProcessInfo.processInfo.processIdentifier) }
 }

@@ -4,34 +4,34 @@ import Support
 
 /// Says what takes so long, where somebody watches.
 struct ProgressNotice: Sendable {
-    static let silence: Duration = .seconds(2)
+    static let initialDelay: Duration = .seconds(2)
     static let interval: Duration = .seconds(10)
 
     var time: any WallClock
     /// nil where nobody watches.
-    var say: (@Sendable (String) -> Void)?
+    var printer: (@Sendable (String) -> Void)?
 
     /// Speaks on standard error where that is a terminal.
-    static func ofTerminal(_ time: some WallClock) -> ProgressNotice {
-        guard isatty(2) == 1 else { return ProgressNotice(time: time, say: nil) }
-        return ProgressNotice(time: time) { what in Console.note("evenkeel: \(what)") }
+    static func forTerminal(_ time: some WallClock) -> ProgressNotice {
+        guard isatty(2) == 1 else { return ProgressNotice(time: time, printer: nil) }
+        return ProgressNotice(time: time) { message in Console.printNote("evenkeel: \(message)") }
     }
 
     /// Runs `work`; after two seconds says that it goes on, and then every ten.
     func during<Value: Sendable>(
-        _ what: @autoclosure @escaping @Sendable () -> String,
+        _ message: @autoclosure @escaping @Sendable () -> String,
         _ work: @escaping @concurrent @Sendable () async throws -> Value
     ) async throws -> Value {
-        guard let say else { return try await work() }
+        guard let printer else { return try await work() }
         return try await withThrowingTaskGroup(of: Value?.self) { group in
             group.addTask { try await work() }
             group.addTask { [time] in
                 let start = time.now
-                try await time.sleep(until: start + Self.silence)
-                say("\(what()) …")
+                try await time.sleep(until: start + Self.initialDelay)
+                printer("\(message()) …")
                 while true {
                     try await time.sleep(until: time.now + Self.interval)
-                    say("\(what()) … (\(DurationFormatter.text(time.now.since(start))))")
+                    printer("\(message()) … (\(DurationFormatter.text(time.now.since(start))))")
                 }
             }
             defer { group.cancelAll() }

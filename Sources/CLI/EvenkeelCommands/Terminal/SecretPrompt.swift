@@ -14,13 +14,13 @@ enum SecretPrompt {
 
     /// - Parameter what: what is asked for.
     static func ask(_ what: String) throws -> String {
-        try withSilentTerminal {
+        try withEchoDisabled {
             // Asked once nothing shows any more, and nothing that is typed from now on is thrown away.
-            Console.write("\(what), not shown: ")
-            defer { Console.write("\n") }
+            Console.writeError("\(what), not shown: ")
+            defer { Console.writeError("\n") }
             var line = SecretLineEditor()
             var byte: UInt8 = 0
-            while line.end == nil, read(0, &byte, 1) == 1 { line.take(byte) }
+            while line.end == nil, read(0, &byte, 1) == 1 { line.handle(byte) }
             if line.end == .interrupted {
                 throw CommandError("interrupted: nothing was changed", code: .interrupted)
             }
@@ -29,7 +29,7 @@ enum SecretPrompt {
     }
 
     /// Ctrl-C comes as a character too: a signal would end the program before the terminal is as it was.
-    private static func withSilentTerminal<Value>(_ body: () throws -> Value) throws -> Value {
+    private static func withEchoDisabled<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
         guard tcgetattr(0, &before) == 0 else { throw CommandError("the terminal cannot be set: use --input-file") }
         var silent = before
@@ -51,7 +51,7 @@ struct SecretLineEditor: Hashable, Sendable {
 
     var text: String { String(decoding: bytes, as: UTF8.self) }
 
-    mutating func take(_ byte: UInt8) {
+    mutating func handle(_ byte: UInt8) {
         switch byte {
         case 0x0A, 0x0D, 0x04: end = .complete
         case 0x03: end = .interrupted

@@ -9,35 +9,35 @@ enum SettingsFile {
     static func trustedText(of path: String) throws -> String? {
         guard let data = try UserInputFile.contents(of: path) else { return nil }
         var status = stat()
-        if stat(path, &status) == 0, let flaw = flaw(of: status) {
-            throw UserError("\(path): \(flaw), and it can name commands that run here: \(fix(status, path))")
+        if stat(path, &status) == 0, let problem = permissionProblem(of: status) {
+            throw UserError("\(path): \(problem), and it can name commands that run here: \(fix(status, path))")
         }
         return try TextFileDecoder.decode(data, of: path)
     }
 
-    private static func flaw(of status: stat) -> String? {
-        if !owners.contains(status.st_uid) {
+    private static func permissionProblem(of status: stat) -> String? {
+        if !trustedOwners.contains(status.st_uid) {
             return "belongs to \(name(of: status.st_uid) ?? "user \(status.st_uid)"), not to you or root"
         }
         let mode = String(status.st_mode & 0o777, radix: 8)
         if status.st_mode & 0o002 != 0 { return "other users may write it (mode \(mode))" }
-        let isShared = status.st_mode & 0o020 != 0 && !isOwnersAlone(status.st_gid, status.st_uid)
+        let isShared = status.st_mode & 0o020 != 0 && !isPrivateGroup(status.st_gid, status.st_uid)
         return isShared ? "its group may write it (mode \(mode))" : nil
     }
 
     private static func fix(_ status: stat, _ path: String) -> String {
-        owners.contains(status.st_uid)
+        trustedOwners.contains(status.st_uid)
             ? "run chmod go-w \(ShellCommandText.quoted(path))" : "use a copy of your own, once you have read it"
     }
 
     /// Root, this user, and who has become root by sudo.
-    private static var owners: Set<uid_t> {
+    private static var trustedOwners: Set<uid_t> {
         let caller = geteuid() == 0 ? ProcessInfo.processInfo.environment["SUDO_UID"].flatMap(uid_t.init) : nil
         return Set([0, geteuid()] + (caller.map { [$0] } ?? []))
     }
 
     /// Many systems give each user a group of the same name, and let it write new files.
-    private static func isOwnersAlone(_ group: gid_t, _ owner: uid_t) -> Bool {
+    private static func isPrivateGroup(_ group: gid_t, _ owner: uid_t) -> Bool {
         guard let entry = getgrgid(group)?.pointee else { return group == owner }
         let name = name(of: owner)
         var member = entry.gr_mem

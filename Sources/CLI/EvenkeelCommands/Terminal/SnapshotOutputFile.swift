@@ -13,7 +13,7 @@ struct SnapshotOutputFile: Sendable {
     var isStandardOutput: Bool { path == "-" }
 
     /// Says what is wrong before the cluster is read.
-    func check() throws {
+    func checkWritable() throws {
         if isStandardOutput {
             guard isatty(1) == 1 else { return }
             throw CommandError("--file -: a terminal cannot show a packed file: name a file", code: .usage)
@@ -33,10 +33,10 @@ struct SnapshotOutputFile: Sendable {
         do {
             if isStandardOutput {
                 _ = try FileDescriptor.standardOutput.writeAll(data)
-            } else if isSecret, let place = UserOutputFile(path).place {
-                tryOrLog { try FileManager.default.removeItem(atPath: place) }
+            } else if isSecret, let resolvedPath = UserOutputFile(path).resolvedPath {
+                tryOrLog { try FileManager.default.removeItem(atPath: resolvedPath) }
                 let file = try FileDescriptor.open(
-                    FilePath(place),
+                    FilePath(resolvedPath),
                     .writeOnly,
                     options: [.create, .exclusiveCreate],
                     permissions: .ownerReadWrite
@@ -46,8 +46,8 @@ struct SnapshotOutputFile: Sendable {
                 try UserOutputFile(path).write(data)
             }
         } catch {
-            let why = (error as? Errno).map { "\($0)" } ?? error.localizedDescription
-            throw CommandError("\(path): cannot be written: \(why): make room there, or name another file")
+            let reason = (error as? Errno).map { "\($0)" } ?? error.localizedDescription
+            throw CommandError("\(path): cannot be written: \(reason): make room there, or name another file")
         }
     }
 }

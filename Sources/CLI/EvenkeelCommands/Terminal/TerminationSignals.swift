@@ -5,7 +5,7 @@ import UnixSignals
 ///
 /// `nohup` has the system ignore the loss of the terminal; the command then goes on without one. This is looked up before
 /// the first signal is listened to, as listening changes it.
-let endingSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
+let terminationSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
 
 private func isIgnored(_ number: Int32) -> Bool {
     var action = sigaction()

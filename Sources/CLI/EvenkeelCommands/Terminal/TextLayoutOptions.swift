@@ -18,12 +18,12 @@ struct TextLayoutOptions: Hashable, Sendable {
     /// Running text is hard to read in longer lines.
     var textWidth: Int { min(width, 100) }
 
-    func say(_ message: LocalizableMessage) -> String { language.text(message) }
+    func localize(_ message: LocalizableMessage) -> String { language.text(message) }
 
     /// As the terminal behind standard output has it; a file is read well at 100 columns.
     ///
     /// - Parameter start: no earlier moment is shown.
-    static func ofTerminal(
+    static func forTerminal(
         isVerbose: Bool = false,
         since start: Instant = MonotonicWallClock().now
     ) -> TextLayoutOptions {

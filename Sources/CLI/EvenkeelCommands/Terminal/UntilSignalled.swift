@@ -5,10 +5,10 @@ import UnixSignals
 /// - Parameter begun: called when a signal is heard, so that it can tell people how to end the command.
 func untilSignalled(
     _ work: [@Sendable () async throws -> Void],
-    begun: () -> Void = {}
+    onListening: () -> Void = {}
 ) async throws {
-    let signals = await UnixSignalsSequence(trapping: endingSignals)
-    begun()
+    let signals = await UnixSignalsSequence(trapping: terminationSignals)
+    onListening()
     try await withThrowingTaskGroup(of: Void.self) { group in
         for work in work { group.addTask { try await work() } }
         group.addTask { for await _ in signals { return } }

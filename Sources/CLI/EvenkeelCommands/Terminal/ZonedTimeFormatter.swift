@@ -18,17 +18,17 @@ struct ZonedTimeFormatter: Hashable, Sendable {
     var name: String { zone.name == "GMT" ? "UTC" : zone.name }
 
     /// `Sat 2026-12-19 01:00`.
-    func day(_ instant: Instant) -> String { String(zone.text(instant).dropLast(zone.name.count + 1)) }
+    func dateAndTime(_ instant: Instant) -> String { String(zone.text(instant).dropLast(zone.name.count + 1)) }
 
     /// `01:00:07`.
     func time(_ instant: Instant) -> String {
         // A zone is ahead by whole minutes.
-        "\(day(instant).suffix(5)):\("\(instant)".dropFirst(17).prefix(2))"
+        "\(dateAndTime(instant).suffix(5)):\("\(instant)".dropFirst(17).prefix(2))"
     }
 
     /// `01:00`, with its day where that is not the present one.
-    func moment(_ instant: Instant, now: Instant) -> String {
-        let (text, today) = (day(instant), day(now))
+    func shortTime(_ instant: Instant, now: Instant) -> String {
+        let (text, today) = (dateAndTime(instant), dateAndTime(now))
         return text.prefix(14) == today.prefix(14) ? String(text.suffix(5)) : text
     }
 }

@@ -66,11 +66,11 @@ struct VerifyCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let plan = try source().plan
             let cluster = try await snapshot.read(try site.settings(), at: site).cluster
-            let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, campaign: plan.campaign)
-            let claims = verifier.brokenClaims(of: plan, at: MonotonicWallClock().now)
-            let verdict = VerifyCommandResult(claims, of: plan, named: self.plan)
-            try Console.result(verdict, as: output, text: verdict.text(isVerbose: verbose))
-            if !claims.isEmpty { throw ExitCode(ExitStatus.failed.rawValue) }
+            let verifier = PlanVerifier(beforeRunOn: cluster, policy: plan.policy, request: plan.request)
+            let violations = verifier.violations(of: plan, at: MonotonicWallClock().now)
+            let verdict = VerifyCommandResult(violations, of: plan, named: self.plan)
+            try Console.printResult(verdict, as: output, text: verdict.text(isVerbose: verbose))
+            if !violations.isEmpty { throw ExitCode(ExitStatus.failed.rawValue) }
         }
     }
 }

@@ -3,9 +3,9 @@ struct MetricsServer: Sendable {
     let server: ReadOnlyHTTPServer
 
     /// - Throws: ``Terminal/CommandFailure`` for what is no address.
-    init(address given: String) throws {
-        guard let server = ReadOnlyHTTPServer(address: given), server.port > 0 else {
-            throw CommandError("--metrics-listen \(given): is no address: write it as 127.0.0.1:9464", code: .usage)
+    init(address text: String) throws {
+        guard let server = ReadOnlyHTTPServer(address: text), server.port > 0 else {
+            throw CommandError("--metrics-listen \(text): is no address: write it as 127.0.0.1:9464", code: .usage)
         }
         self.server = server
     }
@@ -27,10 +27,10 @@ struct MetricsServer: Sendable {
         _ listener: ReadOnlyHTTPServer.Listener,
         _ page: @escaping @Sendable () async throws -> String
     ) async throws {
-        try await ReadOnlyHTTPServer.serve(listener) { await answer(to: $0, page) }
+        try await ReadOnlyHTTPServer.serve(listener) { await respond(to: $0, page) }
     }
 
-    static func answer(to request: PageRequest, _ page: @Sendable () async throws -> String) async -> PageResponse {
+    static func respond(to request: PageRequest, _ page: @Sendable () async throws -> String) async -> PageResponse {
         guard request.path == "/metrics" else { return .plain("404 Not Found", "there is only /metrics\n") }
         do {
             return PageResponse(try await page(), type: "application/openmetrics-text; version=1.0.0; charset=utf-8")

@@ -55,7 +55,7 @@ struct WatchCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let retention = try ReportPeriodOptions.length(keep)
+            let retention = try ReportPeriodOptions.parseDuration(keep)
             let server = try metrics.map(MetricsServer.init)
             let settings = try site.settings()
             try await site.withBackend(settings) { backend in
@@ -69,9 +69,9 @@ struct WatchCommand: AsyncParsableCommand {
                 )
                 let path = ObservationDatabase.path(beside: journal)
                 let probes = try await probes(settings, backend, path)
-                if let promises = settings.promises {
+                if let promises = settings.reportSettingsYAML {
                     let file = try ObservationDatabase.open(path: path)
-                    try await file.note(promises: promises, at: MonotonicWallClock().now)
+                    try await file.save(objectives: promises, at: MonotonicWallClock().now)
                     try file.close()
                 }
                 try await watch(backend, path, retention, server, page, probes, cluster.identity)
@@ -94,7 +94,7 @@ struct WatchCommand: AsyncParsableCommand {
             on: backend,
             path: path
         ) {
-            Console.note($0)
+            Console.printNote($0)
         }
     }
 
@@ -113,16 +113,16 @@ struct WatchCommand: AsyncParsableCommand {
         let isQuiet = quiet
         let watcher = HealthWatcher(
             control: backend,
-            ask: { try await backend.confirmLiveState() },
-            shift: { MonotonicWallClock.shift },
+            checkLiveness: { try await backend.confirmLiveState() },
+            clockShift: { MonotonicWallClock.shift },
             log: file,
             time: MonotonicWallClock(),
             retention: retention
-        ) { news in
-            if !isQuiet { Console.note("evenkeel: \(Self.line(news, path))") }
+        ) { update in
+            if !isQuiet { Console.printNote("evenkeel: \(Self.logLine(update, path))") }
         }
         if !quiet, probes.count > 0 {
-            Console.note("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
+            Console.printNote("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
         }
         var work: [@Sendable () async throws -> Void] = [{ try await watcher.run() }]
         if let server { work.append { try await server.run { try await page.text() } } }
@@ -134,16 +134,16 @@ struct WatchCommand: AsyncParsableCommand {
         _ = consume lock
     }
 
-    static func line(_ news: HealthWatcherEvent, _ path: String) -> String {
-        switch news {
-        case .looking(let workloads, let nodes):
+    static func logLine(_ update: HealthWatcherEvent, _ path: String) -> String {
+        switch update {
+        case .watching(let workloads, let nodes):
             "watching \(workloads.counted("workload")) and \(nodes.counted("node")), into \(path)"
-        case .blind(let reason): "cannot watch the cluster, and retries: \(reason)"
-        case .leapt(let time): "the clock jumped by \(DurationFormatter.text(time)): that time is a gap"
-        case .clockSet(let shift):
+        case .watchLost(let reason): "cannot watch the cluster, and retries: \(reason)"
+        case .timeJumped(let time): "the clock jumped by \(DurationFormatter.text(time)): that time is a gap"
+        case .clockChanged(let shift):
             "this machine's clock was set \(shift < .zero ? "back" : "forward") by "
                 + "\(DurationFormatter.text(shift < .zero ? .zero - shift : shift)): from now on the new time is recorded"
-        case .taken(let time):
+        case .alreadyRecorded(let time):
             "\(path) already holds records from \(time.start) to \(time.end), as the clock was ahead earlier: they stay, and "
                 + "nothing new is recorded for that time"
         }

@@ -53,21 +53,21 @@ package struct AdmissionWebhook: Hashable, Sendable {
     /// Whether a pod like this one can only be created if the webhook answers.
     ///
     /// - Parameter labels: of the pod's namespace. The API server itself sets the one with its name.
-    package func judges(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {
-        !scope.isDisjoint(with: [.pods, .somePods]) && isMeant(pod, inNamespaceWith: labels)
+    package func interceptsCreation(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {
+        !scope.isDisjoint(with: [.pods, .somePods]) && matches(pod, inNamespaceWith: labels)
     }
 
     /// Whether the pod can only be evicted if the webhook answers.
-    func judgesEviction(of pod: Pod, inNamespaceWith labels: Labels) -> Bool {
-        scope.contains(.evictions) && isMeant(pod, inNamespaceWith: labels)
+    func interceptsEviction(of pod: Pod, inNamespaceWith labels: Labels) -> Bool {
+        scope.contains(.evictions) && matches(pod, inNamespaceWith: labels)
     }
 
-    private func isMeant(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {
+    private func matches(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {
         let known = ["kubernetes.io/metadata.name": pod.id.namespace].merging(labels) { _, read in read }
         return namespaceSelector.matches(known) && objectSelector.matches(pod.labels)
     }
 
-    package func isAnswered(by pod: Pod) -> Bool { selects(pod.labels, in: pod.id.namespace) }
+    package func isServed(by pod: Pod) -> Bool { selects(pod.labels, in: pod.id.namespace) }
 
     /// Whether pods with these labels are behind it.
     func selects(_ labels: Labels, in namespace: String) -> Bool {
@@ -81,7 +81,7 @@ extension Cluster {
     package var soleNodeWebhookPods: Set<PodID> {
         Set(
             webhooks.filter { $0.scope.contains(.nodes) }.compactMap { webhook in
-                let answering = places(whereTraits: webhook.isAnswered).filter { !pods[$0].isFinished }
+                let answering = podIndices(whereTemplate: webhook.isServed).filter { !pods[$0].isFinished }
                 return answering.count == 1 ? pods[answering[0]].id : nil
             }
         )

@@ -2,25 +2,25 @@ extension Cluster {
     /// A smaller cluster of which every rule says the same as of the whole one, as long as only pods on `leaving` move.
     ///
     /// Left out are pods on other nodes that no rule ties to those: of them only the room is left that they take.
-    package func surroundings(of leaving: Set<String>) -> Cluster {
-        let ties = EvictionRelevantPodFilter(to: leaving, in: self)
-        let areTied = mapByTraits(ties.include)
+    package func relevantPart(forDraining leaving: Set<String>) -> Cluster {
+        let dependencies = EvictionRelevantPodFilter(to: leaving, in: self)
+        let areRelevant = mapByTemplate(dependencies.isRelevant)
         var taken: [String: Resources] = [:]
-        var near: [Pod] = []
+        var kept: [Pod] = []
         for index in pods.indices {
-            guard !areTied[index], let node = pods[index].node, !leaving.contains(node),
-                !pods[index].isReplacedByAnother, devices.claims[pods[index].id] == nil
+            guard !areRelevant[index], let node = pods[index].node, !leaving.contains(node),
+                !pods[index].hasDifferentReplacement, devices.claims[pods[index].id] == nil
             else {
-                near.append(pods[index])
+                kept.append(pods[index])
                 continue
             }
             if !pods[index].isFinished { taken[node, default: .zero] += pods[index].requests }
         }
-        var other = withPods(near)
-        other.take(taken)
-        other.anchors = allNodeBoundServices
-        other.quotaLoads = tightQuotas
-        other.idlePrograms = absentPrograms
+        var other = withPods(kept)
+        other.subtractAllocatable(taken)
+        other.cachedNodeBoundServices = allNodeBoundServices
+        other.cachedExceededQuotas = exceededQuotas
+        other.cachedUnavailableComponents = unavailableComponents
         other.hasMachineBudgets = guardsMachinesByBudgets
         return other
     }
@@ -31,7 +31,7 @@ private struct EvictionRelevantPodFilter {
     /// What selects pods of a namespace, or is selected there.
     private struct NamespaceRules {
         /// Pods that leave, one for all that are known to be alike.
-        var leaving: [Pod] = []
+        var evicted: [Pod] = []
         /// Budgets that have a say in who leaves.
         var budgets: [DisruptionBudget] = []
         /// Of those who are counted together with pods that leave.
@@ -40,11 +40,11 @@ private struct EvictionRelevantPodFilter {
     }
 
     private let namespaces: [String: Labels]
-    private let partners: [WorkloadID: [WorkloadID]]
+    private let serviceGroups: [WorkloadID: [WorkloadID]]
     private var rulesByNamespace: [String: NamespaceRules] = [:]
     private var workloads: Set<WorkloadID> = []
     /// Affinities that find their namespaces by labels.
-    private var wideTerms: Set<PodAffinityTerm> = []
+    private var crossNamespaceTerms: Set<PodAffinityTerm> = []
     private var bindPorts = false
     private var haveVolumes = false
     private let haveDevices: Bool
@@ -53,65 +53,67 @@ private struct EvictionRelevantPodFilter {
 
     init(to nodes: Set<String>, in cluster: Cluster) {
         namespaces = cluster.namespaces
-        partners = cluster.partners
-        haveDevices = !cluster.devices.offers.isEmpty
+        serviceGroups = cluster.serviceGroups
+        haveDevices = !cluster.devices.capacity.isEmpty
         webhooks = cluster.webhooks.filter { !$0.scope.isEmpty }
         for index in cluster.pods.indices {
             guard let node = cluster.pods[index].node, nodes.contains(node) else { continue }
-            let pod = cluster.pods[index].renewed
-            if pod.role == .stays || isKnown(pod) { continue }
-            tie(pod)
+            let pod = cluster.pods[index].replacement
+            if pod.drainBehavior == .stays || isKnown(pod) { continue }
+            addDependencies(pod)
         }
         for budget in cluster.budgets {
-            guard rulesByNamespace[budget.id.namespace]?.leaving.contains(where: budget.selects) == true else {
+            guard rulesByNamespace[budget.id.namespace]?.evicted.contains(where: budget.selects) == true else {
                 continue
             }
             rulesByNamespace[budget.id.namespace]?.budgets.append(budget)
-            if let peers = budget.keeper?.peers { rulesByNamespace[budget.id.namespace]?.selectors.append(peers) }
+            if let peers = budget.managingOperator?.peers {
+                rulesByNamespace[budget.id.namespace]?.selectors.append(peers)
+            }
         }
     }
 
     private func isKnown(_ pod: Pod) -> Bool {
-        rulesByNamespace[pod.id.namespace]?.leaving.last?.isKnownTwin(of: pod) == true
+        rulesByNamespace[pod.id.namespace]?.evicted.last?.sharesTemplate(with: pod) == true
     }
 
-    private mutating func tie(_ pod: Pod) {
-        rulesByNamespace[pod.id.namespace, default: NamespaceRules()].leaving.append(pod)
+    private mutating func addDependencies(_ pod: Pod) {
+        rulesByNamespace[pod.id.namespace, default: NamespaceRules()].evicted.append(pod)
         rulesByNamespace[pod.id.namespace]?.selectors += pod.topologySpread.compactMap(\.selector)
         for term in pod.podAffinity + pod.podAntiAffinity {
-            if term.namespaceSelector != nil { wideTerms.insert(term) }
+            if term.namespaceSelector != nil { crossNamespaceTerms.insert(term) }
             for namespace in term.namespaces {
                 rulesByNamespace[namespace, default: NamespaceRules()].terms.insert(term)
             }
         }
         if let workload = pod.workload {
             workloads.insert(workload)
-            if let partners = partners[workload] { workloads.formUnion(partners) }
+            if let partners = serviceGroups[workload] { workloads.formUnion(partners) }
         }
         bindPorts = bindPorts || !pod.hostPorts.isEmpty
         haveVolumes = haveVolumes || pod.mountsVolumes
     }
 
     /// Whether the pod matters wherever it stands, by all that it has in common with those of its template.
-    func include(_ pod: Pod) -> Bool {
-        if pod.tellsOfItsNode || pod.workload.map(workloads.contains) == true { return true }
+    func isRelevant(_ pod: Pod) -> Bool {
+        if pod.describesItsNode || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
         // What a node offers of devices cannot be told from what a driver does once some are taken off.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
-        if webhooks.contains(where: { $0.isAnswered(by: pod) }) { return true }
+        if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {
             if rules.budgets.contains(where: { $0.selects(pod) }) { return true }
             if rules.selectors.contains(where: { $0.matches(pod.labels) }) { return true }
             if rules.terms.contains(where: { $0.selects(pod, namespaces: namespaces) }) { return true }
         }
-        return wideTerms.contains { $0.selects(pod, namespaces: namespaces) }
-            || pod.podAntiAffinity.contains(where: repels)
+        return crossNamespaceTerms.contains { $0.selects(pod, namespaces: namespaces) }
+            || pod.podAntiAffinity.contains(where: selectsEvictedPod)
     }
 
-    private func repels(_ term: PodAffinityTerm) -> Bool {
-        let places = term.namespaceSelector == nil ? term.namespaces : Array(rulesByNamespace.keys)
-        return places.contains { place in
-            rulesByNamespace[place]?.leaving.contains { term.selects($0, namespaces: namespaces) } == true
+    private func selectsEvictedPod(_ term: PodAffinityTerm) -> Bool {
+        let candidates = term.namespaceSelector == nil ? term.namespaces : Array(rulesByNamespace.keys)
+        return candidates.contains { namespace in
+            rulesByNamespace[namespace]?.evicted.contains { term.selects($0, namespaces: namespaces) } == true
         }
     }
 }

@@ -3,8 +3,8 @@ package struct Cluster: Hashable, Sendable {
     /// Sorted by name.
     package private(set) var nodes: [Node]
     /// Sorted by namespace and name.
-    package private(set) var pods: [Pod] { didSet { rows = SameTemplatePodIndexRanges() } }
-    private(set) var rows = SameTemplatePodIndexRanges()
+    package private(set) var pods: [Pod] { didSet { cachedTemplateRanges = SameTemplatePodIndexRanges() } }
+    private(set) var cachedTemplateRanges = SameTemplatePodIndexRanges()
     package private(set) var workloads: [WorkloadID: Workload]
     /// Sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
@@ -17,7 +17,7 @@ package struct Cluster: Hashable, Sendable {
     package var storageKeys: Set<String> = []
     /// By node, and by the names of ``Volume/room(of:for:)``: the storage for volumes that come and go with their pods. What such
     /// volumes take is part of it, so it stays the same while pods move.
-    package var storageRoom: [String: [String: Int64]] = [:]
+    package var storageCapacity: [String: [String: Int64]] = [:]
     package private(set) var devices: DeviceInventory
     /// The labels of the namespaces by name.
     package private(set) var namespaces: [String: Labels]
@@ -33,13 +33,13 @@ package struct Cluster: Hashable, Sendable {
     ///
     /// They have one pod each and are all there is behind a Service, such as a quorum of three StatefulSets, belong to one object of
     /// an operator, or their pods form groups.
-    package var partners: [WorkloadID: [WorkloadID]] = [:]
+    package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
     /// StatefulSets whose pods each lead a group of workers. They are partners of the workers' StatefulSets.
     package var groupLeaders: Set<WorkloadID> = []
     /// DaemonSets behind any Service.
     package var servedDaemonSets: Set<WorkloadID> = []
     /// DaemonSets that can be reached from outside of the cluster through a Service.
-    package var entrances: Set<WorkloadID> = []
+    package var exposedDaemonSets: Set<WorkloadID> = []
     /// What was odd in the source, sorted by its text.
     package private(set) var notes: [SnapshotWarning]
     /// The version the API server states; nil in a snapshot without it.
@@ -47,33 +47,33 @@ package struct Cluster: Hashable, Sendable {
     /// The oldest version that any API server behaves as (`--emulated-version`); nil where all behave as their own.
     package var emulatedVersion: Version?
     /// What each API server behaves as, by node, as far as their pods tell.
-    package var serverBehaviours: [String: Version] = [:]
+    package var effectiveServerVersions: [String: Version] = [:]
     /// The release of each member of etcd, by node, as far as their pods tell.
     package var memberVersions: [String: Version] = [:]
     /// Addresses and host names of machines that serve the API, as far as the cluster tells them.
     package var apiHosts: Set<String> = []
     /// Addresses and host names of the machines that keep the cluster's state, as far as its API servers name others than
     /// themselves.
-    package var storeHosts: Set<String> = []
+    package var datastoreHosts: Set<String> = []
     /// What the cluster keeps its state in, whose members need a majority.
-    package var store = etcd
+    package var datastore = etcd
 
     package static let etcd = "etcd"
     /// Of MicroK8s.
     package static let dqlite = "dqlite"
     /// What its people call things.
-    package var terms = OrchestratorWording()
-    package var evidence = PreUpgradeClusterFacts()
+    package var wording = OrchestratorWording()
+    package var upgradeCheckData = PreUpgradeClusterFacts()
     /// When a kubelet has reported last: the cluster was read a few minutes later at most. Nil where no node says so.
     package var lastReport: Instant?
     /// When all names were replaced, so that the snapshot could leave its site; nil where they are the cluster's own.
-    package var namesReplacedAt: Instant?
+    package var anonymizedAt: Instant?
     /// Worked out before pods were left out; nil where all are there.
-    var anchors: [NodeBoundService]?
+    var cachedNodeBoundServices: [NodeBoundService]?
     /// Likewise.
-    var quotaLoads: [String: [QuotaUsage]]?
+    var cachedExceededQuotas: [String: [QuotaUsage]]?
     /// Likewise.
-    var idlePrograms: [UnavailableComponent]?
+    var cachedUnavailableComponents: [UnavailableComponent]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
     /// What hangs on the address of a machine, by that address: volumes that it serves, and Services that are reached there.
@@ -107,7 +107,7 @@ package struct Cluster: Hashable, Sendable {
         self.missingKinds = missingKinds
         self.notes = notes.map { ($0, $0.message.description) }.sorted { $0.1 < $1.1 }.map(\.0)
         self.serverVersion = serverVersion
-        rows = SameTemplatePodIndexRanges(self.pods)
+        cachedTemplateRanges = SameTemplatePodIndexRanges(self.pods)
     }
 
     /// A big cluster's pods come in order, and must not be there twice.
@@ -127,14 +127,16 @@ package struct Cluster: Hashable, Sendable {
         case namespaces
     }
 
-    package func node(_ name: String) -> Node? { nodes.place(of: name) { $0.name }.map { nodes[$0] } }
+    package func node(_ name: String) -> Node? { nodes.sortedIndex(of: name) { $0.name }.map { nodes[$0] } }
 
-    package func pod(_ id: PodID) -> Pod? { place(of: id).map { pods[$0] } }
+    package func pod(_ id: PodID) -> Pod? { podIndex(of: id).map { pods[$0] } }
 
-    package func budget(_ id: BudgetID) -> DisruptionBudget? { budgets.place(of: id) { $0.id }.map { budgets[$0] } }
+    package func budget(_ id: BudgetID) -> DisruptionBudget? {
+        budgets.sortedIndex(of: id) { $0.id }.map { budgets[$0] }
+    }
 
     /// Where the pod stands in `pods`.
-    package func place(of id: PodID) -> Int? { pods.place(of: id) { $0.id } }
+    package func podIndex(of id: PodID) -> Int? { pods.sortedIndex(of: id) { $0.id } }
 
     /// The pods that are bound to `node`, finished ones too.
     package func pods(on node: String) -> [Pod] { pods.filter { $0.node == node } }
@@ -143,7 +145,7 @@ package struct Cluster: Hashable, Sendable {
     /// left out.
     package func volumes(of pod: Pod) -> [Volume] {
         let claimed = pod.claims.compactMap { volumes[ClaimID(namespace: pod.id.namespace, name: $0)] }
-        return pod.ownVolumes.isEmpty ? claimed : claimed + pod.ownVolumes
+        return pod.inlineVolumes.isEmpty ? claimed : claimed + pod.inlineVolumes
     }
 
     /// The budgets that select `pod`.
@@ -156,7 +158,7 @@ package struct Cluster: Hashable, Sendable {
     package func withPods(_ pods: [Pod]) -> Cluster {
         var other = self
         other.pods = Self.inOrder(pods)
-        other.rows = SameTemplatePodIndexRanges(other.pods)
+        other.cachedTemplateRanges = SameTemplatePodIndexRanges(other.pods)
         return other
     }
 
@@ -180,15 +182,15 @@ package struct Cluster: Hashable, Sendable {
 
 extension Cluster {
     /// Takes these amounts off what the nodes offer, by node.
-    mutating func take(_ amounts: [String: Resources]) {
+    mutating func subtractAllocatable(_ amounts: [String: Resources]) {
         for index in nodes.indices {
             if let amount = amounts[nodes[index].name] { nodes[index].allocatable -= amount }
         }
     }
 
-    mutating func replace(_ node: Node) { nodes.put(node) { $0.name } }
-    mutating func replace(_ pod: Pod) { pods.put(pod) { $0.id } }
-    mutating func replace(_ budget: DisruptionBudget) { budgets.put(budget) { $0.id } }
+    mutating func replace(_ node: Node) { nodes.insertSorted(node) { $0.name } }
+    mutating func replace(_ pod: Pod) { pods.insertSorted(pod) { $0.id } }
+    mutating func replace(_ budget: DisruptionBudget) { budgets.insertSorted(budget) { $0.id } }
     mutating func replace(_ volume: Volume) { volumes[volume.claim] = volume }
     mutating func limitVolumes(on node: String, _ limits: [String: Int]) {
         volumeLimits[node] = limits.isEmpty ? nil : limits
@@ -197,8 +199,8 @@ extension Cluster {
     mutating func replaceNamespace(_ name: String, labels: Labels) { namespaces[name] = labels }
     mutating func replace(_ workload: Workload) { workloads[workload.id] = workload }
 
-    mutating func removeNode(_ name: String) { nodes.drop(name) { $0.name } }
-    mutating func removeBudget(_ id: BudgetID) { budgets.drop(id) { $0.id } }
+    mutating func removeNode(_ name: String) { nodes.removeSorted(name) { $0.name } }
+    mutating func removeBudget(_ id: BudgetID) { budgets.removeSorted(id) { $0.id } }
     mutating func removeWorkload(_ id: WorkloadID) { workloads[id] = nil }
 
     mutating func removeVolume(_ claim: ClaimID) { volumes[claim] = nil }
@@ -206,7 +208,7 @@ extension Cluster {
 
     /// Takes the pod away unless another one has its name by now.
     mutating func removePod(_ id: PodID, uid: String) {
-        if let place = place(of: id), pods[place].uid == uid { pods.remove(at: place) }
+        if let index = podIndex(of: id), pods[index].uid == uid { pods.remove(at: index) }
     }
 }
 
@@ -214,7 +216,7 @@ extension Cluster {
 extension Array {
     /// - Parameter keyOf: a closure, as it reads the key in place; a key path copies the whole element for each look.
     @inline(__always)
-    fileprivate func position<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int {
+    fileprivate func insertionIndex<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int {
         var low = startIndex
         var high = endIndex
         while low < high {
@@ -225,15 +227,15 @@ extension Array {
     }
 
     @inline(__always)
-    fileprivate func place<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int? {
-        let index = position(of: key, by: keyOf)
+    fileprivate func sortedIndex<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int? {
+        let index = insertionIndex(of: key, by: keyOf)
         return index < endIndex && keyOf(self[index]) == key ? index : nil
     }
 
     @inline(__always)
-    fileprivate mutating func put<Key: Comparable>(_ element: Element, by keyOf: (Element) -> Key) {
+    fileprivate mutating func insertSorted<Key: Comparable>(_ element: Element, by keyOf: (Element) -> Key) {
         let key = keyOf(element)
-        let index = position(of: key, by: keyOf)
+        let index = insertionIndex(of: key, by: keyOf)
         if index < endIndex, keyOf(self[index]) == key {
             self[index] = element
         } else {
@@ -242,7 +244,7 @@ extension Array {
     }
 
     @inline(__always)
-    fileprivate mutating func drop<Key: Comparable>(_ key: Key, by keyOf: (Element) -> Key) {
-        if let index = place(of: key, by: keyOf) { remove(at: index) }
+    fileprivate mutating func removeSorted<Key: Comparable>(_ key: Key, by keyOf: (Element) -> Key) {
+        if let index = sortedIndex(of: key, by: keyOf) { remove(at: index) }
     }
 }

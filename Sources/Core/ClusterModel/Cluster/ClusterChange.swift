@@ -18,7 +18,7 @@ package enum ClusterChange: Hashable, Sendable {
     /// The nodes whose components lead from now on.
     case leaders(Set<String>)
     /// What the API server on a node behaves as from now on.
-    case serverBehaviour(node: String, Version)
+    case effectiveServerVersion(node: String, Version)
     /// All quotas that there are from now on, sorted by namespace and name.
     case quotas([PodQuota])
 }
@@ -42,7 +42,7 @@ extension Cluster {
         case .namespace(let name, let labels): replaceNamespace(name, labels: labels)
         case .namespaceGone(let name): removeNamespace(name)
         case .leaders(let names): leaders = names.filter { node($0) != nil }
-        case .serverBehaviour(let node, let version): setServerBehaviour(version, on: node)
+        case .effectiveServerVersion(let node, let version): setEffectiveServerVersion(version, on: node)
         case .quotas(let quotas): self.quotas = quotas
         }
     }

@@ -3,7 +3,7 @@
 /// A change costs what it touches, and so does an answer: none looks at all pods.
 package struct LiveCluster: Sendable {
     /// The whole cluster as it is now.
-    package private(set) var picture: Cluster
+    package private(set) var snapshot: Cluster
     /// By node, each list in the order of names; those without a node stand under the empty name.
     private var pods: [String: [Pod]] = [:]
     private var budgets: [String: [DisruptionBudget]] = [:]
@@ -13,12 +13,12 @@ package struct LiveCluster: Sendable {
     /// The pods of each workload that are not finished, those that are ending too.
     package private(set) var presentPods: [WorkloadID: Int] = [:]
     /// Those among them that somebody has asked to leave.
-    private var endingPods: [WorkloadID: Int] = [:]
+    private var terminatingPods: [WorkloadID: Int] = [:]
     /// The numbered pods of each workload that are not Ready, or are asked to leave.
     private var unready: [WorkloadID: Set<PodID>] = [:]
     /// Of each workload that wants its pods to be Ready for some time (`minReadySeconds`): the healthy ones that may still
     /// have to wait for it.
-    private var ripening: [WorkloadID: [PodID: MinReadyWait]] = [:]
+    private var minReadyWaits: [WorkloadID: [PodID: MinReadyWait]] = [:]
 
     private struct MinReadyWait: Sendable {
         var since: Instant
@@ -31,16 +31,16 @@ package struct LiveCluster: Sendable {
         /// Of each workload; nil is that of pods without one.
         var pods: [WorkloadID?: Int] = [:]
         /// Those among them that somebody has asked to leave.
-        var ending: [WorkloadID?: Int] = [:]
+        var terminating: [WorkloadID?: Int] = [:]
     }
 
     package init(_ cluster: Cluster) {
-        picture = cluster
+        snapshot = cluster
         for budget in cluster.budgets {
             budgets[budget.id.namespace, default: []].append(budget)
             selections[budget.id] = BudgetPodCounts()
         }
-        for pod in cluster.pods { settle(pod) }
+        for pod in cluster.pods { addToIndexes(pod) }
     }
 
     /// - Returns: false where it says nothing new.
@@ -50,43 +50,44 @@ package struct LiveCluster: Sendable {
         case .pod(let pod):
             if let known = self.pod(pod.id) {
                 if known == pod { return false }
-                unsettle(known)
+                removeFromIndexes(known)
             }
-            picture.apply(change)
-            settle(pod)
+            snapshot.apply(change)
+            addToIndexes(pod)
             return true
         case .podGone(let id, let uid):
             guard let known = pod(id), known.uid == uid else { return false }
-            unsettle(known)
-            picture.apply(change)
+            removeFromIndexes(known)
+            snapshot.apply(change)
             return true
         case .node(let node):
             let isNew = self.node(node.name) != node
             // An equal node may still have a later heartbeat.
-            picture.apply(change)
+            snapshot.apply(change)
             return isNew
-        case .serverBehaviour(let node, let version) where picture.serverBehaviours[node] == version: return false
+        case .effectiveServerVersion(let node, let version) where snapshot.effectiveServerVersions[node] == version:
+            return false
         case .workload(let workload):
             let known = workloads[workload.id]
             if known == workload { return false }
-            picture.apply(change)
-            if known?.minReadySeconds ?? 0 != workload.minReadySeconds { ripen(workload.id) }
+            snapshot.apply(change)
+            if known?.minReadySeconds ?? 0 != workload.minReadySeconds { updateAvailability(workload.id) }
             return true
         case .budget(let budget):
             let known = self.budget(budget.id)
             if known == budget { return false }
-            picture.apply(change)
-            budgets[budget.id.namespace] = picture.budgets(in: budget.id.namespace)
+            snapshot.apply(change)
+            budgets[budget.id.namespace] = snapshot.budgets(in: budget.id.namespace)
             // Its status changes often, what it selects hardly ever.
             if known == nil || known?.selector != budget.selector { count(budget) }
             return true
         case .budgetGone(let id):
-            picture.apply(change)
-            budgets[id.namespace] = picture.budgets(in: id.namespace)
+            snapshot.apply(change)
+            budgets[id.namespace] = snapshot.budgets(in: id.namespace)
             selections[id] = nil
             return true
         default:
-            picture.apply(change)
+            snapshot.apply(change)
             return true
         }
     }
@@ -96,17 +97,17 @@ package struct LiveCluster: Sendable {
 
 extension LiveCluster {
     /// Sorted by name.
-    package var nodes: [Node] { picture.nodes }
-    package var workloads: [WorkloadID: Workload] { picture.workloads }
+    package var nodes: [Node] { snapshot.nodes }
+    package var workloads: [WorkloadID: Workload] { snapshot.workloads }
 
-    package func node(_ name: String) -> Node? { picture.node(name) }
+    package func node(_ name: String) -> Node? { snapshot.node(name) }
 
-    package func pod(_ id: PodID) -> Pod? { picture.pod(id) }
+    package func pod(_ id: PodID) -> Pod? { snapshot.pod(id) }
 
     package func budget(_ id: BudgetID) -> DisruptionBudget? { budgets[id.namespace]?.first { $0.id == id } }
 
     /// The drivers of volumes that have registered on the node.
-    package func volumeDrivers(on node: String) -> [String] { picture.volumeLimits[node, default: [:]].keys.sorted() }
+    package func volumeDrivers(on node: String) -> [String] { snapshot.volumeLimits[node, default: [:]].keys.sorted() }
 
     /// The pods that are bound to `node`, finished ones too, sorted by namespace and name.
     package func pods(on node: String) -> [Pod] { pods[node, default: []] }
@@ -118,18 +119,18 @@ extension LiveCluster {
 
     /// How many healthy pods the workload has that have been Ready for as long as it asks, as of the last `ripen(until:)`.
     package func availablePods(of workload: WorkloadID) -> Int {
-        healthyPods[workload, default: 0] - (ripening[workload]?.count ?? 0)
+        healthyPods[workload, default: 0] - (minReadyWaits[workload]?.count ?? 0)
     }
 
     /// When the next pod counts as available.
-    package var nextAvailability: Instant? { ripening.values.flatMap { $0.values.map(\.end) }.min() }
+    package var nextAvailability: Instant? { minReadyWaits.values.flatMap { $0.values.map(\.end) }.min() }
 
     /// The pods that the budget selects.
     package func count(under budget: DisruptionBudget) -> ReplicaCount {
         let selection = selections[budget.id, default: BudgetPodCounts()]
-        return selection.pods.reduce(into: ReplicaCount(wanted: 0, healthy: selection.healthy)) { count, entry in
-            count.wanted += entry.key.flatMap { workloads[$0]?.replicas } ?? entry.value
-            count.staying += entry.value - selection.ending[entry.key, default: 0]
+        return selection.pods.reduce(into: ReplicaCount(desired: 0, healthy: selection.healthy)) { count, entry in
+            count.desired += entry.key.flatMap { workloads[$0]?.replicas } ?? entry.value
+            count.nonTerminating += entry.value - selection.terminating[entry.key, default: 0]
         }
     }
 
@@ -141,7 +142,7 @@ extension LiveCluster {
         let selection = selections[budget.id, default: BudgetPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
             guard let id = key, let replicas = workloads[id]?.replicas else {
-                return sum - selection.ending[key, default: 0]
+                return sum - selection.terminating[key, default: 0]
             }
             return sum + stayingPods(of: id) - replicas
         }
@@ -149,14 +150,14 @@ extension LiveCluster {
 
     /// How many pods the workload has that are neither finished nor asked to leave.
     package func stayingPods(of workload: WorkloadID) -> Int {
-        presentPods[workload, default: 0] - endingPods[workload, default: 0]
+        presentPods[workload, default: 0] - terminatingPods[workload, default: 0]
     }
 
     /// Whether the pod would not come back before an earlier one of its StatefulSet is Ready.
-    package func isBehindAnother(_ pod: Pod) -> Bool {
+    package func isBlockedByEarlierOrdinal(_ pod: Pod) -> Bool {
         guard let id = pod.workload, let own = pod.id.ordinal, workloads[id]?.isOrdered == true else { return false }
         let earlier = unready[id, default: []].filter { other in other.ordinal.map { $0 < own } ?? false }
-        return earlier.contains { self.pod($0).map { !$0.terminating || picture.isStuck($0) } ?? false }
+        return earlier.contains { self.pod($0).map { !$0.terminating || snapshot.isStuck($0) } ?? false }
     }
 
     /// How many pods the workload wants; as many as it has, those that are ending too, where nobody says it.
@@ -168,21 +169,21 @@ extension LiveCluster {
 // MARK: - Counting
 
 extension LiveCluster {
-    private mutating func settle(_ pod: Pod) {
-        let place = pod.node ?? ""
-        if let last = pods[place]?.last?.id, pod.id < last {
-            let index = pods[place]?.firstIndex { pod.id < $0.id } ?? 0
-            pods[place]?.insert(pod, at: index)
+    private mutating func addToIndexes(_ pod: Pod) {
+        let nodeName = pod.node ?? ""
+        if let last = pods[nodeName]?.last?.id, pod.id < last {
+            let index = pods[nodeName]?.firstIndex { pod.id < $0.id } ?? 0
+            pods[nodeName]?.insert(pod, at: index)
         } else {
-            pods[place, default: []].append(pod)
+            pods[nodeName, default: []].append(pod)
         }
         count(pod, by: 1)
     }
 
-    private mutating func unsettle(_ pod: Pod) {
-        let place = pod.node ?? ""
-        pods[place]?.removeAll { $0.id == pod.id }
-        if pods[place]?.isEmpty == true { pods[place] = nil }
+    private mutating func removeFromIndexes(_ pod: Pod) {
+        let nodeName = pod.node ?? ""
+        pods[nodeName]?.removeAll { $0.id == pod.id }
+        if pods[nodeName]?.isEmpty == true { pods[nodeName] = nil }
         count(pod, by: -1)
     }
 
@@ -192,22 +193,24 @@ extension LiveCluster {
         if pod.isHealthy, let workload {
             let healthy = healthyPods[workload, default: 0] + sign
             healthyPods[workload] = healthy == 0 ? nil : healthy
-            ripen(pod, of: workload, isThere: sign > 0)
+            updateAvailability(pod, of: workload, isThere: sign > 0)
         }
         if pod.isFinished { return }
         if let workload {
             let present = presentPods[workload, default: 0] + sign
             presentPods[workload] = present == 0 ? nil : present
             if pod.terminating {
-                let ending = endingPods[workload, default: 0] + sign
-                endingPods[workload] = ending == 0 ? nil : ending
+                let ending = terminatingPods[workload, default: 0] + sign
+                terminatingPods[workload] = ending == 0 ? nil : ending
             }
-            if !pod.ready || pod.terminating, pod.id.ordinal != nil { note(pod.id, of: workload, isThere: sign > 0) }
+            if !pod.ready || pod.terminating, pod.id.ordinal != nil {
+                trackUnready(pod.id, of: workload, isThere: sign > 0)
+            }
         }
         for budget in budgets(of: pod) { selections[budget.id, default: BudgetPodCounts()].add(pod, by: sign) }
     }
 
-    private mutating func note(_ pod: PodID, of workload: WorkloadID, isThere: Bool) {
+    private mutating func trackUnready(_ pod: PodID, of workload: WorkloadID, isThere: Bool) {
         if isThere {
             unready[workload, default: []].insert(pod)
         } else {
@@ -216,34 +219,34 @@ extension LiveCluster {
         }
     }
 
-    private mutating func ripen(_ pod: Pod, of workload: WorkloadID, isThere: Bool) {
+    private mutating func updateAvailability(_ pod: Pod, of workload: WorkloadID, isThere: Bool) {
         let seconds = workloads[workload]?.minReadySeconds ?? 0
         if isThere, seconds > 0, let since = pod.readySince {
-            ripening[workload, default: [:]][pod.id] = MinReadyWait(since: since, end: since + .seconds(seconds))
+            minReadyWaits[workload, default: [:]][pod.id] = MinReadyWait(since: since, end: since + .seconds(seconds))
         } else {
-            ripening[workload]?[pod.id] = nil
+            minReadyWaits[workload]?[pod.id] = nil
         }
     }
 
     /// Begins anew for a workload that asks for another time.
-    private mutating func ripen(_ workload: WorkloadID) {
-        ripening[workload] = nil
-        for pod in picture.pods where pod.isHealthy && pod.workload == workload {
-            ripen(pod, of: workload, isThere: true)
+    private mutating func updateAvailability(_ workload: WorkloadID) {
+        minReadyWaits[workload] = nil
+        for pod in snapshot.pods where pod.isHealthy && pod.workload == workload {
+            updateAvailability(pod, of: workload, isThere: true)
         }
     }
 
     /// Lets pods count as available whose time is over, and those from a clock that is ahead of ours, so that nobody can tell.
-    package mutating func ripen(until now: Instant) {
-        for (workload, young) in ripening {
-            let left = young.filter { $0.value.since <= now && $0.value.end > now }
-            if left.count < young.count { ripening[workload] = left.isEmpty ? nil : left }
+    package mutating func updateAvailability(until now: Instant) {
+        for (workload, waits) in minReadyWaits {
+            let left = waits.filter { $0.value.since <= now && $0.value.end > now }
+            if left.count < waits.count { minReadyWaits[workload] = left.isEmpty ? nil : left }
         }
     }
 
     private mutating func count(_ budget: DisruptionBudget) {
         var selection = BudgetPodCounts()
-        for pod in picture.pods where !pod.isFinished && budget.selects(pod) { selection.add(pod, by: 1) }
+        for pod in snapshot.pods where !pod.isFinished && budget.selects(pod) { selection.add(pod, by: 1) }
         selections[budget.id] = selection
     }
 }
@@ -253,6 +256,6 @@ extension LiveCluster.BudgetPodCounts {
         if pod.isHealthy { healthy += sign }
         let count = pods[pod.workload, default: 0] + sign
         pods[pod.workload] = count == 0 ? nil : count
-        if pod.terminating { ending[pod.workload, default: 0] += sign }
+        if pod.terminating { terminating[pod.workload, default: 0] += sign }
     }
 }

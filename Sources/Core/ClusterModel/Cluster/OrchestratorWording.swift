@@ -22,19 +22,19 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     /// What a pod takes for itself on its node.
     package var requests: LocalizableMessage = "the pod's requests"
     /// What becomes of a pod that runs on each node, where its node is emptied.
-    package var everywhere: LocalizableMessage = "its DaemonSet would make it again right here"
+    package var daemonPodText: LocalizableMessage = "its DaemonSet would make it again right here"
     /// What is said of nodes on which a pod does not want to run, and what changes that.
-    package var excluded: LocalizableMessage = "outside its node affinity"
-    package var widening: LocalizableMessage = "widen the pod's node affinity, or add a node that it matches"
+    package var excludedNodesText: LocalizableMessage = "outside its node affinity"
+    package var nodeAffinityFix: LocalizableMessage = "widen the pod's node affinity, or add a node that it matches"
     /// What lets pods stand beside each other, as a last part of the advice; empty where nothing does.
-    package var joining: LocalizableMessage = ", or make the anti-affinity a preferred one"
+    package var antiAffinityFix: LocalizableMessage = ", or make the anti-affinity a preferred one"
     /// What lets one pod of a workload go at a time.
-    package var limiting: LocalizableMessage = "set maxUnavailable to 1"
+    package var maxUnavailableFix: LocalizableMessage = "set maxUnavailable to 1"
     /// What lets pods go that are not healthy, as a last part of the advice; empty where nothing does.
-    package var freeing: LocalizableMessage = ", or set unhealthyPodEvictionPolicy to AlwaysAllow"
+    package var unhealthyPodFix: LocalizableMessage = ", or set unhealthyPodEvictionPolicy to AlwaysAllow"
     /// What is said of a pod that nobody makes again, and what changes that.
-    package var loose: LocalizableMessage = "has no controller: once evicted, it will not be recreated"
-    package var owning: LocalizableMessage = "put it under a Deployment or a Job, or delete it"
+    package var barePodText: LocalizableMessage = "has no controller: once evicted, it will not be recreated"
+    package var barePodFix: LocalizableMessage = "put it under a Deployment or a Job, or delete it"
 
     package init() {}
 
@@ -42,7 +42,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     package var limit: String { budget == OrchestratorWording().budget ? "budget" : budget }
 
     /// A text without names, in these people's words.
-    package func own(_ text: String) -> String {
+    package func translate(_ text: String) -> String {
         let usual = OrchestratorWording()
         if self == usual { return text }
         let article = "aeiou".contains(eviction.prefix(1)) ? "an" : "a"
@@ -55,10 +55,10 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
     }
 
     /// The same, with names and numbers as they are.
-    package func own(_ message: LocalizableMessage) -> LocalizableMessage { message.mapWords(own) }
+    package func translate(_ message: LocalizableMessage) -> LocalizableMessage { message.mapLiterals(translate) }
 
     /// A plan file holds what its screen needs; findings have the other words in their texts.
-    private enum CodingKeys: CodingKey, CaseIterable {
+    private enum CodingKeys: String, CodingKey, CaseIterable {
         case pod, budget, cordoned, server, scratch, eviction, evicted
 
         var word: WritableKeyPath<OrchestratorWording, String> {

@@ -1,10 +1,10 @@
 /// A service that leaves webhooks without an answer which must not fail: the API server refuses every new pod, or eviction, that they judge.
 struct UnavailableWebhook: Sendable {
     fileprivate enum Cause {
-        case isGone
-        case rests(WorkloadID)
+        case serviceMissing
+        case scaledToZero(WorkloadID)
         /// None is ready, this one as the first.
-        case isBroken(PodID)
+        case noReadyPod(PodID)
     }
 
     private let id: PodID
@@ -20,58 +20,58 @@ struct UnavailableWebhook: Sendable {
     }
 
     /// Nil for a pod that can be created without an answer, as far as anybody can tell.
-    func refusal(of pod: Pod) -> EvictionRisk? {
+    func risk(for pod: Pod) -> EvictionRisk? {
         let labels = namespaces[pod.id.namespace]
         let known = webhooks.filter { labels != nil || $0.namespaceSelector.isEmpty }
-        let creation = known.filter { $0.judges(pod, inNamespaceWith: labels ?? [:]) }
-        let judges = creation + known.filter { $0.judgesEviction(of: pod, inNamespaceWith: labels ?? [:]) }
-        guard let first = judges.first else { return nil }
+        let creation = known.filter { $0.interceptsCreation(pod, inNamespaceWith: labels ?? [:]) }
+        let matching = creation + known.filter { $0.interceptsEviction(of: pod, inNamespaceWith: labels ?? [:]) }
+        guard let first = matching.first else { return nil }
         let what: LocalizableMessage = creation.isEmpty ? "its eviction" : "such new pods"
-        let configurations = Set(judges.map(\.configuration)).sorted().joined(separator: " ")
+        let configurations = Set(matching.map(\.configuration)).sorted().joined(separator: " ")
         return .forbidden(
             why: "the API server refuses \(what), as the webhook \(first.name) must not fail, and \(reason)",
-            fix: "\(remedy); if nobody needs the webhook any more: \(command: "kubectl delete \(configurations)")"
+            fix: "\(fix); if nobody needs the webhook any more: \(command: "kubectl delete \(configurations)")"
         )
     }
 
     private var reason: LocalizableMessage {
         switch cause {
-        case .isGone: "its Service \(id) does not exist"
-        case .rests(let workload): "\(workload) behind it has 0 replicas"
-        case .isBroken: "no pod behind its Service \(id) is Ready"
+        case .serviceMissing: "its Service \(id) does not exist"
+        case .scaledToZero(let workload): "\(workload) behind it has 0 replicas"
+        case .noReadyPod: "no pod behind its Service \(id) is Ready"
         }
     }
 
-    private var remedy: LocalizableMessage {
+    private var fix: LocalizableMessage {
         switch cause {
-        case .isGone: "install again what belongs to the Service \(id)"
-        case .rests(let workload): "scale \(workload) up"
-        case .isBroken(let pod): "wait until \(pod) is Ready, and repair it if it does not get there"
+        case .serviceMissing: "install again what belongs to the Service \(id)"
+        case .scaledToZero(let workload): "scale \(workload) up"
+        case .noReadyPod(let pod): "wait until \(pod) is Ready, and repair it if it does not get there"
         }
     }
 }
 
 extension Cluster {
     var unavailableWebhooks: [UnavailableWebhook] {
-        let judges = webhooks.filter {
+        let matching = webhooks.filter {
             !$0.scope.isDisjoint(with: [.pods, .somePods, .evictions]) && !$0.hasConditions
         }
-        return Dictionary(grouping: judges, by: \.service).sorted { $0.key < $1.key }.compactMap { id, webhooks in
-            silence(behind: webhooks[0]).map { UnavailableWebhook(id, $0, webhooks, namespaces) }
+        return Dictionary(grouping: matching, by: \.service).sorted { $0.key < $1.key }.compactMap { id, webhooks in
+            outageCause(of: webhooks[0]).map { UnavailableWebhook(id, $0, webhooks, namespaces) }
         }
     }
 
     /// Why nobody answers the webhook; nil where somebody does, or may.
-    private func silence(behind webhook: AdmissionWebhook) -> UnavailableWebhook.Cause? {
-        if webhook.selector == nil { return .isGone }
-        let behind = places(whereTraits: webhook.isAnswered).filter { !pods[$0].isFinished }
-        if let first = behind.first {
-            return behind.contains { pods[$0].isHealthy } ? nil : .isBroken(pods[first].id)
+    private func outageCause(of webhook: AdmissionWebhook) -> UnavailableWebhook.Cause? {
+        if webhook.selector == nil { return .serviceMissing }
+        let backends = podIndices(whereTemplate: webhook.isServed).filter { !pods[$0].isFinished }
+        if let first = backends.first {
+            return backends.contains { pods[$0].isHealthy } ? nil : .noReadyPod(pods[first].id)
         }
         // Without its pods, a snapshot may only be incomplete.
-        let resting = workloads.values.filter { workload in
-            workload.restingLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
+        let scaledToZero = workloads.values.filter { workload in
+            workload.scaledToZeroLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
         }
-        return resting.map(\.id).min().map(UnavailableWebhook.Cause.rests)
+        return scaledToZero.map(\.id).min().map(UnavailableWebhook.Cause.scaledToZero)
     }
 }

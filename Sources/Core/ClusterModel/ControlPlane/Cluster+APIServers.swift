@@ -9,10 +9,10 @@ extension Cluster {
     }
 
     /// What the API says of itself, or else the newest version of any kubelet, which is never newer than the API.
-    package var presentVersion: Version? { serverVersion ?? nodes.compactMap(\.kubeletVersion).max() }
+    package var currentVersion: Version? { serverVersion ?? nodes.compactMap(\.kubeletVersion).max() }
 
     /// The version of the API server on a control-plane node: as its own pod tells, or else that of the kubelet beside it.
-    package func apiVersion(on node: Node) -> Version? { statedAPIVersion(on: node) ?? node.kubeletVersion }
+    package func apiVersion(on node: Node) -> Version? { apiVersionFromPod(on: node) ?? node.kubeletVersion }
 
     /// Whether nothing is left to do to bring the node to `target`; a later patch will do.
     package func reaches(_ target: Version, on node: Node) -> Bool {
@@ -26,15 +26,15 @@ extension Cluster {
 
     /// Whether the node's API server, as its own pod tells, is still to be raised to `version`.
     package func hasOlderServer(on node: Node, than version: Version) -> Bool {
-        statedAPIVersion(on: node)?.isBehind(version) ?? false
+        apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
     /// `/version` is read only with a full list, and a watch can outlive the restart of every API server. So the stated
     /// version is replaced once the pods of all API servers show a newer one.
-    mutating func setServerBehaviour(_ version: Version, on name: String) {
-        serverBehaviours[name] = version
+    mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
+        effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
-        let versions = servers.compactMap { node($0).flatMap(statedAPIVersion) }
+        let versions = servers.compactMap { node($0).flatMap(apiVersionFromPod) }
         guard versions.count == servers.count, let oldest = versions.min(), let stated = serverVersion, stated < oldest
         else { return }
         serverVersion = oldest
@@ -42,8 +42,8 @@ extension Cluster {
 
     /// One without a patch is what a newer server behaves as (`--emulated-version`). And no kubelet works with a much older API
     /// server: such a tag is a number that people gave the image themselves.
-    private func statedAPIVersion(on node: Node) -> Version? {
-        guard let server = serverBehaviours[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
+    private func apiVersionFromPod(on node: Node) -> Version? {
+        guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3
         else { return nil }
         return server

@@ -15,15 +15,15 @@ package struct ComponentArgument: Hashable, Sendable {
     }
 
     /// Feature gates have this name wherever they are set.
-    package static let gates = "--feature-gates"
+    package static let featureGates = "--feature-gates"
     /// The version of a machine's control groups, of the component `kubelet`.
-    package static let controlGroups = "cgroups"
+    package static let cgroupVersion = "cgroups"
     /// Whether the kubelet refuses version 1 of them.
-    package static let refusesOldGroups = "failCgroupV1"
+    package static let failCgroupV1 = "failCgroupV1"
 
     /// Reads the words of a command line: `--name=value`, `--name value` and `--name`.
-    package static func all(
-        in words: [String],
+    package static func parse(
+        _ words: [String],
         of component: String,
         on node: String? = nil,
         source: String? = nil

@@ -6,15 +6,15 @@ extension ControlPlane {
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
         /// Serves the API.
-        package static let server = Components(rawValue: 1)
+        package static let apiServer = Components(rawValue: 1)
         /// Has a member of etcd.
-        package static let member = Components(rawValue: 2)
+        package static let etcdMember = Components(rawValue: 2)
         /// Has a member of the second etcd that keeps the events.
-        package static let eventMember = Components(rawValue: 4)
+        package static let eventsEtcdMember = Components(rawValue: 4)
     }
 
     /// Whether the cluster's own components have their pods there.
-    package static func isOfSystem(_ namespace: String) -> Bool {
+    package static func isSystemNamespace(_ namespace: String) -> Bool {
         namespace == "kube-system" || namespace.hasPrefix("openshift-")
     }
 }
@@ -23,9 +23,9 @@ extension ControlPlane.Components {
     /// What the names of containers, images or commands tell.
     package init(naming names: [String]) {
         self = []
-        if names.contains(where: Self.servers.contains) { insert(.server) }
-        if names.contains(where: Self.members.contains) { insert(.member) }
-        if names.contains(where: Self.eventMembers.contains) { insert(.eventMember) }
+        if names.contains(where: Self.servers.contains) { insert(.apiServer) }
+        if names.contains(where: Self.members.contains) { insert(.etcdMember) }
+        if names.contains(where: Self.eventMembers.contains) { insert(.eventsEtcdMember) }
     }
 
     /// What a pod of the cluster's own tells by its name, its labels and its ports.
@@ -35,9 +35,11 @@ extension ControlPlane.Components {
         let names = pod.ownNames
         self.init(naming: names + programs)
         // Elsewhere it may be anybody's.
-        if ControlPlane.isOfSystem(pod.id.namespace), (names + programs).contains("apiserver") { insert(.server) }
-        if !pod.isDaemon, pod.hostPorts.contains(where: { $0.port == Self.peerPort }) { insert(.member) }
-        if names.contains(where: Self.isOfOthers) { remove(.member) }
+        if ControlPlane.isSystemNamespace(pod.id.namespace), (names + programs).contains("apiserver") {
+            insert(.apiServer)
+        }
+        if !pod.isDaemon, pod.hostPorts.contains(where: { $0.port == Self.peerPort }) { insert(.etcdMember) }
+        if names.contains(where: Self.isNotMainEtcd) { remove(.etcdMember) }
     }
 
     /// As every installer calls it, and as a control plane that hosts itself does.
@@ -57,24 +59,24 @@ extension ControlPlane.Components {
 
     /// Some installers run a second etcd for events or for the network, whose members would spoil the count of a majority.
     /// Others run programs of the same image that are no members.
-    private static func isOfOthers(_ name: String) -> Bool {
-        name.split { !$0.isLetter }.contains { otherWords.contains(String($0)) }
+    private static func isNotMainEtcd(_ name: String) -> Bool {
+        name.split { !$0.isLetter }.contains { nonMemberKeywords.contains(String($0)) }
     }
 
-    private static let otherWords: Set<String> = [
+    private static let nonMemberKeywords: Set<String> = [
         "backup", "calico", "cilium", "client", "events", "exporter", "gateway", "guard", "metrics", "proxy",
     ]
 }
 
 extension Pod {
     /// What it does for the cluster. Where nobody has looked at its containers, the name and labels of a static pod tell it.
-    var clusterDuties: ControlPlane.Components {
-        if let duties { return duties }
-        return mayHaveDuties ? ControlPlane.Components(of: self) : []
+    var controlPlaneComponents: ControlPlane.Components {
+        if let components { return components }
+        return mayRunControlPlane ? ControlPlane.Components(of: self) : []
     }
 
     /// False for a pod that does nothing for the cluster itself, whatever its name.
-    var mayHaveDuties: Bool { duties.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
+    var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
     /// What it is called, without its node's name, which the kubelet puts behind it.
     ///

@@ -6,7 +6,7 @@ package struct ControlPlane: Hashable, Sendable {
     /// How an API server or a member of etcd is, by its pod.
     package enum Health: Hashable, Sendable {
         /// Its pod is Ready, or such pods cannot be seen in this cluster.
-        case sound
+        case healthy
         case notReady(PodID)
         /// Other nodes have such a pod, and this one has none.
         case missing
@@ -32,33 +32,35 @@ extension ControlPlane {
     fileprivate init(of cluster: Cluster) {
         let pods = ControlPlanePods(of: cluster)
         var servers = Set(pods.servers.keys)
-        var told: Set<String> = []
+        var declaredMembers: Set<String> = []
         var withoutEtcd: Set<String> = []
-        var faults: [String: EtcdVoteProblem] = [:]
+        var voteProblems: [String: EtcdVoteProblem] = [:]
         for node in cluster.nodes {
-            let roles = node.statedRoles
-            if roles.contains(.server) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }
-            let isMember = roles.contains(.member) || node.isHost(in: cluster.storeHosts.withShortNames)
-            if isMember { told.insert(node.name) }
-            if roles == .server || node.labelsItsMembers { withoutEtcd.insert(node.name) }
-            if let fault = node.voteFault { faults[node.name] = fault }
+            let roles = node.declaredRoles
+            if roles.contains(.apiServer) || node.isHost(in: cluster.apiHosts) { servers.insert(node.name) }
+            let isMember = roles.contains(.etcdMember) || node.isHost(in: cluster.datastoreHosts.withShortNames)
+            if isMember { declaredMembers.insert(node.name) }
+            if roles == .apiServer || node.labelsEtcdMembers { withoutEtcd.insert(node.name) }
+            if let problem = node.voteProblem { voteProblems[node.name] = problem }
         }
-        var members = told.union(pods.members.keys)
-        if members.isEmpty { members = Set(pods.strays.keys) }
+        var members = declaredMembers.union(pods.members.keys)
+        if members.isEmpty { members = Set(pods.nonSystemMembers.keys) }
         // Most installers put etcd beside the API server and say no more; it may be a service of the machine, without a pod.
-        if told.isEmpty, cluster.storeHosts.isEmpty, members.isSubset(of: servers) {
+        if declaredMembers.isEmpty, cluster.datastoreHosts.isEmpty, members.isSubset(of: servers) {
             members.formUnion(servers.subtracting(withoutEtcd))
         }
-        members = members.filter { faults[$0] != .outsider }
+        members = members.filter { voteProblems[$0] != .notAMember }
         self.servers = Self.health(of: servers, pods.servers)
-        self.members = Self.health(of: members, pods.ofEtcd(on: members))
+        self.members = Self.health(of: members, pods.etcdHealth(on: members))
         eventMembers = pods.eventMembers
-        voters = cluster.store == Cluster.dqlite ? min(3, members.count) : members.count
-        for (node, fault) in faults where self.members[node] == .sound { self.members[node] = .withoutVote(fault) }
+        voters = cluster.datastore == Cluster.dqlite ? min(3, members.count) : members.count
+        for (node, problem) in voteProblems where self.members[node] == .healthy {
+            self.members[node] = .withoutVote(problem)
+        }
     }
 
     private static func health(of nodes: Set<String>, _ pods: [String: Health]) -> [String: Health] {
-        Dictionary(uniqueKeysWithValues: nodes.map { ($0, pods[$0] ?? (pods.isEmpty ? .sound : .missing)) })
+        Dictionary(uniqueKeysWithValues: nodes.map { ($0, pods[$0] ?? (pods.isEmpty ? .healthy : .missing)) })
     }
 }
 
@@ -77,7 +79,7 @@ extension Set<String> {
 extension Node {
     /// k3s and RKE2 put a label on each node that has a member of etcd: others keep the state in a database elsewhere, or in a
     /// file.
-    fileprivate var labelsItsMembers: Bool {
+    fileprivate var labelsEtcdMembers: Bool {
         let suffix = kubeletVersion?.suffix ?? ""
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
     }
@@ -91,23 +93,23 @@ private struct ControlPlanePods {
     var members: [String: ControlPlane.Health] = [:]
     var eventMembers: [String: ControlPlane.Health] = [:]
     /// Of etcd outside of the system's namespaces: it is the cluster's where nothing else tells of one, else somebody's own.
-    var strays: [String: ControlPlane.Health] = [:]
+    var nonSystemMembers: [String: ControlPlane.Health] = [:]
 
     init(of cluster: Cluster) {
-        for index in cluster.places(whereTraits: \.mayHaveDuties) {
+        for index in cluster.podIndices(whereTemplate: \.mayRunControlPlane) {
             let pod = cluster.pods[index]
             guard let node = pod.node, pod.isMirror || !pod.isFinished else { continue }
-            let duties = pod.clusterDuties
-            let health = pod.isHealthy ? ControlPlane.Health.sound : .notReady(pod.id)
-            if duties.contains(.server) { Self.note(health, on: node, in: &servers) }
-            if duties.contains(.eventMember), ControlPlane.isOfSystem(pod.id.namespace) {
-                Self.note(health, on: node, in: &eventMembers)
+            let components = pod.controlPlaneComponents
+            let health = pod.isHealthy ? ControlPlane.Health.healthy : .notReady(pod.id)
+            if components.contains(.apiServer) { Self.record(health, on: node, in: &servers) }
+            if components.contains(.eventsEtcdMember), ControlPlane.isSystemNamespace(pod.id.namespace) {
+                Self.record(health, on: node, in: &eventMembers)
             }
-            guard duties.contains(.member) else { continue }
-            if ControlPlane.isOfSystem(pod.id.namespace) {
-                Self.note(health, on: node, in: &members)
+            guard components.contains(.etcdMember) else { continue }
+            if ControlPlane.isSystemNamespace(pod.id.namespace) {
+                Self.record(health, on: node, in: &members)
             } else {
-                Self.note(health, on: node, in: &strays)
+                Self.record(health, on: node, in: &nonSystemMembers)
             }
         }
     }
@@ -115,18 +117,18 @@ private struct ControlPlanePods {
     /// Those of the cluster's own etcd, whose members are on these nodes.
     ///
     /// Without a majority the API would not answer: fewer strays belong to another etcd, and say nothing of this one.
-    func ofEtcd(on nodes: Set<String>) -> [String: ControlPlane.Health] {
+    func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.Health] {
         if !members.isEmpty { return members }
-        let strays = strays.filter { nodes.contains($0.key) }
+        let strays = nonSystemMembers.filter { nodes.contains($0.key) }
         return strays.count * 2 > nodes.count ? strays : [:]
     }
 
     /// Of two such pods on one node, the one that is not well counts.
-    private static func note(
+    private static func record(
         _ health: ControlPlane.Health,
         on node: String,
         in nodes: inout [String: ControlPlane.Health]
     ) {
-        if nodes[node] == nil || health != .sound { nodes[node] = health }
+        if nodes[node] == nil || health != .healthy { nodes[node] = health }
     }
 }

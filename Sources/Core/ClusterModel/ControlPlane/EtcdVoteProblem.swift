@@ -5,7 +5,7 @@ package enum EtcdVoteProblem: String, Hashable, Sendable {
     /// It has joined a short time ago, and still copies the data.
     case learner = "MemberIsLearner"
     /// The node is meant to have a member, and etcd does not list one.
-    case outsider = "NotAMember"
+    case notAMember = "NotAMember"
 
     package static let condition = "EtcdIsVoter"
 }

@@ -1,10 +1,10 @@
 /// All that nobody can judge of pods, by themselves, by what they claim, and by how others of their workload are.
 package struct EvictionRiskFinder: Sendable {
-    private let uncounted: [PodID: String]
+    private let uncountedDevices: [PodID: String]
     /// Of each workload that makes its pods in their order: the first that is not Ready, or that does not end.
-    private var broken: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
+    private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
     /// Claims whose data lies on one machine, though their volume does not say on which.
-    private let looseData: [ClaimID: String]
+    private let unpinnedLocalVolumes: [ClaimID: String]
     /// Empty where there is no such data.
     private let nodes: [Node]
     /// Claims whose only replica lies beside their pod.
@@ -18,23 +18,23 @@ package struct EvictionRiskFinder: Sendable {
     /// Namespaces that would not take one of their own pods again.
     private let strictNamespaces: [String: PodSecurityLevel]
     /// The same by quotas that are exceeded.
-    private let tightQuotas: [String: [QuotaUsage]]
+    private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
-    private let absentPrograms: [UnavailableComponent]
+    private let unavailableComponents: [UnavailableComponent]
     /// Empty where no program is absent.
     private let volumes: [ClaimID: Volume]
 
     package init(_ cluster: Cluster) {
         strictNamespaces = cluster.strictNamespaces
-        tightQuotas = cluster.tightQuotas
+        exceededQuotas = cluster.exceededQuotas
         unavailableWebhooks = cluster.unavailableWebhooks
-        absentPrograms = cluster.absentPrograms
-        volumes = absentPrograms.isEmpty ? [:] : cluster.volumes
-        uncounted = cluster.devices.uncounted
-        looseData = cluster.volumes.compactMapValues { $0.isLoose ? $0.boundName : nil }
-        onlyReplicas = cluster.volumes.compactMapValues { $0.onlyReplica == .besidePod ? $0.boundName : nil }
-        machineDisks = cluster.disksOfFixedMachines
-        nodes = looseData.isEmpty ? [] : cluster.nodes
+        unavailableComponents = cluster.unavailableComponents
+        volumes = unavailableComponents.isEmpty ? [:] : cluster.volumes
+        uncountedDevices = cluster.devices.uncounted
+        unpinnedLocalVolumes = cluster.volumes.compactMapValues { $0.isUnpinnedLocal ? $0.boundName : nil }
+        onlyReplicas = cluster.volumes.compactMapValues { $0.onlyReplica == .onPodNode ? $0.boundName : nil }
+        machineDisks = cluster.disksOfUnmigratableMachines
+        nodes = unpinnedLocalVolumes.isEmpty ? [] : cluster.nodes
         let revisions = cluster.workloads.compactMapValues(\.revisions)
         self.revisions = revisions
         brokenRevisions = revisions.isEmpty ? [:] : cluster.brokenRevisions(of: revisions)
@@ -43,36 +43,38 @@ package struct EvictionRiskFinder: Sendable {
             guard !pod.isFinished, let id = pod.workload, let number = pod.id.ordinal,
                 cluster.workloads[id]?.isOrdered == true, !pod.terminating || cluster.isStuck(pod)
             else { continue }
-            if let known = broken[id]?.pod.ordinal, known < number { continue }
-            broken[id] = (pod.id, cluster.wayOn(from: pod))
+            if let known = blockingPods[id]?.pod.ordinal, known < number { continue }
+            blockingPods[id] = (pod.id, cluster.unblockingFix(from: pod))
         }
     }
 
-    package func of(_ pod: Pod) -> [EvictionRisk] {
-        var caveats = pod.caveats
-        if let reason = uncounted[pod.id] { caveats.append(.devices(reason)) }
-        if !looseData.isEmpty, let caveat = looseDataCaveat(of: pod) { caveats.append(caveat) }
-        if !onlyReplicas.isEmpty, let volume = pod.claimed(in: onlyReplicas) {
+    package func risks(of pod: Pod) -> [EvictionRisk] {
+        var caveats = pod.evictionRisks
+        if let reason = uncountedDevices[pod.id] { caveats.append(.devices(reason)) }
+        if !unpinnedLocalVolumes.isEmpty, let risk = unpinnedVolumeRisk(of: pod) { caveats.append(risk) }
+        if !onlyReplicas.isEmpty, let volume = pod.firstClaimedVolume(in: onlyReplicas) {
             caveats.append(.onlyReplica(of: volume))
         }
-        if !machineDisks.isEmpty, let claim = machineDisks[pod.id] { caveats.append(.fixedMachine(with: claim)) }
-        if !revisions.isEmpty, let caveat = revisionCaveat(of: pod) { caveats.append(caveat) }
+        if !machineDisks.isEmpty, let claim = machineDisks[pod.id] { caveats.append(.unmigratableMachine(with: claim)) }
+        if !revisions.isEmpty, let risk = revisionRisk(of: pod) { caveats.append(risk) }
         if !strictNamespaces.isEmpty, let level = strictNamespaces[pod.id.namespace],
-            let caveat = EvictionRisk.refusal(of: pod, by: level)
+            let risk = EvictionRisk.podSecurityRejection(of: pod, by: level)
         {
-            caveats.append(caveat)
+            caveats.append(risk)
         }
-        if !tightQuotas.isEmpty, let loads = tightQuotas[pod.id.namespace],
-            let caveat = EvictionRisk.shortage(for: pod, under: loads)
+        if !exceededQuotas.isEmpty, let loads = exceededQuotas[pod.id.namespace],
+            let risk = EvictionRisk.quotaExceeded(for: pod, under: loads)
         {
-            caveats.append(caveat)
+            caveats.append(risk)
         }
-        if !unavailableWebhooks.isEmpty { caveats += unavailableWebhooks.compactMap { $0.refusal(of: pod) } }
-        if !absentPrograms.isEmpty {
-            let own = pod.claims.compactMap { volumes[ClaimID(namespace: pod.id.namespace, name: $0)] } + pod.ownVolumes
-            caveats += absentPrograms.compactMap { $0.hindrance(to: pod, with: own) }
+        if !unavailableWebhooks.isEmpty { caveats += unavailableWebhooks.compactMap { $0.risk(for: pod) } }
+        if !unavailableComponents.isEmpty {
+            let own =
+                pod.claims.compactMap { volumes[ClaimID(namespace: pod.id.namespace, name: $0)] } + pod.inlineVolumes
+            caveats += unavailableComponents.compactMap { $0.risk(for: pod, with: own) }
         }
-        if let (stuck, fix) = pod.workload.flatMap({ broken[$0] }), let first = stuck.ordinal, let own = pod.id.ordinal,
+        if let (stuck, fix) = pod.workload.flatMap({ blockingPods[$0] }), let first = stuck.ordinal,
+            let own = pod.id.ordinal,
             first < own
         {
             caveats.append(
@@ -87,9 +89,9 @@ package struct EvictionRiskFinder: Sendable {
     }
 
     /// The scheduler may start the next pod on a node where the data is not.
-    private func looseDataCaveat(of pod: Pod) -> EvictionRisk? {
+    private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = PodNodeRequirements(of: pod)
-        guard let volume = pod.claimed(in: looseData),
+        guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
             nodes.contains(where: { $0.name != pod.node && requirements.mismatch(with: $0, isBack: true) == nil })
         else { return nil }
         return .forbidden(
@@ -103,8 +105,8 @@ package struct EvictionRiskFinder: Sendable {
     }
 
     /// Nobody has asked for the update now, and it may fail.
-    private func revisionCaveat(of pod: Pod) -> EvictionRisk? {
-        guard let id = pod.workload, let next = revisions[id]?.change(of: pod) else { return nil }
+    private func revisionRisk(of pod: Pod) -> EvictionRisk? {
+        guard let id = pod.workload, let next = revisions[id]?.changedRevision(of: pod) else { return nil }
         guard let first = brokenRevisions[id]?[next] else { return .revision(id) }
         return .forbidden(
             why: "its StatefulSet would make it again by another revision, of which no pod is Ready (\(first))",
@@ -113,33 +115,35 @@ package struct EvictionRiskFinder: Sendable {
     }
 
     /// No pod can have any but those that it states itself.
-    package var areOnlyStated: Bool {
-        uncounted.isEmpty && broken.isEmpty && looseData.isEmpty && onlyReplicas.isEmpty && revisions.isEmpty
-            && machineDisks.isEmpty && strictNamespaces.isEmpty && tightQuotas.isEmpty && unavailableWebhooks.isEmpty
-            && absentPrograms.isEmpty
+    package var hasOnlySpecRisks: Bool {
+        uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty && onlyReplicas.isEmpty
+            && revisions.isEmpty
+            && machineDisks.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty && unavailableWebhooks.isEmpty
+            && unavailableComponents.isEmpty
     }
 }
 
 extension Cluster {
     /// What lets a StatefulSet make the pods that come after this one.
-    fileprivate func wayOn(from pod: Pod) -> LocalizableMessage {
-        guard pod.terminating, let home = pod.node.flatMap(node) else {
+    fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
+        guard pod.terminating, let podNode = pod.node.flatMap(node) else {
             return "wait until \(pod.id) is Ready; repair it if it does not get there"
         }
-        if home.ready {
-            return "find out why \(pod.id) does not end on \(home.name): look at its containers, volumes and finalizers"
+        if podNode.ready {
+            return
+                "find out why \(pod.id) does not end on \(podNode.name): look at its containers, volumes and finalizers"
         }
         return
-            "repair \(home.name), where \(pod.id) cannot end; if that machine is off for good: "
-            + "\(command: "kubectl delete node \(home.name)")"
+            "repair \(podNode.name), where \(pod.id) cannot end; if that machine is off for good: "
+            + "\(command: "kubectl delete node \(podNode.name)")"
     }
 
     /// Revisions that have pods, and no Ready one.
     fileprivate func brokenRevisions(of workloads: [WorkloadID: StatefulSetRevisions]) -> [WorkloadID: [String: PodID]]
     {
         var broken: [WorkloadID: [String: PodID]] = [:]
-        var sound: [WorkloadID: Set<String>] = [:]
-        for index in places(whereTraits: { $0.owner?.kind == "StatefulSet" }) {
+        var readyRevisions: [WorkloadID: Set<String>] = [:]
+        for index in podIndices(whereTemplate: { $0.owner?.kind == "StatefulSet" }) {
             let pod = pods[index]
             if pod.isFinished || pod.terminating { continue }
             guard let id = pod.workload, workloads[id] != nil, let revision = pod.labels[StatefulSetRevisions.label]
@@ -147,18 +151,18 @@ extension Cluster {
                 continue
             }
             if pod.ready {
-                sound[id, default: []].insert(revision)
+                readyRevisions[id, default: []].insert(revision)
             } else {
                 broken[id, default: [:]][revision] = pod.id
             }
         }
-        for (id, revisions) in sound { for revision in revisions { broken[id]?[revision] = nil } }
+        for (id, revisions) in readyRevisions { for revision in revisions { broken[id]?[revision] = nil } }
         return broken
     }
 }
 
 extension EvictionRisk {
-    fileprivate static func fixedMachine(with claim: ClaimID) -> EvictionRisk {
+    fileprivate static func unmigratableMachine(with claim: ClaimID) -> EvictionRisk {
         .forbidden(
             why:
                 "KubeVirt cannot migrate its virtual machine, as the access mode of its claim \(claim) is not ReadWriteMany; it "
@@ -183,7 +187,7 @@ extension EvictionRisk {
 extension Volume {
     /// A folder of one machine, and nothing says to the scheduler of which. One for many nodes is the same folder on all, such as a mounted
     /// share.
-    fileprivate var isLoose: Bool { isLocal && nodeAffinity.isEmpty && !isForManyNodes }
+    fileprivate var isUnpinnedLocal: Bool { isLocal && nodeAffinity.isEmpty && !isForManyNodes }
 
     /// The persistent volume of its claim.
     fileprivate var boundName: String? { if case .bound(let name) = binding { name } else { nil } }
@@ -191,7 +195,7 @@ extension Volume {
 
 extension Pod {
     /// What stands there for the first of its claims that has an entry.
-    fileprivate func claimed(in volumes: [ClaimID: String]) -> String? {
+    fileprivate func firstClaimedVolume(in volumes: [ClaimID: String]) -> String? {
         claims.lazy.compactMap { volumes[ClaimID(namespace: id.namespace, name: $0)] }.first
     }
 }

@@ -3,7 +3,7 @@ package enum OperatorPDBBlockReason: Hashable, Sendable {
     /// This pod is not healthy.
     case pod(PodID)
     /// The operator itself is not at work.
-    case program(UnavailableComponent)
+    case component(UnavailableComponent)
 }
 
 extension Cluster {
@@ -11,20 +11,24 @@ extension Cluster {
     /// does, or the operator repairs its data first. Nil if the operator allows evictions.
     ///
     /// - Parameter absent: the cluster's programs that are not at work.
-    package func holdup(of budget: DisruptionBudget, without absent: [UnavailableComponent]) -> OperatorPDBBlockReason?
-    {
-        guard let keeper = budget.keeper else { return nil }
-        if let program = absent.first(where: { $0.program.lifts(budgetsOf: keeper.name) }) { return .program(program) }
-        guard keeper.peers != nil || keeper.companions != nil else { return nil }
+    package func operatorBlocker(
+        of budget: DisruptionBudget,
+        without absent: [UnavailableComponent]
+    ) -> OperatorPDBBlockReason? {
+        guard let manager = budget.managingOperator else { return nil }
+        if let program = absent.first(where: { $0.component.relaxes(budgetsOf: manager.name) }) {
+            return .component(program)
+        }
+        guard manager.peers != nil || manager.requiredHealthyPods != nil else { return nil }
         func others(_ selector: LabelSelector?) -> [Pod] {
             guard let selector else { return [] }
             return pods(in: budget.id.namespace).filter {
                 !$0.isFinished && selector.matches($0.labels) && !budget.selects($0)
             }
         }
-        let peers = others(keeper.peers)
+        let peers = others(manager.peers)
         if !peers.isEmpty, !peers.contains(where: \.isHealthy) { return peers.first.map { .pod($0.id) } }
-        return others(keeper.companions).first { !$0.isHealthy }.map { .pod($0.id) }
+        return others(manager.requiredHealthyPods).first { !$0.isHealthy }.map { .pod($0.id) }
     }
 
     /// They stand together, as pods are sorted by namespace first.

@@ -47,7 +47,7 @@ package struct DisruptionBudget: Hashable, Sendable {
 
         /// Whether it is a share of what the pods' controllers want, and not of the pods that are there: only a whole
         /// `minAvailable` asks no controller (`getExpectedPodCount` in `pkg/controller/disruption/disruption.go`).
-        package var asksControllers: Bool { if case .minAvailable(.count) = self { false } else { true } }
+        package var usesControllerScale: Bool { if case .minAvailable(.count) = self { false } else { true } }
 
         /// How many of `expected` pods must stay healthy.
         package func desiredHealthy(of expected: Int) -> Int {
@@ -95,38 +95,38 @@ package struct DisruptionBudget: Hashable, Sendable {
     package struct ManagingOperator: Hashable, Sendable {
         package var name: String
         /// What it does, as a sentence about it.
-        package var deed: LocalizableMessage
+        package var actionText: LocalizableMessage
         /// Selects all pods that the work can move among; with one alone it has nowhere to go. Nil where that is no matter.
         package var peers: LabelSelector?
         /// Selects pods that must all be healthy, on other nodes, before it lets another node go. Nil where that is no matter.
-        package var companions: LabelSelector?
+        package var requiredHealthyPods: LabelSelector?
         /// What helps where the work has nowhere to go: it writes back whatever somebody changes in the budget itself.
-        package var wayOut: LocalizableMessage?
+        package var fix: LocalizableMessage?
         /// It lets all pods of a node go together where the budget counts them one by one.
-        package var letsNodesGo: Bool
+        package var releasesWholeNodes: Bool
         /// When it lifts the budget, whatever becomes of nodes: somebody has to wait for that. Nil where a cordon is enough.
         package var condition: LocalizableMessage?
         /// It moves the work while that goes on, so nobody misses it, and both nodes write to its volumes for a moment.
-        package var movesWhileRunning: Bool
+        package var migratesLive: Bool
 
         package init(
             name: String,
-            deed: LocalizableMessage,
+            actionText: LocalizableMessage,
             peers: LabelSelector? = nil,
-            companions: LabelSelector? = nil,
-            wayOut: LocalizableMessage? = nil,
-            letsNodesGo: Bool = false,
+            requiredHealthyPods: LabelSelector? = nil,
+            fix: LocalizableMessage? = nil,
+            releasesWholeNodes: Bool = false,
             condition: LocalizableMessage? = nil,
-            movesWhileRunning: Bool = false
+            migratesLive: Bool = false
         ) {
             self.name = name
-            self.deed = deed
+            self.actionText = actionText
             self.peers = peers
-            self.companions = companions
-            self.wayOut = wayOut
-            self.letsNodesGo = letsNodesGo
+            self.requiredHealthyPods = requiredHealthyPods
+            self.fix = fix
+            self.releasesWholeNodes = releasesWholeNodes
             self.condition = condition
-            self.movesWhileRunning = movesWhileRunning
+            self.migratesLive = migratesLive
         }
     }
 
@@ -136,7 +136,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     package var rule: Rule
     package var unhealthyPodEviction: UnhealthyPodEviction
     package var status: Status?
-    package var keeper: ManagingOperator?
+    package var managingOperator: ManagingOperator?
     /// What manages it, and takes changes of it back.
     package var owner: OwnerReference?
 
@@ -146,9 +146,9 @@ package struct DisruptionBudget: Hashable, Sendable {
         rule: Rule,
         unhealthyPodEviction: UnhealthyPodEviction = .ifHealthyBudget,
         status: Status? = nil,
-        keeper: ManagingOperator? = nil
+        managingOperator: ManagingOperator? = nil
     ) {
-        self.keeper = keeper
+        self.managingOperator = managingOperator
         self.id = id
         self.selector = selector
         self.rule = rule

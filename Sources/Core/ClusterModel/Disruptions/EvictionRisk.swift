@@ -18,7 +18,7 @@ package enum EvictionRisk: Hashable, Sendable {
     case immovable(why: LocalizableMessage, fix: LocalizableMessage)
 
     /// GKE gives it to the pods of a cluster whose nodes are to be well used.
-    package static let schedulerOfGKE = "gke.io/optimize-utilization-scheduler"
+    package static let gkeScheduler = "gke.io/optimize-utilization-scheduler"
 
     /// No place for such a pod can be called proven.
     package var preventsProof: Bool {

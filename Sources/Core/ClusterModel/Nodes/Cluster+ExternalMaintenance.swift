@@ -1,27 +1,27 @@
 extension Cluster {
     /// By node: who else is at work there, by what stands on the nodes, on the pods that service them, and on the workloads
     /// that lock them. It costs a look at all pods.
-    package var foreignWork: [String: ExternalMaintenance] {
+    package var externalMaintenance: [String: ExternalMaintenance] {
         var found: [String: ExternalMaintenance] = [:]
         for workload in workloads.values {
             for node in workload.lockedNodes {
-                found[node] = ExternalMaintenance(by: workload.id.name, sign: "its lock on \(workload.id)")
+                found[node] = ExternalMaintenance(by: workload.id.name, marker: "its lock on \(workload.id)")
             }
         }
-        for index in places(whereTraits: \.upgradesItsNode) where !pods[index].isFinished {
+        for index in podIndices(whereTemplate: \.upgradesItsNode) where !pods[index].isFinished {
             guard let node = pods[index].node else { continue }
-            found[node] = ExternalMaintenance(by: "the system-upgrade-controller", sign: "its pod \(pods[index].id)")
+            found[node] = ExternalMaintenance(by: "the system-upgrade-controller", marker: "its pod \(pods[index].id)")
         }
-        for index in places(whereTraits: { $0.hold != nil }) {
-            guard let work = pods[index].holding, let node = pods[index].node else { continue }
-            if found[node]?.outweighs(work) != true { found[node] = work }
+        for index in podIndices(whereTemplate: { $0.hold != nil }) {
+            guard let work = pods[index].maintenanceHold, let node = pods[index].node else { continue }
+            if found[node]?.takesPrecedence(work) != true { found[node] = work }
         }
         let isLocked = workloads.values.contains { !$0.lockedNodes.isEmpty }
         for node in nodes {
-            guard let work = node.foreignWork, work.isCertain || found[node.name] == nil else { continue }
+            guard let work = node.externalMaintenance, work.isCertain || found[node.name] == nil else { continue }
             // Its mark is there before it gets its lock, which tells whose turn it is.
-            if isLocked, work.worker == ExternalMaintenance.lockingWorker, found[node.name] == nil { continue }
-            if found[node.name]?.outweighs(work) != true { found[node.name] = work }
+            if isLocked, work.agent == ExternalMaintenance.lockingAgent, found[node.name] == nil { continue }
+            if found[node.name]?.takesPrecedence(work) != true { found[node.name] = work }
         }
         return found
     }
@@ -31,12 +31,13 @@ extension Cluster {
     /// The same cluster, where nodes that a run or a colleague has cordoned by Evenkeel are in their hands.
     ///
     /// - Parameter run: whose cordons are left as they are.
-    package func namingCordons(except run: String?) -> Cluster {
+    package func markingCordonsAsExternal(except run: String?) -> Cluster {
         var other = self
         for var node in nodes where node.unschedulable && node.cordonOwner != nil && node.cordonOwner != run {
             let sign = "annotation \(Node.cordonOwnerAnnotation)=\(node.cordonOwner ?? "")"
-            node.foreignWork =
-                node.foreignWork ?? ExternalMaintenance(by: node.cordonOwner ?? "", sign: sign, stage: .cordoned)
+            node.externalMaintenance =
+                node.externalMaintenance
+                ?? ExternalMaintenance(by: node.cordonOwner ?? "", marker: sign, state: .cordoned)
             node.cordonOwner = nil
             other.replace(node)
         }
@@ -49,7 +50,7 @@ extension Pod {
     fileprivate var upgradesItsNode: Bool { labels["upgrade.cattle.io/plan"] != nil }
 
     /// Says something of the node it stands on: its part in the control plane, or who else has it in work.
-    var tellsOfItsNode: Bool {
-        isMirror || owner?.kind == "Node" || duties != nil || upgradesItsNode || hold != nil
+    var describesItsNode: Bool {
+        isMirror || owner?.kind == "Node" || components != nil || upgradesItsNode || hold != nil
     }
 }

@@ -9,16 +9,18 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     /// - Parameter names: the node's own name, host name and addresses; what says no more than these is the machine's.
     package init(labels: Labels, taints: [Taint], annotations: Labels = [:], of names: Set<String>) {
         func isGiven(_ entry: Labels.Element, _ keys: SystemNodeKeys) -> Bool {
-            !keys.contain(entry.key) && !ExternalMaintenance.names(entry.key) && !names.contains(entry.value)
+            !keys.contains(entry.key) && !ExternalMaintenance.isMarkerKey(entry.key) && !names.contains(entry.value)
         }
         self.labels = labels.filter { isGiven($0, .labels) }
-        self.taints = taints.filter { !SystemNodeKeys.taints.contain($0.key) && !ExternalMaintenance.names($0.key) }
+        self.taints = taints.filter {
+            !SystemNodeKeys.taints.contains($0.key) && !ExternalMaintenance.isMarkerKey($0.key)
+        }
         self.annotations = annotations.filter { isGiven($0, .annotations) }
     }
 
     /// Whether a label tells what a machine is, so that nobody can give it to another one.
-    package static func isFact(label key: String) -> Bool {
-        SystemNodeKeys.labels.contain(key) || SystemNodeKeys.places.contain(key)
+    package static func isMachineSpecific(label key: String) -> Bool {
+        SystemNodeKeys.labels.contains(key) || SystemNodeKeys.topology.contains(key)
     }
 
     /// The same without labels of these keys.
@@ -32,7 +34,7 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in
-            SystemNodeKeys.places.contain(key) ? node.labels[key] == nil : node.labels[key] != value
+            SystemNodeKeys.topology.contains(key) ? node.labels[key] == nil : node.labels[key] != value
         }
         missing.taints = taints.filter { !node.taints.contains($0) }
         missing.annotations = annotations.filter { present[$0.key] != $0.value }
@@ -59,11 +61,11 @@ extension Node {
     }
 
     /// Annotations are no part of the picture.
-    package var traits: CustomNodeMetadata { CustomNodeMetadata(labels: labels, taints: taints, of: names) }
+    package var customMetadata: CustomNodeMetadata { CustomNodeMetadata(labels: labels, taints: taints, of: names) }
 
     /// The node as it is once it has these, too.
-    package func gaining(_ traits: CustomNodeMetadata) -> Node {
-        let missing = traits.missing(on: self)
+    package func adding(_ metadata: CustomNodeMetadata) -> Node {
+        let missing = metadata.missing(on: self)
         var node = self
         node.labels.merge(missing.labels) { $1 }
         node.taints.removeAll { taint in missing.taints.contains { $0.key == taint.key && $0.effect == taint.effect } }
@@ -74,7 +76,7 @@ extension Node {
 
 extension Cluster {
     /// Pods of a node that its taints drive off at once, past every budget; what comes back right there is left out.
-    package func podsDrivenOff(from node: String) -> [Pod] {
+    package func podsEvictedByTaints(from node: String) -> [Pod] {
         let taints = self.node(node)?.taints.filter { $0.effect == .noExecute } ?? []
         if taints.isEmpty { return [] }
         return pods(on: node).filter { pod in
@@ -86,12 +88,14 @@ extension Cluster {
     /// What another machine gets that takes the place of `node`.
     ///
     /// A volume would follow a label of its own to a machine that cannot reach it.
-    package func inheritance(of node: Node) -> CustomNodeMetadata { node.traits.without(labels: storageKeys) }
+    package func metadataToCopy(of node: Node) -> CustomNodeMetadata {
+        node.customMetadata.without(labels: storageKeys)
+    }
 
     /// The cluster once `heir` has taken the place of `node`; as it is where one of them is not there.
-    package func inheriting(from node: String, by heir: String) -> Cluster {
-        guard let old = self.node(node), let new = self.node(heir) else { return self }
-        let next = new.gaining(inheritance(of: old))
+    package func copyingMetadata(from node: String, to replacementNode: String) -> Cluster {
+        guard let old = self.node(node), let new = self.node(replacementNode) else { return self }
+        let next = new.adding(metadataToCopy(of: old))
         var cluster = self
         cluster.apply(.node(next))
         for pod in daemons(followingFrom: node, to: next) { cluster.apply(.pod(pod)) }
@@ -99,12 +103,12 @@ extension Cluster {
     }
 
     /// The DaemonSet pods that `node` has and `heir` does not. They start on `heir` when it gets the labels and taints.
-    private func daemons(followingFrom node: String, to heir: Node) -> [Pod] {
-        var known = Set(pods(on: heir.name).filter { $0.isDaemon && !$0.isFinished }.compactMap(\.workload))
+    private func daemons(followingFrom node: String, to replacementNode: Node) -> [Pod] {
+        var known = Set(pods(on: replacementNode.name).filter { $0.isDaemon && !$0.isFinished }.compactMap(\.workload))
         var followers: [Pod] = []
         for pod in pods(on: node) where pod.isDaemon && !pod.isFinished {
-            let next = pod.renewed.daemon(on: heir.name)
-            guard PodNodeRequirements(of: next).admit(heir), let workload = next.workload,
+            let next = pod.replacement.daemon(on: replacementNode.name)
+            guard PodNodeRequirements(of: next).areMet(by: replacementNode), let workload = next.workload,
                 known.insert(workload).inserted
             else { continue }
             followers.append(next)

@@ -5,29 +5,29 @@ extension ExternalMaintenance {
             case label, annotation, taint, condition
         }
 
-        var place: Kind
+        var kind: Kind
         /// How the key begins.
         var key: String
-        var worker: String
-        var stage: State
+        var agent: String
+        var state: State
         /// Values that mean nothing.
-        var idle: Set<String>
+        var idleValues: Set<String>
 
-        init(_ place: Kind, _ key: String, by worker: String, _ stage: State = .working, idle: Set<String> = []) {
-            self.place = place
+        init(_ kind: Kind, _ key: String, by agent: String, _ state: State = .working, idleValues: Set<String> = []) {
+            self.kind = kind
             self.key = key
-            self.worker = worker
-            self.stage = stage
-            self.idle = idle
+            self.agent = agent
+            self.state = state
+            self.idleValues = idleValues
         }
 
-        func means(_ key: String, _ value: String, _ place: Kind) -> Bool {
-            self.place == place && key.hasPrefix(self.key) && !idle.contains(value)
+        func matches(_ key: String, _ value: String, _ place: Kind) -> Bool {
+            self.kind == place && key.hasPrefix(self.key) && !idleValues.contains(value)
         }
     }
 
     /// By the first byte of their keys: the places of signs. Thousands of nodes have dozens of labels each, and hardly any sign.
-    private static let signsByInitial = Dictionary(grouping: signs.indices) { signs[$0].key.utf8.first ?? 0 }
+    private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
     /// The first sign on a node, those before the others that leave no doubt.
     ///
@@ -35,8 +35,8 @@ extension ExternalMaintenance {
     package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
         var first: (sign: Int, key: String, value: String)?
         func look(at key: String, _ value: String, _ place: NodeMarker.Kind) {
-            for sign in Self.signsByInitial[key.utf8.first ?? 0, default: []]
-            where Self.signs[sign].means(key, value, place) {
+            for sign in Self.markersByFirstByte[key.utf8.first ?? 0, default: []]
+            where Self.markers[sign].matches(key, value, place) {
                 if let first, (first.sign, first.key) <= (sign, key) { continue }
                 first = (sign, key, value)
             }
@@ -46,20 +46,20 @@ extension ExternalMaintenance {
         for taint in taints { look(at: taint.key, taint.value, .taint) }
         for (type, reason) in conditions { look(at: type, reason, .condition) }
         if let first {
-            let sign = Self.signs[first.sign]
+            let sign = Self.markers[first.sign]
             let text = first.value.isEmpty ? first.key : "\(first.key)=\(first.value)"
-            self.init(by: sign.worker, sign: "\(sign.place) \(text)", stage: sign.stage)
+            self.init(by: sign.agent, marker: "\(sign.kind) \(text)", state: sign.state)
             return
         }
         guard let sign = Self.unfinishedConfiguration(annotations) else { return nil }
-        self.init(by: "the machine-config operator", sign: "annotation \(sign)")
+        self.init(by: "the machine-config operator", marker: "annotation \(sign)")
     }
 
     /// The machine-config operator writes what it wants of a node, and the node what it has.
     private static func unfinishedConfiguration(_ annotations: Labels) -> String? {
         for (wanted, present) in configurations {
-            guard let wish = annotations[wanted], let state = annotations[present] else { continue }
-            if wish != state { return "\(wanted)=\(wish)" }
+            guard let desired = annotations[wanted], let state = annotations[present] else { continue }
+            if desired != state { return "\(wanted)=\(desired)" }
         }
         return nil
     }
@@ -73,22 +73,22 @@ extension ExternalMaintenance {
 
 extension ExternalMaintenance {
     /// Whether a sign is a label, taint, annotation or condition that begins so.
-    static func names(_ key: String) -> Bool { isSign(key) { _ in true } }
+    static func isMarkerKey(_ key: String) -> Bool { hasMarker(key) { _ in true } }
 
     /// Whether an annotation of a node may be a sign, or a part of one.
     package static func reads(annotation key: String) -> Bool {
-        isSign(key) { $0 == .annotation } || configurations.contains { $0.0 == key || $0.1 == key }
+        hasMarker(key) { $0 == .annotation } || configurations.contains { $0.0 == key || $0.1 == key }
     }
 
     /// Whether a condition of a node may be a sign.
-    package static func reads(condition type: String) -> Bool { isSign(type) { $0 == .condition } }
+    package static func reads(condition type: String) -> Bool { hasMarker(type) { $0 == .condition } }
 
-    private static func isSign(_ key: String, at isMeant: (NodeMarker.Kind) -> Bool) -> Bool {
-        signsByInitial[key.utf8.first ?? 0, default: []].contains { sign in
-            isMeant(signs[sign].place) && key.hasPrefix(signs[sign].key)
+    private static func hasMarker(_ key: String, at isWanted: (NodeMarker.Kind) -> Bool) -> Bool {
+        markersByFirstByte[key.utf8.first ?? 0, default: []].contains { sign in
+            isWanted(markers[sign].kind) && key.hasPrefix(markers[sign].key)
         }
     }
 
     /// Values by which others say that they are not at work, or have failed.
-    package static let statedWords: Set<String> = signs.reduce(into: failures) { $0.formUnion($1.idle) }
+    package static let knownValues: Set<String> = markers.reduce(into: failureValues) { $0.formUnion($1.idleValues) }
 }

@@ -2,10 +2,10 @@ extension ExternalMaintenance {
     /// What operators, autoscalers and clouds write on nodes, by their sources and manuals.
     ///
     /// The first one on a node counts, so those that leave a doubt come last.
-    static let signs: [NodeMarker] = updates + drivers + repairs + deletions + doubts
+    static let markers: [NodeMarker] = updates + drivers + repairs + deletions + possibleDeletions
 
     /// Who marks a node first, and waits for a lock before it begins.
-    static let lockingWorker = "kured"
+    static let lockingAgent = "kured"
 
     /// Systems and their settings are updated, and nodes come back.
     private static let updates: [NodeMarker] = [
@@ -13,42 +13,47 @@ extension ExternalMaintenance {
             .annotation,
             "machineconfiguration.openshift.io/state",
             by: "the machine-config operator",
-            idle: ["Done", ""]
+            idleValues: ["Done", ""]
         ),
-        NodeMarker(.annotation, "weave.works/kured-reboot-in-progress", by: lockingWorker),
+        NodeMarker(.annotation, "weave.works/kured-reboot-in-progress", by: lockingAgent),
         NodeMarker(
             .annotation,
             "flatcar-linux-update.v1.flatcar-linux.net/reboot-in-progress",
             by: "the Flatcar update operator",
-            idle: ["false", ""]
+            idleValues: ["false", ""]
         ),
         NodeMarker(
             .annotation,
             "container-linux-update.v1.coreos.com/reboot-in-progress",
             by: "the Container Linux update operator",
-            idle: ["false", ""]
+            idleValues: ["false", ""]
         ),
         // A node that only waits for its turn has `waiting-for-approval`.
         NodeMarker(.annotation, "update.node.deckhouse.io/approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/disruption-approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/drain", by: "Deckhouse"),
-        NodeMarker(.annotation, "harvesterhci.io/maintain-status", by: "Harvester's maintenance mode", idle: [""]),
+        NodeMarker(
+            .annotation,
+            "harvesterhci.io/maintain-status",
+            by: "Harvester's maintenance mode",
+            idleValues: [""]
+        ),
         NodeMarker(.annotation, "harvesterhci.io/drain-requested", by: "Harvester's maintenance mode"),
         // `talosctl upgrade` and `talosctl reboot` cordon the node, and give it back afterwards.
-        NodeMarker(.annotation, "talos.dev/cordoned", by: "Talos", idle: ["false", ""]),
+        NodeMarker(.annotation, "talos.dev/cordoned", by: "Talos", idleValues: ["false", ""]),
         NodeMarker(.annotation, "skyhook.nvidia.com/cordon_", by: "Skyhook"),
         NodeMarker(
             .annotation,
             "baremetal.cluster.gke.io/maintenance",
             by: "Google Distributed Cloud",
-            idle: ["false"]
+            idleValues: ["false"]
         ),
         NodeMarker(.label, "node.machine.sapcloud.io/selected-for-update", by: "the machine-controller-manager"),
         NodeMarker(
             .label,
             "cloud.sap/maintenance-state",
             by: "the maintenance-controller",
-            idle: ["operational", "maintenance-required", ""]
+            idleValues: ["operational", "maintenance-required", ""]
         ),
     ]
 
@@ -58,17 +63,22 @@ extension ExternalMaintenance {
             .annotation,
             "sriovnetwork.openshift.io/current-state",
             by: "the SR-IOV network operator",
-            idle: ["Idle", ""]
+            idleValues: ["Idle", ""]
         ),
         // Its name in earlier releases.
         NodeMarker(
             .annotation,
             "sriovnetwork.openshift.io/state",
             by: "the SR-IOV network operator",
-            idle: ["Idle", ""]
+            idleValues: ["Idle", ""]
         ),
-        NodeMarker(.label, "nvidia.com/gpu-driver-upgrade-state", by: "the GPU operator", idle: upToDate),
-        NodeMarker(.label, "nvidia.com/ofed-driver-upgrade-state", by: "the NVIDIA network operator", idle: upToDate),
+        NodeMarker(.label, "nvidia.com/gpu-driver-upgrade-state", by: "the GPU operator", idleValues: upToDate),
+        NodeMarker(
+            .label,
+            "nvidia.com/ofed-driver-upgrade-state",
+            by: "the NVIDIA network operator",
+            idleValues: upToDate
+        ),
         NodeMarker(.taint, "amd-gpu-driver-upgrade", by: "the AMD GPU operator"),
     ]
 
@@ -114,7 +124,7 @@ extension ExternalMaintenance {
     ]
 
     /// Nodes whose turn comes later, or never.
-    private static let doubts: [NodeMarker] = [
+    private static let possibleDeletions: [NodeMarker] = [
         NodeMarker(.taint, "DeletionCandidateOfClusterAutoscaler", by: "the cluster autoscaler", .maybeDeleting),
         NodeMarker(.taint, "node.cluster.x-k8s.io/outdated-revision", by: "Cluster API", .maybeDeleting),
         NodeMarker(

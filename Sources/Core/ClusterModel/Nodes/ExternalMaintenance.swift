@@ -13,31 +13,31 @@ package struct ExternalMaintenance: Hashable, Sendable {
     }
 
     /// As `the machine-config operator`.
-    package var worker: String
+    package var agent: String
     /// What tells it, as `machineconfiguration.openshift.io/state=Working`.
-    package var sign: String
-    package var stage: State
+    package var marker: String
+    package var state: State
     /// When it ends by itself; nil where nobody says.
     package var until: Instant?
 
-    package init(by worker: String, sign: String, stage: State = .working) {
-        self.worker = worker
-        self.sign = sign
-        self.stage = stage
+    package init(by agent: String, marker: String, state: State = .working) {
+        self.agent = agent
+        self.marker = marker
+        self.state = state
     }
 
     /// It has come to a stop, and somebody has to help.
-    package var hasFailed: Bool { Self.failures.contains { sign.hasSuffix("=\($0)") } }
+    package var hasFailed: Bool { Self.failureValues.contains { marker.hasSuffix("=\($0)") } }
 
-    static let failures: Set<String> = [
+    static let failureValues: Set<String> = [
         "Degraded", "Unreconcilable", "upgrade-failed", "drain-failed", "remediation-failed",
     ]
 
     /// Whether others must leave the node alone until it is over.
-    package var isCertain: Bool { stage != .maybeDeleting }
+    package var isCertain: Bool { state != .maybeDeleting }
 
     /// Whether the node cannot be counted on to serve. A hold keeps it in service.
-    package var takesNodeOut: Bool { isCertain && stage != .holding }
+    package var takesNodeOut: Bool { isCertain && state != .holding }
 
     /// - Parameter moment: nil for one that nobody knows: then nothing is over.
     package func isOver(at moment: Instant?) -> Bool {
@@ -46,22 +46,22 @@ package struct ExternalMaintenance: Hashable, Sendable {
     }
 
     /// Whether the other one is a hold that must not hide this one, which takes the node out or holds it for longer.
-    func outweighs(_ other: ExternalMaintenance) -> Bool {
-        guard other.stage == .holding else { return false }
-        guard stage == .holding else { return takesNodeOut }
+    func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
+        guard other.state == .holding else { return false }
+        guard state == .holding else { return takesNodeOut }
         return until.map { end in other.until.map { end > $0 } ?? false } ?? true
     }
 
     package func description(on node: String) -> LocalizableMessage {
         let end: LocalizableMessage = until.map { " until \($0)" } ?? ""
-        return switch stage {
-        case .working: "\(worker) is at work on \(node) (\(sign))"
-        case .cordoned: "\(node) was cordoned by \(worker)"
-        case .deleting: "\(worker) is about to delete \(node) (\(sign))"
-        case .maybeDeleting: "\(worker) may be about to delete \(node) (\(sign))"
+        return switch state {
+        case .working: "\(agent) is at work on \(node) (\(marker))"
+        case .cordoned: "\(node) was cordoned by \(agent)"
+        case .deleting: "\(agent) is about to delete \(node) (\(marker))"
+        case .maybeDeleting: "\(agent) may be about to delete \(node) (\(marker))"
         case .holding:
             "\(node) is to stay in service\(end)"
-                + "\(worker.isEmpty ? "" : ": \(worker)") (\(sign))"
+                + "\(agent.isEmpty ? "" : ": \(agent)") (\(marker))"
         }
     }
 }

@@ -5,11 +5,11 @@ package enum MaintenanceHold {
     /// Reads `2026-12-24T06:00Z month-end run, Kim`: until when, and why.
     ///
     /// A text that begins with no date holds the node until the annotation is removed.
-    package static func work(of text: String, sign: String) -> ExternalMaintenance {
+    package static func parse(_ text: String, marker: String) -> ExternalMaintenance {
         let first = text.prefix { $0 != " " }
-        let until = Instant(lastOf: String(first))
+        let until = Instant(deadline: String(first))
         let reason = until == nil ? text[...] : text.dropFirst(first.count).drop { $0 == " " }
-        var work = ExternalMaintenance(by: String(reason), sign: sign, stage: .holding)
+        var work = ExternalMaintenance(by: String(reason), marker: marker, state: .holding)
         work.until = until
         return work
     }
@@ -17,15 +17,15 @@ package enum MaintenanceHold {
 
 extension Pod {
     /// The wish that its annotation states for its node; nil where there is none, or the pod has ended.
-    package var holding: ExternalMaintenance? {
-        isFinished ? nil : hold.map { MaintenanceHold.work(of: $0, sign: "\(MaintenanceHold.annotation) on pod \(id)") }
+    package var maintenanceHold: ExternalMaintenance? {
+        isFinished ? nil : hold.map { MaintenanceHold.parse($0, marker: "\(MaintenanceHold.annotation) on pod \(id)") }
     }
 }
 
 extension Instant {
     /// The end of a day written as `2026-12-24`, or a moment in RFC 3339, its seconds left out or not; nil for days that no
     /// calendar has.
-    package init?(lastOf text: String) {
+    package init?(deadline text: String) {
         let isDay = !text.contains("T")
         let hasSeconds = text.count { $0 == ":" } != 1
         let whole = isDay ? text + "T00:00:00Z" : hasSeconds ? text : text.replacing("Z", with: ":00Z")

@@ -1,143 +1,143 @@
 /// A machine of the cluster, as its API reports it.
 package struct Node: Hashable, Sendable {
     /// Always one. Behind one reference, as a pod's facts are: planners copy nodes by the hundred thousand.
-    private var facts: [NodeStorage]
+    private var storage: [NodeStorage]
 
     package var name: String {
-        get { facts[0].name }
-        _modify { yield &facts[0].name }
+        get { storage[0].name }
+        _modify { yield &storage[0].name }
     }
     package var uid: String {
-        get { facts[0].uid }
-        _modify { yield &facts[0].uid }
+        get { storage[0].uid }
+        _modify { yield &storage[0].uid }
     }
     /// Empty in a snapshot that did not carry it.
     package var resourceVersion: String {
-        get { facts[0].resourceVersion }
-        _modify { yield &facts[0].resourceVersion }
+        get { storage[0].resourceVersion }
+        _modify { yield &storage[0].resourceVersion }
     }
     package var labels: Labels {
-        get { facts[0].labels }
-        _modify { yield &facts[0].labels }
+        get { storage[0].labels }
+        _modify { yield &storage[0].labels }
     }
     package var taints: [Taint] {
-        get { facts[0].taints }
-        _modify { yield &facts[0].taints }
+        get { storage[0].taints }
+        _modify { yield &storage[0].taints }
     }
     /// Cordoned: the scheduler places nothing new here.
     package var unschedulable: Bool {
-        get { facts[0].unschedulable }
-        _modify { yield &facts[0].unschedulable }
+        get { storage[0].unschedulable }
+        _modify { yield &storage[0].unschedulable }
     }
     /// The run that cordoned the node, from our annotation; nil for anybody else's cordon, even where the annotation of an
     /// earlier one is left.
     package var cordonOwner: String? {
-        get { facts[0].cordonOwner }
-        _modify { yield &facts[0].cordonOwner }
+        get { storage[0].cordonOwner }
+        _modify { yield &storage[0].cordonOwner }
     }
     package var ready: Bool {
-        get { facts[0].ready }
-        _modify { yield &facts[0].ready }
+        get { storage[0].ready }
+        _modify { yield &storage[0].ready }
     }
     /// The message of the Ready condition while the node is not Ready. It does not make two nodes unequal.
     package var notReadyMessage: String? {
-        get { facts[0].notReadyMessage.value }
-        _modify { yield &facts[0].notReadyMessage.value }
+        get { storage[0].notReadyMessage.value }
+        _modify { yield &storage[0].notReadyMessage.value }
     }
     /// When the Ready condition got its present status, while the node is not Ready. It does not make two nodes unequal.
     package var notReadySince: Instant? {
-        get { facts[0].notReadySince.value }
-        _modify { yield &facts[0].notReadySince.value }
+        get { storage[0].notReadySince.value }
+        _modify { yield &storage[0].notReadySince.value }
     }
     package var allocatable: Resources {
-        get { facts[0].allocatable }
-        _modify { yield &facts[0].allocatable }
+        get { storage[0].allocatable }
+        _modify { yield &storage[0].allocatable }
     }
     package var kubeletVersion: Version? {
-        get { facts[0].kubeletVersion }
-        _modify { yield &facts[0].kubeletVersion }
+        get { storage[0].kubeletVersion }
+        _modify { yield &storage[0].kubeletVersion }
     }
     package var bootID: String {
-        get { facts[0].bootID }
-        _modify { yield &facts[0].bootID }
+        get { storage[0].bootID }
+        _modify { yield &storage[0].bootID }
     }
     /// The machine's `/etc/machine-id`, as its kubelet reports it; empty where the source does not say.
     package var machineID: String {
-        get { facts[0].machineID }
-        _modify { yield &facts[0].machineID }
+        get { storage[0].machineID }
+        _modify { yield &storage[0].machineID }
     }
     /// When the kubelet last reported that the machine is Ready or not, by the machine's clock; nil where the source does
     /// not say. Two nodes that differ in it alone are equal: it changes every few minutes and means no news.
     package var heartbeat: Instant? {
-        get { facts[0].heartbeat.value }
-        _modify { yield &facts[0].heartbeat.value }
+        get { storage[0].heartbeat.value }
+        _modify { yield &storage[0].heartbeat.value }
     }
     /// The first InternalIP, or whatever address there is.
     package var address: String? {
-        get { facts[0].address }
-        _modify { yield &facts[0].address }
+        get { storage[0].address }
+        _modify { yield &storage[0].address }
     }
     /// All of its addresses and host names.
     package var addresses: Set<String> {
-        get { facts[0].addresses }
-        _modify { yield &facts[0].addresses }
+        get { storage[0].addresses }
+        _modify { yield &storage[0].addresses }
     }
     /// As `containerd://1.7.24`; empty where the source does not say.
     package var containerRuntime: String {
-        get { facts[0].containerRuntime }
-        _modify { yield &facts[0].containerRuntime }
+        get { storage[0].containerRuntime }
+        _modify { yield &storage[0].containerRuntime }
     }
     /// As `Ubuntu 24.04.1 LTS`; empty where the source does not say.
     package var systemImage: String {
-        get { facts[0].systemImage }
-        _modify { yield &facts[0].systemImage }
+        get { storage[0].systemImage }
+        _modify { yield &storage[0].systemImage }
     }
     /// As `6.8.0-48-generic`; empty where the source does not say.
     package var kernelVersion: String {
-        get { facts[0].kernelVersion }
-        _modify { yield &facts[0].kernelVersion }
+        get { storage[0].kernelVersion }
+        _modify { yield &storage[0].kernelVersion }
     }
     /// The release of Linux that it runs.
     package var kernel: Version? { Version(kernelVersion) }
     /// Who else is at work on it, by what is written on the node itself.
-    package var foreignWork: ExternalMaintenance? {
-        get { facts[0].foreignWork }
-        _modify { yield &facts[0].foreignWork }
+    package var externalMaintenance: ExternalMaintenance? {
+        get { storage[0].externalMaintenance }
+        _modify { yield &storage[0].externalMaintenance }
     }
     /// A run has asked autoscalers to leave it alone.
     package var isKeptFromScaleDown: Bool {
-        get { facts[0].isKeptFromScaleDown }
-        _modify { yield &facts[0].isKeptFromScaleDown }
+        get { storage[0].isKeptFromScaleDown }
+        _modify { yield &storage[0].isKeptFromScaleDown }
     }
     /// It shows signs of its maintenance that are ours.
-    package var showsMaintenance: Bool {
-        get { facts[0].showsMaintenance }
-        _modify { yield &facts[0].showsMaintenance }
+    package var hasMaintenanceConditions: Bool {
+        get { storage[0].hasMaintenanceConditions }
+        _modify { yield &storage[0].hasMaintenanceConditions }
     }
     /// Why its member of etcd does not count, as far as the node's own conditions tell.
-    package var voteFault: EtcdVoteProblem? {
-        get { facts[0].voteFault }
-        _modify { yield &facts[0].voteFault }
+    package var voteProblem: EtcdVoteProblem? {
+        get { storage[0].voteProblem }
+        _modify { yield &storage[0].voteProblem }
     }
     /// How many volumes the cluster has attached to the machine.
     package var attachedVolumes: Int {
-        get { facts[0].attachedVolumes }
-        _modify { yield &facts[0].attachedVolumes }
+        get { storage[0].attachedVolumes }
+        _modify { yield &storage[0].attachedVolumes }
     }
     /// Features that its kubelet declares; pods that need one go nowhere else.
     package var features: Set<String> {
-        get { facts[0].features }
-        _modify { yield &facts[0].features }
+        get { storage[0].features }
+        _modify { yield &storage[0].features }
     }
     /// Extended resources that are limits on its pods and no devices: nothing on the machine has to make them ready.
     package var limits: Set<String> {
-        get { facts[0].limits }
-        _modify { yield &facts[0].limits }
+        get { storage[0].limits }
+        _modify { yield &storage[0].limits }
     }
     /// Images that some pod uses, that nobody pulls, and that it has not.
     package var missingImages: Set<String> {
-        get { facts[0].missingImages }
-        _modify { yield &facts[0].missingImages }
+        get { storage[0].missingImages }
+        _modify { yield &storage[0].missingImages }
     }
 
     package init(
@@ -154,7 +154,7 @@ package struct Node: Hashable, Sendable {
         bootID: String = "",
         address: String? = nil
     ) {
-        facts = [
+        storage = [
             NodeStorage(
                 name: name,
                 uid: uid,
@@ -209,10 +209,10 @@ private struct NodeStorage: Hashable, Sendable {
     var containerRuntime: String = ""
     var systemImage: String = ""
     var kernelVersion: String = ""
-    var foreignWork: ExternalMaintenance?
+    var externalMaintenance: ExternalMaintenance?
     var isKeptFromScaleDown: Bool = false
-    var showsMaintenance: Bool = false
-    var voteFault: EtcdVoteProblem?
+    var hasMaintenanceConditions: Bool = false
+    var voteProblem: EtcdVoteProblem?
     var attachedVolumes: Int = 0
     var features: Set<String> = []
     var limits: Set<String> = []
@@ -235,7 +235,7 @@ extension Node {
     }
 
     /// The cluster was told that its machine is off.
-    package var isMarkedOff: Bool { taints.contains { $0.key == Taint.outOfServiceKey } }
+    package var isOutOfService: Bool { taints.contains { $0.key == Taint.outOfServiceKey } }
 
     /// Its operating system is Windows, in the words of Kubernetes, Docker Swarm or ECS.
     package var isWindows: Bool {

@@ -3,9 +3,9 @@ struct NodeRoles: OptionSet {
     let rawValue: Int
 
     /// Serves the API.
-    static let server = NodeRoles(rawValue: 1)
+    static let apiServer = NodeRoles(rawValue: 1)
     /// Has a member of etcd.
-    static let member = NodeRoles(rawValue: 2)
+    static let etcdMember = NodeRoles(rawValue: 2)
     /// Serves the API, and has a member of etcd unless others are said to.
     static let controlPlane = NodeRoles(rawValue: 5)
 
@@ -16,10 +16,10 @@ struct NodeRoles: OptionSet {
         "node-role.kubernetes.io/control-plane": .controlPlane,
         "node-role.kubernetes.io/controlplane": .controlPlane,
         "node-role.kubernetes.io/master": .controlPlane,
-        "node-role.kubernetes.io/etcd": .member,
+        "node-role.kubernetes.io/etcd": .etcdMember,
         // OpenShift's third vote beside two control-plane nodes.
-        "node-role.kubernetes.io/arbiter": .member,
-        "node-role.kubernetes.io/api-server": .server,
+        "node-role.kubernetes.io/arbiter": .etcdMember,
+        "node-role.kubernetes.io/api-server": .apiServer,
         "kops.k8s.io/kops-controller-pki": .controlPlane,
         microK8s: .controlPlane,
         "node.kubernetes.io/controller": .controlPlane,
@@ -27,17 +27,17 @@ struct NodeRoles: OptionSet {
 
     /// Values of the label that came before those above.
     fileprivate static let values: [String: NodeRoles] = [
-        "master": .controlPlane, "control-plane": .controlPlane, "api-server": .server,
+        "master": .controlPlane, "control-plane": .controlPlane, "api-server": .apiServer,
     ]
 
-    static func names(_ key: String) -> Bool { keys[key] != nil }
+    static func isRoleKey(_ key: String) -> Bool { keys[key] != nil }
 }
 
 extension Node {
     /// It is of the control plane of MicroK8s.
-    package var isOfMicroK8s: Bool { labels[NodeRoles.microK8s] != nil }
+    package var isMicroK8sControlPlane: Bool { labels[NodeRoles.microK8s] != nil }
 
-    var statedRoles: NodeRoles {
+    var declaredRoles: NodeRoles {
         var roles = NodeRoles()
         for (key, role) in NodeRoles.keys where labels[key] != nil || taints.contains(where: { $0.key == key }) {
             roles.formUnion(role)

@@ -3,22 +3,22 @@
 /// From the well-known labels, annotations and taints of Kubernetes, and from what kubeadm, K3s, RKE2, the usual network and
 /// storage drivers, node-feature-discovery and the GPU operator write.
 struct SystemNodeKeys {
-    private let beginnings: [String]
+    private let prefixes: [String]
     /// Of these domains, and of those below them, all keys.
     private var domains: [String] = []
     /// Words that a domain may have between its dots.
-    private var words: Set<Substring> = []
+    private var domainParts: Set<Substring> = []
 
-    func contain(_ key: String) -> Bool {
-        if beginnings.contains(where: key.hasPrefix) { return true }
+    func contains(_ key: String) -> Bool {
+        if prefixes.contains(where: key.hasPrefix) { return true }
         guard let slash = key.firstIndex(of: "/") else { return false }
         let domain = key[..<slash]
         return domains.contains { domain == $0 || domain.hasSuffix(".\($0)") }
-            || !words.isDisjoint(with: domain.split(separator: "."))
+            || !domainParts.isDisjoint(with: domain.split(separator: "."))
     }
 
     /// Clouds, and what makes machines, updates them, or finds out what they can do.
-    static let makers = [
+    static let providerDomains = [
         "alibabacloud.com", "amazonaws.com", "azure.com", "cloud.google.com", "container.googleapis.com",
         "digitalocean.com", "eksctl.io", "gardener.cloud", "gke.io", "hetzner.cloud", "ibm-cloud.kubernetes.io",
         "k8s.aws", "linode.com", "oraclecloud.com", "scaleway.com", "cloud.network.openshift.io",
@@ -28,12 +28,12 @@ struct SystemNodeKeys {
     ]
 
     /// Where a machine stands: a cloud says it, or the people who have put it there.
-    static let places = SystemNodeKeys(beginnings: [
+    static let topology = SystemNodeKeys(prefixes: [
         "topology.kubernetes.io/", "failure-domain.beta.kubernetes.io/",
     ])
 
     static let labels = SystemNodeKeys(
-        beginnings: [
+        prefixes: [
             "kubernetes.io/hostname", "kubernetes.io/arch", "kubernetes.io/os", "beta.kubernetes.io/",
             "node.kubernetes.io/instance-type", "node.kubernetes.io/windows-build",
             "node-role.kubernetes.io/control", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd",
@@ -44,30 +44,30 @@ struct SystemNodeKeys {
             // What a constraint of Docker Swarm calls a host by.
             "node.id", "node.hostname", "node.role", "node.platform.", "engine.labels.",
         ],
-        domains: makers,
-        words: ["csi"]
+        domains: providerDomains,
+        domainParts: ["csi"]
     )
 
     static let taints = SystemNodeKeys(
-        beginnings: [
+        prefixes: [
             "kubernetes.io/arch", "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
             "node-role.kubernetes.io/control", "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd",
             "node-role.kubernetes.io/api-server", "node-role.kubernetes.io/arbiter", "node.cilium.io/",
             "node.cluster.x-k8s.io/uninitialized", "evenkeel.io/",
         ],
-        domains: makers,
-        words: ["csi"]
+        domains: providerDomains,
+        domainParts: ["csi"]
     )
 
     static let annotations = SystemNodeKeys(
-        beginnings: [
+        prefixes: [
             "kubeadm.alpha.kubernetes.io/", "node.alpha.kubernetes.io/", "alpha.kubernetes.io/",
             "volumes.kubernetes.io/", "csi.volume.kubernetes.io/", "kubectl.kubernetes.io/",
             "nfd.node.kubernetes.io/", "cluster.x-k8s.io/", "flannel.alpha.coreos.com/", "projectcalico.org/",
             "io.cilium.", "network.cilium.io/", "k8s.ovn.org/", "node.antrea.io/", "kube-router.io/", "nvidia.com/",
             "k3s.io/", "rke2.io/", "evenkeel.io/",
         ],
-        domains: makers,
-        words: ["csi", "cattle"]
+        domains: providerDomains,
+        domainParts: ["csi", "cattle"]
     )
 }

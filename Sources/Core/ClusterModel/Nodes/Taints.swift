@@ -32,9 +32,9 @@ package struct Toleration: Hashable, Sendable {
     /// Nil tolerates every effect.
     package var effect: Taint.Effect?
     /// Where not nil, the taint's value must be a number that is smaller or larger than `value`.
-    package var order: Comparison?
+    package var comparison: Comparison?
     /// False where it holds for some seconds only (`tolerationSeconds`): then the pod is evicted.
-    package var lasts: Bool
+    package var isPermanent: Bool
 
     /// How a taint's value must stand to a toleration's.
     package enum Comparison: String, Hashable, Sendable {
@@ -47,28 +47,28 @@ package struct Toleration: Hashable, Sendable {
         exists: Bool,
         value: String = "",
         effect: Taint.Effect? = nil,
-        order: Comparison? = nil,
-        lasts: Bool = true
+        comparison: Comparison? = nil,
+        isPermanent: Bool = true
     ) {
         self.key = key
         self.exists = exists
         self.value = value
         self.effect = effect
-        self.order = order
-        self.lasts = lasts
+        self.comparison = comparison
+        self.isPermanent = isPermanent
     }
 
     package func tolerates(_ taint: Taint) -> Bool {
         if let effect, effect != taint.effect { return false }
         // The scheduler would place the pod there, and it would be killed again and again.
-        if !lasts, taint.effect == .noExecute { return false }
+        if !isPermanent, taint.effect == .noExecute { return false }
         guard let key else { return exists }
         return key == taint.key && (exists || accepts(taint.value))
     }
 
     private func accepts(_ other: String) -> Bool {
-        guard let order else { return other == value }
+        guard let comparison else { return other == value }
         guard let limit = Int64(value), let number = Int64(other) else { return false }
-        return order == .less ? number < limit : number > limit
+        return comparison == .less ? number < limit : number > limit
     }
 }

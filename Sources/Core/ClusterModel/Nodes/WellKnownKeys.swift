@@ -1,22 +1,24 @@
 /// Keys of labels, taints and annotations that Kubernetes and widespread tools define. Rules here go by them, and they tell
 /// nothing of the site that uses them.
 package enum WellKnownKeys {
-    package static func contain(_ key: String) -> Bool {
-        guard let slash = key.firstIndex(of: "/") else { return plain.contains(key) || isDefinedHere(key) }
+    package static func contains(_ key: String) -> Bool {
+        guard let slash = key.firstIndex(of: "/") else { return unprefixedKeys.contains(key) || isDefinedHere(key) }
         let domain = key[..<slash]
-        if freeDomains.contains(where: { domain == $0 || domain.hasSuffix(".\($0)") }) { return isDefinedHere(key) }
+        if userNamedDomains.contains(where: { domain == $0 || domain.hasSuffix(".\($0)") }) {
+            return isDefinedHere(key)
+        }
         return domains.contains { domain == $0 || domain.hasSuffix(".\($0)") } || isDefinedHere(key)
     }
 
     /// Keys without a domain by which rules go, or that controllers of Kubernetes write.
-    private static let plain: Set<String> = [
+    private static let unprefixedKeys: Set<String> = [
         "app", "k8s-app", "role", "spilo-role", "critical-operation", "redis-role", "redisfailovers-role",
         "vault-active", "openbao-active", "pod-template-hash", "controller-revision-hash", "pod-template-generation",
         "type", "olm.catalogSource", "agentpool", "kubevirt.io",
     ]
 
     private static let domains =
-        SystemNodeKeys.makers + [
+        SystemNodeKeys.providerDomains + [
             "kubernetes.io", "k8s.io", "x-k8s.io", "openshift.io", "cattle.io", "longhorn.io", "strimzi.io", "cnpg.io",
             "enterprisedb.io", "crunchydata.com", "mysql.oracle.com", "mariadb.com", "moco.cybozu.com", "percona.com",
             "kubeblocks.io", "kubedb.com", "nvidia.com", "k3s.io", "rke2.io", "cilium.io", "evenkeel.io", "elastic.co",
@@ -25,12 +27,12 @@ package enum WellKnownKeys {
 
     /// Domains that Kubernetes and others define, while people choose the name that follows, and what stands before: as in
     /// `example.com.node-restriction.kubernetes.io/fips`.
-    package static let freeDomains: Set<String> = [
+    package static let userNamedDomains: Set<String> = [
         "node-role.kubernetes.io", "node-restriction.kubernetes.io", "plan.upgrade.cattle.io",
         "feature.node.kubernetes.io", "node.cluster.x-k8s.io", "tree.hnc.x-k8s.io",
     ]
 
     private static func isDefinedHere(_ key: String) -> Bool {
-        NodeRoles.names(key) || ExternalMaintenance.names(key) || key == "node-role.kubernetes.io/worker"
+        NodeRoles.isRoleKey(key) || ExternalMaintenance.isMarkerKey(key) || key == "node-role.kubernetes.io/worker"
     }
 }

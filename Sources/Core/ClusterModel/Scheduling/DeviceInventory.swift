@@ -1,7 +1,7 @@
 /// Devices that drivers hand out by claims, counted by kind; a kind is whatever the same claims accept.
 package struct DeviceInventory: Hashable, Sendable {
     /// By node and kind: how many there are.
-    package var offers: [String: [String: Int64]]
+    package var capacity: [String: [String: Int64]]
     /// By pod and kind: how many it claims.
     package var claims: [PodID: [String: Int64]]
     /// Pods whose claims cannot be counted, and why.
@@ -10,16 +10,16 @@ package struct DeviceInventory: Hashable, Sendable {
     package var areKnown: Bool
 
     package init(
-        offers: [String: [String: Int64]] = [:],
+        capacity: [String: [String: Int64]] = [:],
         claims: [PodID: [String: Int64]] = [:],
         uncounted: [PodID: String] = [:],
         areKnown: Bool = true
     ) {
-        self.offers = offers
+        self.capacity = capacity
         self.claims = claims
         self.uncounted = uncounted
         self.areKnown = areKnown
     }
 
-    package var isEmpty: Bool { offers.isEmpty && claims.isEmpty && uncounted.isEmpty }
+    package var isEmpty: Bool { capacity.isEmpty && claims.isEmpty && uncounted.isEmpty }
 }

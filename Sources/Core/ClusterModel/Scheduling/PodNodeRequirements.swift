@@ -26,7 +26,7 @@ package struct PodNodeRequirements: Hashable, Sendable {
     package init(of pod: Pod, images: ImageRequirements, volumes: [Volume]) {
         self.init(of: pod)
         self.images = images
-        self.volumes = volumes.compactMap(\.reach)
+        self.volumes = volumes.compactMap(\.nodeConstraints)
     }
 
     /// What a topology spread asks of the nodes that it counts.
@@ -49,7 +49,7 @@ package struct PodNodeRequirements: Hashable, Sendable {
         if !nodeAffinity.isEmpty, !nodeAffinity.contains(where: { $0.matches(node) }) { return .nodeAffinity }
         for key in topologyKeys where node.labels[key] == nil { return .topologyKey(key) }
         if let tolerations {
-            for taint in node.taints where taint.effect != .preferNoSchedule && !(isBack && taint.tellsOfState) {
+            for taint in node.taints where taint.effect != .preferNoSchedule && !(isBack && taint.reflectsNodeState) {
                 if !tolerations.contains(where: { $0.tolerates(taint) }) { return .taint(taint) }
             }
         }
@@ -59,7 +59,7 @@ package struct PodNodeRequirements: Hashable, Sendable {
     }
 
     /// Whether the scheduler may put such a pod there, room and other pods aside.
-    package func admit(_ node: Node) -> Bool { if case nil = mismatch(with: node) { true } else { false } }
+    package func areMet(by node: Node) -> Bool { if case nil = mismatch(with: node) { true } else { false } }
 }
 
 /// Why a node can take a pod on no account.
@@ -79,12 +79,12 @@ package enum PodNodeMismatch: Hashable, Sendable {
 
 extension Taint {
     /// Goes by itself when the node is back.
-    package var tellsOfState: Bool { key.hasPrefix("node.kubernetes.io/") }
+    package var reflectsNodeState: Bool { key.hasPrefix("node.kubernetes.io/") }
 }
 
 extension Volume {
     /// What ties it to some of the nodes, without what tells it from other volumes; nil where nothing does.
-    fileprivate var reach: Volume? {
+    fileprivate var nodeConstraints: Volume? {
         if nodeAffinity.isEmpty, topology.isEmpty { return nil }
         return Volume(
             claim: ClaimID(namespace: "", name: ""),

@@ -56,10 +56,10 @@ package struct Resources: Hashable, Sendable {
 
     /// The larger of each amount.
     package func maximum(_ other: Resources) -> Resources {
-        var most = self
-        most.change(by: other, max)
-        for (name, amount) in extended where other.extended[name] == nil { most.extended[name] = max(amount, 0) }
-        return most
+        var result = self
+        result.change(by: other, max)
+        for (name, amount) in extended where other.extended[name] == nil { result.extended[name] = max(amount, 0) }
+        return result
     }
 
     /// Whether every amount *requested* is there. What is not requested does not count, not even where it is overdrawn.
@@ -67,18 +67,20 @@ package struct Resources: Hashable, Sendable {
 
     /// The first resource that is missing for `request`, with what is wanted and what there is.
     package func firstShortage(of request: Resources) -> Shortage? {
-        if request.cpu > 0, request.cpu > cpu { return Shortage(resource: "cpu", wanted: request.cpu, free: cpu) }
+        if request.cpu > 0, request.cpu > cpu { return Shortage(resource: "cpu", requested: request.cpu, free: cpu) }
         if request.memory > 0, request.memory > memory {
-            return Shortage(resource: "memory", wanted: request.memory, free: memory)
+            return Shortage(resource: "memory", requested: request.memory, free: memory)
         }
         if request.ephemeralStorage > 0, request.ephemeralStorage > ephemeralStorage {
-            return Shortage(resource: "ephemeral-storage", wanted: request.ephemeralStorage, free: ephemeralStorage)
+            return Shortage(resource: "ephemeral-storage", requested: request.ephemeralStorage, free: ephemeralStorage)
         }
-        if request.pods > 0, request.pods > pods { return Shortage(resource: "pods", wanted: request.pods, free: pods) }
+        if request.pods > 0, request.pods > pods {
+            return Shortage(resource: "pods", requested: request.pods, free: pods)
+        }
         if request.extended.isEmpty { return nil }
         for (name, wanted) in request.extended.sorted(by: { $0.key < $1.key }) where wanted > 0 {
             let free = extended[name, default: 0]
-            if wanted > free { return Shortage(resource: name, wanted: wanted, free: free) }
+            if wanted > free { return Shortage(resource: name, requested: wanted, free: free) }
         }
         return nil
     }
@@ -86,7 +88,7 @@ package struct Resources: Hashable, Sendable {
     /// A resource of which there is too little.
     package struct Shortage: Hashable, Sendable {
         package var resource: String
-        package var wanted: Int64
+        package var requested: Int64
         package var free: Int64
     }
 

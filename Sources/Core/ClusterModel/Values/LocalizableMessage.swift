@@ -13,31 +13,31 @@ package struct LocalizableMessage: Sendable {
     }
 
     /// What stands before, between and behind the parts: one more than there are of these.
-    package private(set) var words: [String]
+    package private(set) var literals: [String]
     package private(set) var parts: [InterpolatedArgument]
 
-    package init(words: [String] = [""], parts: [InterpolatedArgument] = []) {
-        (self.words, self.parts) = (words, parts)
+    package init(literals: [String] = [""], parts: [InterpolatedArgument] = []) {
+        (self.literals, self.parts) = (literals, parts)
     }
 
     /// A finished text, such as a row of a table has it.
-    package init(_ text: String) { self.init(words: [text]) }
+    package init(_ text: String) { self.init(literals: [text]) }
 
     /// The English words with `…` for each part, by which a translation is found.
-    package var id: String { words.joined(separator: "…") }
+    package var id: String { literals.joined(separator: "…") }
 
-    package var isEmpty: Bool { parts.isEmpty && words.allSatisfy(\.isEmpty) }
+    package var isEmpty: Bool { parts.isEmpty && literals.allSatisfy(\.isEmpty) }
 }
 
 extension LocalizableMessage: CustomStringConvertible {
     /// In English.
     package var description: String {
-        zip(parts, words.dropFirst()).reduce(words[0]) { $0 + "\($1.0)" + $1.1 }
+        zip(parts, literals.dropFirst()).reduce(literals[0]) { $0 + "\($1.0)" + $1.1 }
     }
 
     /// What to type, where it ends with that.
     package var command: String? {
-        guard words.last == "", case .command(let command) = parts.last else { return nil }
+        guard literals.last == "", case .command(let command) = parts.last else { return nil }
         return "\(command)"
     }
 }
@@ -64,11 +64,11 @@ extension LocalizableMessage: ExpressibleByStringInterpolation {
         fileprivate var message = LocalizableMessage()
 
         package init(literalCapacity: Int, interpolationCount: Int) {
-            message.words.reserveCapacity(interpolationCount + 1)
+            message.literals.reserveCapacity(interpolationCount + 1)
             message.parts.reserveCapacity(interpolationCount)
         }
 
-        package mutating func appendLiteral(_ text: String) { message.words[message.words.count - 1] += text }
+        package mutating func appendLiteral(_ text: String) { message.literals[message.literals.count - 1] += text }
 
         /// A name or a number.
         package mutating func appendInterpolation(_ name: some CustomStringConvertible) { append(.name("\(name)")) }
@@ -81,13 +81,15 @@ extension LocalizableMessage: ExpressibleByStringInterpolation {
         package mutating func appendInterpolation(_ count: Int, _ noun: String) {
             let one = LocalizableMessage("1 \(noun)")
             append(
-                .message(count == 1 ? one : LocalizableMessage(words: ["", " \(noun)s"], parts: [.name("\(count)")]))
+                .message(
+                    count == 1 ? one : LocalizableMessage(literals: ["", " \(noun)s"], parts: [.name("\(count)")])
+                )
             )
         }
 
         private mutating func append(_ part: InterpolatedArgument) {
             message.parts.append(part)
-            message.words.append("")
+            message.literals.append("")
         }
     }
 
@@ -103,13 +105,13 @@ extension LocalizableMessage {
     }
 
     package static func += (one: inout LocalizableMessage, other: LocalizableMessage) {
-        one.words[one.words.count - 1] += other.words[0]
-        one.words += other.words.dropFirst()
+        one.literals[one.literals.count - 1] += other.literals[0]
+        one.literals += other.literals.dropFirst()
         one.parts += other.parts
     }
 
     /// With other words, and the same names and numbers.
-    package func mapWords(_ change: (String) -> String) -> LocalizableMessage {
+    package func mapLiterals(_ change: (String) -> String) -> LocalizableMessage {
         mapParts(change, { $0 })
     }
 
@@ -126,7 +128,7 @@ extension LocalizableMessage {
             case .command(let command): .command(command.mapParts(change, rename))
             }
         }
-        return LocalizableMessage(words: words.map(change), parts: parts)
+        return LocalizableMessage(literals: literals.map(change), parts: parts)
     }
 
     /// Whether the name stands in it by itself.

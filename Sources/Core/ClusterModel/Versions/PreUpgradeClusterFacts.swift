@@ -8,7 +8,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// Those against which some release has something.
     package var arguments: [ComponentArgument] = []
     /// Nodes whose kubelet's own arguments were read over SSH.
-    package var seenNodes: Set<String> = []
+    package var inspectedNodes: Set<String> = []
     /// Programs beside Kubernetes whose makers state with which versions of it they work, once for each release of them.
     package var addOns: [RunningAddOn] = []
     /// What objects have in them that some release does not honour, by the words of the table of releases, each with the objects.
@@ -18,7 +18,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// As far as the API server was asked for them.
     package var deprecatedAPIs: [DeprecatedAPI] = []
     /// The cluster bears marks of kubeadm.
-    package var isOfKubeadm = false
+    package var isKubeadm = false
     /// Minors through which a plan has taken nodes since the cluster was read.
     package var passedMinors: [String: Set<Int>] = [:]
     /// The parts that could not be read, each with the reason.
@@ -31,12 +31,12 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     /// Takes over what another part of the same source shows.
     package mutating func merge(_ other: PreUpgradeClusterFacts) {
         arguments += other.arguments
-        seenNodes.formUnion(other.seenNodes)
+        inspectedNodes.formUnion(other.inspectedNodes)
         addOns += other.addOns.filter { !addOns.contains($0) }
         uses.merge(other.uses) { $0.union($1) }
         writtenAPIs.merge(other.writtenAPIs) { $0.union($1) }
         deprecatedAPIs += other.deprecatedAPIs
-        isOfKubeadm = isOfKubeadm || other.isOfKubeadm
+        isKubeadm = isKubeadm || other.isKubeadm
         passedMinors.merge(other.passedMinors) { $0.union($1) }
         unreadParts.merge(other.unreadParts) { first, _ in first }
         unreadNodes.merge(other.unreadNodes) { first, _ in first }

@@ -61,7 +61,7 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
 
     /// Whether it comes before `target` for certain: where one of them names only a minor, the patch tells nothing.
     func isBehind(_ target: Version) -> Bool {
-        patch == nil || target.patch == nil ? target.isOfLaterMinor(than: self) : self < target
+        patch == nil || target.patch == nil ? target.hasLaterMinor(than: self) : self < target
     }
 
     /// How many minors `self` lies ahead of `other`; nil over a change of the major.
@@ -70,12 +70,12 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
     }
 
     /// Whether its minor comes after that of `other`.
-    package func isOfLaterMinor(than other: Version) -> Bool { (major, minor) > (other.major, other.minor) }
+    package func hasLaterMinor(than other: Version) -> Bool { (major, minor) > (other.major, other.minor) }
 }
 
 extension Version {
     /// Vendors that count their releases of one Kubernetes version.
-    private static let countingVendors = ["+k3s", "+rke2r", "+k0s.", "+vmware.", "-gke.", "-aliyun.", "-tke."]
+    private static let numberedVendorSuffixes = ["+k3s", "+rke2r", "+k0s.", "+vmware.", "-gke.", "-aliyun.", "-tke."]
 
     /// Of a version that comes before its release, as `-rc.1`: its stage and number, in their order. Nil for releases.
     private var preRelease: PreRelease? {
@@ -96,7 +96,7 @@ extension Version {
     }
 
     private var release: (vendor: String, number: Int)? {
-        guard let vendor = Self.countingVendors.first(where: suffix.hasPrefix) else { return nil }
+        guard let vendor = Self.numberedVendorSuffixes.first(where: suffix.hasPrefix) else { return nil }
         return Int(suffix.dropFirst(vendor.count).prefix(while: \.isWholeNumber)).map { (vendor, $0) }
     }
 }

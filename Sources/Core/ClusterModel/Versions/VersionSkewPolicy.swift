@@ -2,10 +2,10 @@
 package struct VersionSkewPolicy: Hashable, Sendable {
     package var name: String
     /// A worker may go over several minors in one step.
-    package var workersSkip: Bool
+    package var workersMaySkipMinors: Bool
     /// How many minors a kubelet may be older than an API server meanwhile.
     fileprivate var lag = MaxSkew.ofKubernetes
-    fileprivate var sign: DistributionDetectionRule?
+    fileprivate var detection: DistributionDetectionRule?
 
     fileprivate enum MaxSkew: Hashable {
         /// Three from kubelets of 1.25 on, two before, as <https://kubernetes.io/releases/version-skew-policy/> has it.
@@ -34,41 +34,46 @@ package struct VersionSkewPolicy: Hashable, Sendable {
     }
 
     /// How far a plan lets workers fall behind a control plane that goes on.
-    package func plannedLag(ofServer minor: Int) -> Int { workersSkip ? allowedLag(ofServer: minor) : 1 }
+    package func plannedLag(ofServer minor: Int) -> Int { workersMaySkipMinors ? allowedLag(ofServer: minor) : 1 }
 
     /// For an unknown distribution: what Kubernetes itself allows.
-    package static let standard = VersionSkewPolicy(name: "Kubernetes", workersSkip: true)
+    package static let standard = VersionSkewPolicy(name: "Kubernetes", workersMaySkipMinors: true)
 
     /// A node may use kubeadm one minor newer than the one before:
     /// <https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/create-cluster-kubeadm/#kubeadm-s-skew-against-kubeadm>.
-    private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersSkip: false, lag: .ofKubeadm)
+    private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersMaySkipMinors: false, lag: .ofKubeadm)
 
     private static let all = [
         // <https://docs.k3s.io/upgrades/manual>
-        VersionSkewPolicy(name: "k3s", workersSkip: false, sign: .suffix("+k3s")),
+        VersionSkewPolicy(name: "k3s", workersMaySkipMinors: false, detection: .suffix("+k3s")),
         // <https://docs.rke2.io/upgrades/manual>
-        VersionSkewPolicy(name: "RKE2", workersSkip: false, sign: .suffix("+rke2r")),
+        VersionSkewPolicy(name: "RKE2", workersMaySkipMinors: false, detection: .suffix("+rke2r")),
         // <https://docs.k0sproject.io/stable/version-skew-policy/>
-        VersionSkewPolicy(name: "k0s", workersSkip: false, lag: .at(1), sign: .suffix("+k0s")),
+        VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, lag: .at(1), detection: .suffix("+k0s")),
         // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>
-        VersionSkewPolicy(name: "Talos", workersSkip: false, lag: .at(1), sign: .system("Talos")),
+        VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, lag: .at(1), detection: .system("Talos")),
         // Workers may leave out the odd minors: openshift/openshift-docs, control-plane-only-update.adoc.
-        VersionSkewPolicy(name: "OpenShift", workersSkip: true, lag: .at(2), sign: .label("node.openshift.io/os_id")),
+        VersionSkewPolicy(
+            name: "OpenShift",
+            workersMaySkipMinors: true,
+            lag: .at(2),
+            detection: .label("node.openshift.io/os_id")
+        ),
         // <https://discuss.kubernetes.io/t/upgrading-a-microk8s-cluster/18239>
-        VersionSkewPolicy(name: "MicroK8s", workersSkip: false, sign: .label("microk8s.io/cluster")),
+        VersionSkewPolicy(name: "MicroK8s", workersMaySkipMinors: false, detection: .label("microk8s.io/cluster")),
         // <https://kops.sigs.k8s.io/operations/updates_and_upgrades/>
-        VersionSkewPolicy(name: "kops", workersSkip: false, sign: .label("kops.k8s.io/instancegroup")),
+        VersionSkewPolicy(name: "kops", workersMaySkipMinors: false, detection: .label("kops.k8s.io/instancegroup")),
         // <https://docs.aws.amazon.com/eks/latest/userguide/update-cluster.html>
-        VersionSkewPolicy(name: "EKS", workersSkip: true, sign: .suffix("-eks-")),
+        VersionSkewPolicy(name: "EKS", workersMaySkipMinors: true, detection: .suffix("-eks-")),
         // <https://cloud.google.com/kubernetes-engine/versioning>
-        VersionSkewPolicy(name: "GKE", workersSkip: true, lag: .at(2), sign: .suffix("-gke.")),
+        VersionSkewPolicy(name: "GKE", workersMaySkipMinors: true, lag: .at(2), detection: .suffix("-gke.")),
         // <https://learn.microsoft.com/azure/aks/upgrade-aks-control-plane>
-        VersionSkewPolicy(name: "AKS", workersSkip: true, sign: .label("kubernetes.azure.com/cluster")),
+        VersionSkewPolicy(name: "AKS", workersMaySkipMinors: true, detection: .label("kubernetes.azure.com/cluster")),
     ]
 
     fileprivate static func find(for node: Node) -> VersionSkewPolicy? {
-        all.first { way in
-            switch way.sign {
+        all.first { policy in
+            switch policy.detection {
             case .suffix(let text): node.kubeletVersion?.suffix.hasPrefix(text) ?? false
             case .label(let key): node.labels[key] != nil
             case .system(let name): node.systemImage.hasPrefix(name)
@@ -82,9 +87,9 @@ package struct VersionSkewPolicy: Hashable, Sendable {
 
 extension Cluster {
     /// As its nodes show it; the strictest where they are of several distributions.
-    package var upgradeWay: VersionSkewPolicy {
+    package var skewPolicy: VersionSkewPolicy {
         let known = Set(nodes.compactMap(VersionSkewPolicy.find))
-        return known.min { ($0.workersSkip ? 1 : 0, $0.name) < ($1.workersSkip ? 1 : 0, $1.name) }
-            ?? VersionSkewPolicy.ofKubeadm(evidence.isOfKubeadm)
+        return known.min { ($0.workersMaySkipMinors ? 1 : 0, $0.name) < ($1.workersMaySkipMinors ? 1 : 0, $1.name) }
+            ?? VersionSkewPolicy.ofKubeadm(upgradeCheckData.isKubeadm)
     }
 }

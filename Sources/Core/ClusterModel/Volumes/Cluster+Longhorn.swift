@@ -10,17 +10,19 @@ extension Cluster {
     /// all replicas of a volume on cordoned nodes, none of their drains would end. Which nodes share a volume is not known here,
     /// so fewer of them may be out at once than a volume has replicas.
     var longhorn: NodeBoundService? {
-        let managers = places(whereTraits: { $0.owner?.kind == "InstanceManager" }).filter { !pods[$0].isFinished }
+        let managers = podIndices(whereTemplate: { $0.owner?.kind == "InstanceManager" }).filter {
+            !pods[$0].isFinished
+        }
         guard let first = managers.first else { return nil }
-        let homes = Set(managers.compactMap { pods[$0].node })
+        let managerNodes = Set(managers.compactMap { pods[$0].node })
         // A drained node has lost its instance manager, and keeps the driver.
-        let names = nodes.map(\.name).filter { homes.contains($0) || volumeLimits[$0]?[Volume.longhorn] != nil }
+        let names = nodes.map(\.name).filter { managerNodes.contains($0) || volumeLimits[$0]?[Volume.longhorn] != nil }
         // The only replica of a volume is down with its node, however few others are out.
         let replicas = volumes.values.compactMap(\.replicas).filter { $0 > 1 }.min() ?? 2
         return NodeBoundService(
             name: "Longhorn's storage",
             nodes: Set(names),
-            mayMiss: max(1, min(replicas, names.count) - 1),
+            maxUnavailable: max(1, min(replicas, names.count) - 1),
             pod: pods[first]
         )
     }

@@ -17,7 +17,7 @@ package struct Volume: Hashable, Sendable {
         /// On some node of the cluster.
         case anywhere
         /// On the node where its pod runs, and the pod can run nowhere else.
-        case besidePod
+        case onPodNode
     }
 
     /// What somebody has deleted, though a pod still uses it.
@@ -51,7 +51,7 @@ package struct Volume: Hashable, Sendable {
     package var deletion: PendingDeletion?
     /// If it is still to be made: the room that it needs then of its node, by what ``room(of:for:)`` calls it. Empty where nobody
     /// reports what there is.
-    package var newRoom: [String: Int64] = [:]
+    package var requiredCapacity: [String: Int64] = [:]
 
     package init(
         claim: ClaimID,
@@ -82,20 +82,20 @@ package struct Volume: Hashable, Sendable {
         let zoned = Self.topologyLabels.contains { node.labels[$0] != nil }
         return !zoned
             || topology.allSatisfy { key, values in
-                let label = node.labels[key] ?? Self.successors[key].flatMap { node.labels[$0] }
+                let label = node.labels[key] ?? Self.currentLabels[key].flatMap { node.labels[$0] }
                 return label.map(values.contains) ?? false
             }
     }
 
     /// What a driver's room for new volumes of a StorageClass is called among the resources of a node; in bytes.
-    package static func room(of driver: String, for storageClass: String) -> String {
-        "\(roomBeginning)\(driver) (class \(storageClass))"
+    package static func capacityKey(of driver: String, for storageClass: String) -> String {
+        "\(capacityKeyPrefix)\(driver) (class \(storageClass))"
     }
 
-    package static let roomBeginning = "storage of "
+    package static let capacityKeyPrefix = "storage of "
 
     /// A volume's old label is met by a node's new one (`volume_zone.go`).
-    private static let successors = [
+    private static let currentLabels = [
         "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
         "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
     ]

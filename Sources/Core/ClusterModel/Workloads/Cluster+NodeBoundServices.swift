@@ -4,7 +4,7 @@ package struct NodeBoundService: Hashable, Sendable {
     package var name: String
     package var nodes: Set<String>
     /// How many of these nodes may be out at once; at least one.
-    package var mayMiss: Int
+    package var maxUnavailable: Int
     /// One of its pods.
     package var pod: Pod
 
@@ -20,61 +20,69 @@ extension Cluster {
     package var nodeBoundServices: [NodeBoundService] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
     /// The same on one node alone: people miss them as long as its machine is down.
-    package var loneServices: [NodeBoundService] {
-        let lone = allNodeBoundServices.filter { $0.nodes.count == 1 && ($0.pod.isMirror || isEntrance($0.pod)) }
-        guard lone.contains(where: \.pod.isMirror) else { return lone }
+    package var singleNodeServices: [NodeBoundService] {
+        let singleNode = allNodeBoundServices.filter {
+            $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
+        }
+        guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
         // Of a control plane of one node all is said by that. On the only worker, a static pod is mostly its way to the API.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
-        return lone.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
+        return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
     }
 
-    var allNodeBoundServices: [NodeBoundService] { anchors ?? findAnchors() + [longhorn].compactMap(\.self) }
+    var allNodeBoundServices: [NodeBoundService] {
+        cachedNodeBoundServices ?? findNodeBoundServices() + [longhorn].compactMap(\.self)
+    }
 
-    private func findAnchors() -> [NodeBoundService] {
+    private func findNodeBoundServices() -> [NodeBoundService] {
         var members: [String: [Int]] = [:]
-        for row in podRows {
+        for row in templateRanges {
             let first = pods[row.lowerBound]
             guard first.isDaemon || first.isMirror else { continue }
-            let standing = row.filter { !pods[$0].isFinished && pods[$0].node != nil }
+            let running = row.filter { !pods[$0].isFinished && pods[$0].node != nil }
             if first.isDaemon {
-                if let workload = first.workload, !standing.isEmpty { members["\(workload)", default: []] += standing }
+                if let workload = first.workload, !running.isEmpty { members["\(workload)", default: []] += running }
             } else {
-                for index in standing {
+                for index in running {
                     if let name = pods[index].staticName { members[name, default: []].append(index) }
                 }
             }
         }
         return members.sorted { $0.key < $1.key }.compactMap { name, members in
             let nodes = Set(members.compactMap { pods[$0].node })
-            guard areSome(nodes, with: pods[members[0]]), let allowed = mayMiss(of: members) else { return nil }
+            guard isMoreThanNodeAgent(nodes, with: pods[members[0]]), let allowed = maxUnavailable(of: members) else {
+                return nil
+            }
             let limit = max(1, min(allowed, nodes.count - 1))
-            return NodeBoundService(name: name, nodes: nodes, mayMiss: limit, pod: pods[members[0]])
+            return NodeBoundService(name: name, nodes: nodes, maxUnavailable: limit, pod: pods[members[0]])
         }
     }
 
     /// Whether a service on these nodes is more than a helper of each node.
-    private func areSome(_ places: Set<String>, with pod: Pod) -> Bool {
-        places.count * 2 <= nodes.count || isEntrance(pod) && places.count < nodes.count { !$0.isVirtual }
+    private func isMoreThanNodeAgent(_ nodeNames: Set<String>, with pod: Pod) -> Bool {
+        nodeNames.count * 2 <= nodes.count
+            || receivesExternalTraffic(pod) && nodeNames.count < nodes.count { !$0.isVirtual }
     }
 
     /// People come into the cluster through such a DaemonSet. Helpers of the nodes, such as exporters of metrics, bind high
     /// ports.
-    private func isEntrance(_ pod: Pod) -> Bool {
+    private func receivesExternalTraffic(_ pod: Pod) -> Bool {
         guard pod.isDaemon else { return false }
-        return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(entrances.contains) == true
+        return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(exposedDaemonSets.contains) == true
     }
 
     /// How many of these pods may be down at once; nil means any number. Their budget decides, although a drain never evicts them.
     /// Without a budget, more than half of them stay up: they may share the work, or need a majority.
-    private func mayMiss(of members: [Int]) -> Int? {
+    private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
-        let count = ReplicaCount(wanted: members.count, healthy: members.count { pods[$0].isHealthy })
+        let count = ReplicaCount(desired: members.count, healthy: members.count { pods[$0].isHealthy })
         let allowed = budgets(of: first).map { count.spare(under: $0.rule) }
-        if let least = allowed.min() { return least }
+        if let lowest = allowed.min() { return lowest }
         let isReached =
-            first.isMirror || !first.hostPorts.isEmpty || first.hasChosenNetwork || isEntrance(first)
-            || first.workload.map { servedDaemonSets.contains($0) && !$0.helpsNodes } ?? false
+            first.isMirror || !first.hostPorts.isEmpty || first.usesHostNetworkOnSelectedNodes
+            || receivesExternalTraffic(first)
+            || first.workload.map { servedDaemonSets.contains($0) && !$0.isNodeAgent } ?? false
         return isReached ? (members.count - 1) / 2 : nil
     }
 }
@@ -82,7 +90,7 @@ extension Cluster {
 extension Pod {
     /// It is in the network of nodes that somebody has chosen for it, as keepalived is, which states no port. Helpers are on
     /// all nodes of their system.
-    fileprivate var hasChosenNetwork: Bool {
+    fileprivate var usesHostNetworkOnSelectedNodes: Bool {
         isInHostNetwork
             && nodeSelector.keys.contains { !$0.hasSuffix("kubernetes.io/os") && !$0.hasSuffix("kubernetes.io/arch") }
     }

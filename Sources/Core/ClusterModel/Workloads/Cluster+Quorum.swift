@@ -6,18 +6,18 @@ extension Cluster {
     /// - Parameter pod: any pod of the workload.
     package func podsToKeep(besides pod: Pod) -> Int {
         guard let workload = pod.workload, !groupLeaders.contains(defaultBudgetOwner(of: workload)) else { return 0 }
-        if let members = membersThatVote(of: workload) { return members / 2 + 1 }
-        return webhooks.contains { !$0.scope.isEmpty && $0.isAnswered(by: pod) } ? 1 : 0
+        if let members = quorumMemberCount(of: workload) { return members / 2 + 1 }
+        return webhooks.contains { !$0.scope.isEmpty && $0.isServed(by: pod) } ? 1 : 0
     }
 
     /// How many pods may leave at once where a budget would allow so many; one may always go if the budget says so.
-    package func leavingAtOnce(_ allowed: Int, of healthy: Int, like pod: Pod) -> Int {
+    package func maxConcurrentEvictions(_ allowed: Int, of healthy: Int, like pod: Pod) -> Int {
         allowed < 2 ? allowed : min(allowed, max(1, healthy - podsToKeep(besides: pod)))
     }
 
     /// How many members the workload has if they may need a majority of them, as those may that have names of their own.
-    package func membersThatVote(of workload: WorkloadID) -> Int? {
-        guard workload.mayKeepReplicas, !workload.hasEqualPods, workload.kind != WorkloadID.serviceKind,
+    package func quorumMemberCount(of workload: WorkloadID) -> Int? {
+        guard workload.mayKeepReplicas, !workload.hasInterchangeablePods, workload.kind != WorkloadID.serviceKind,
             let members = workloads[workload]?.replicas, members > 2
         else { return nil }
         return members

@@ -3,13 +3,13 @@
 extension Cluster {
     /// In whose name the default budget counts the pods of a workload.
     package func defaultBudgetOwner(of workload: WorkloadID) -> WorkloadID {
-        partners.isEmpty ? workload : partners[workload]?.first ?? workload
+        serviceGroups.isEmpty ? workload : serviceGroups[workload]?.first ?? workload
     }
 
     /// What the default budget counts there, for people: `StatefulSet shop/keeper-0 and 2 others`.
-    package func defaultName(of workload: WorkloadID) -> String {
-        guard let partners = partners[workload], let first = partners.first else { return "\(workload)" }
-        return "\(first) and \((partners.count - 1).counted("other"))"
+    package func defaultBudgetName(of workload: WorkloadID) -> String {
+        guard let members = serviceGroups[workload], let first = members.first else { return "\(workload)" }
+        return "\(first) and \((members.count - 1).counted("other"))"
     }
 }
 
@@ -19,9 +19,10 @@ extension Cluster {
     /// The default budget counts groups there: when one pod is evicted, its whole group restarts.
     package func groups(ledBy leaders: WorkloadID) -> ReplicaCount? {
         guard groupLeaders.contains(leaders) else { return nil }
-        let members = Set(partners[leaders] ?? [])
+        let members = Set(serviceGroups[leaders] ?? [])
         var healthyPods: [WorkloadID: Int] = [:]
-        for index in places(whereTraits: { $0.workload.map(members.contains) ?? false }) where pods[index].isHealthy {
+        for index in podIndices(whereTemplate: { $0.workload.map(members.contains) ?? false })
+        where pods[index].isHealthy {
             if let workload = pods[index].workload { healthyPods[workload, default: 0] += 1 }
         }
         return groups(ledBy: leaders, healthyPods)
@@ -36,25 +37,25 @@ extension Cluster {
             guard pod(leader)?.isHealthy == true, let size = workloads[workers]?.replicas else { return false }
             return healthyPods[workers, default: 0] >= size
         }
-        return ReplicaCount(wanted: wanted, healthy: whole, staying: wanted)
+        return ReplicaCount(desired: wanted, healthy: whole, nonTerminating: wanted)
     }
 }
 
 extension LiveCluster {
     /// The pods that the default budget counts together with this workload's, or the groups of them.
-    package func defaultCount(of workload: WorkloadID) -> ReplicaCount {
-        if let groups = picture.groups(ledBy: picture.defaultBudgetOwner(of: workload), healthyPods) { return groups }
-        if let partners = picture.partners[workload] {
-            return partners.reduce(into: ReplicaCount(wanted: 0, healthy: 0)) { count, partner in
-                count.wanted += expectedPods(of: partner)
-                count.healthy += healthyPods[partner, default: 0]
-                count.staying += stayingPods(of: partner)
+    package func defaultBudgetReplicas(of workload: WorkloadID) -> ReplicaCount {
+        if let groups = snapshot.groups(ledBy: snapshot.defaultBudgetOwner(of: workload), healthyPods) { return groups }
+        if let members = snapshot.serviceGroups[workload] {
+            return members.reduce(into: ReplicaCount(desired: 0, healthy: 0)) { count, member in
+                count.desired += expectedPods(of: member)
+                count.healthy += healthyPods[member, default: 0]
+                count.nonTerminating += stayingPods(of: member)
             }
         }
         return ReplicaCount(
-            wanted: expectedPods(of: workload),
+            desired: expectedPods(of: workload),
             healthy: healthyPods[workload, default: 0],
-            staying: stayingPods(of: workload)
+            nonTerminating: stayingPods(of: workload)
         )
     }
 }

@@ -18,7 +18,7 @@ extension Cluster {
     /// The same cluster, in which each workload that the source does not hold wants the pods that it has.
     package var countingUnreadWorkloads: Cluster {
         var counts: [WorkloadID: Int] = [:]
-        for row in podRows {
+        for row in templateRanges {
             guard let id = pods[row.lowerBound].workload, id.keepsReplicas, workloads[id] == nil else { continue }
             counts[id, default: 0] += row.count { !pods[$0].isFinished }
         }

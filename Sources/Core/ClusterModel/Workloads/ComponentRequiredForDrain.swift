@@ -4,7 +4,7 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
     /// What its workload or its static pods are called, mostly; a chart puts the name of its release first.
     private var names: [String]
     /// The operator whose budgets it lifts; see ``DisruptionBudget/Keeper``.
-    private var keeper: String?
+    private var operatorName: String?
     /// Kinds of controllers that make their pods by it.
     private var kinds: Set<String>
     /// How the name of the driver ends whose volumes it attaches.
@@ -14,12 +14,12 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
 
     private init(
         _ names: String...,
-        keeper: String? = nil,
+        operatorName: String? = nil,
         kinds: Set<String> = [],
         driver: String? = nil,
         schedulerName: String? = nil
     ) {
-        (self.names, self.keeper, self.kinds, self.driver) = (names, keeper, kinds, driver)
+        (self.names, self.operatorName, self.kinds, self.driver) = (names, operatorName, kinds, driver)
         self.schedulerName = schedulerName
     }
 
@@ -31,16 +31,16 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
             "kube-controller-manager",
             kinds: ["ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet", "Job"]
         ),
-        Self("cnpg-controller-manager", "cloudnative-pg", keeper: "CloudNativePG", kinds: ["Cluster"]),
-        Self("postgresql-operator-controller-manager", keeper: "EDB Postgres for Kubernetes"),
-        Self("strimzi-cluster-operator", keeper: "Strimzi", kinds: ["StrimziPodSet"]),
-        Self("strimzi-drain-cleaner", keeper: "Strimzi"),
-        Self("postgres-operator", keeper: "Zalando's postgres-operator"),
-        Self("virt-controller", keeper: "KubeVirt", kinds: ["VirtualMachineInstance"]),
-        Self("rook-ceph-operator", keeper: "Rook"),
-        Self("longhorn-manager", keeper: "Longhorn"),
-        Self("portworx-operator", keeper: "Portworx"),
-        Self("elastic-operator", keeper: "ECK"),
+        Self("cnpg-controller-manager", "cloudnative-pg", operatorName: "CloudNativePG", kinds: ["Cluster"]),
+        Self("postgresql-operator-controller-manager", operatorName: "EDB Postgres for Kubernetes"),
+        Self("strimzi-cluster-operator", operatorName: "Strimzi", kinds: ["StrimziPodSet"]),
+        Self("strimzi-drain-cleaner", operatorName: "Strimzi"),
+        Self("postgres-operator", operatorName: "Zalando's postgres-operator"),
+        Self("virt-controller", operatorName: "KubeVirt", kinds: ["VirtualMachineInstance"]),
+        Self("rook-ceph-operator", operatorName: "Rook"),
+        Self("longhorn-manager", operatorName: "Longhorn"),
+        Self("portworx-operator", operatorName: "Portworx"),
+        Self("elastic-operator", operatorName: "ECK"),
         Self("kruise-controller-manager", kinds: ["CloneSet"]),
         Self("ebs-csi-controller", driver: "ebs.csi.aws.com"),
         Self("csi-azuredisk-controller", driver: "disk.csi.azure.com"),
@@ -59,7 +59,7 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
 
     /// The names of these programs, of their drivers and of networks, by their first word.
     private static let publicNames = Dictionary(
-        grouping: all.flatMap { $0.names + ($0.driver.map { [$0] } ?? []) } + networks,
+        grouping: all.flatMap { $0.names + ($0.driver.map { [$0] } ?? []) } + networkPlugins,
         by: \.firstWord
     )
 
@@ -106,13 +106,13 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         }
     }
 
-    fileprivate func places(_ pod: Pod) -> Bool { schedulerName == pod.schedulerName ?? "" }
+    fileprivate func schedules(_ pod: Pod) -> Bool { schedulerName == pod.schedulerName ?? "" }
 
     fileprivate var isScheduler: Bool { schedulerName != nil }
 
-    func lifts(budgetsOf keeper: String) -> Bool { self.keeper == keeper }
+    func relaxes(budgetsOf keeper: String) -> Bool { self.operatorName == keeper }
 
-    fileprivate func makes(podsOf kind: String) -> Bool { kinds.contains(kind) }
+    fileprivate func creates(podsOf kind: String) -> Bool { kinds.contains(kind) }
 
     fileprivate func attaches(_ volume: Volume) -> Bool {
         guard let driver, let own = volume.driver else { return false }
@@ -141,52 +141,54 @@ extension String {
 
 /// A helper program of which no pod is at work.
 package struct UnavailableComponent: Hashable, Sendable {
-    let program: ComponentRequiredForDrain
+    let component: ComponentRequiredForDrain
     /// As `Deployment cnpg-system/cnpg-controller-manager has 0 replicas`.
-    package let why: LocalizableMessage
+    package let reason: LocalizableMessage
     package let fix: LocalizableMessage
 
     /// Why the pod, once evicted, would not run again; nil where it does not need this program.
-    func hindrance(to pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
+    func risk(for pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
         let loss: LocalizableMessage
-        if program.isScheduler {
-            guard program.places(pod) else { return nil }
+        if component.isScheduler {
+            guard component.schedules(pod) else { return nil }
             loss = "no new pod gets a node"
-        } else if let kind = pod.owner?.kind, program.makes(podsOf: kind) {
+        } else if let kind = pod.owner?.kind, component.creates(podsOf: kind) {
             loss = "nothing recreates pods of a \(kind)"
-        } else if let volume = volumes.first(where: program.attaches) {
+        } else if let volume = volumes.first(where: component.attaches) {
             loss = "nothing attaches the volume of \(volume.claim) to another node"
         } else {
             return nil
         }
-        return .forbidden(why: "\(loss) at present, as \(why)", fix: fix)
+        return .forbidden(why: "\(loss) at present, as \(reason)", fix: fix)
     }
 }
 
 extension Cluster {
     /// Helper programs that the source shows, and of which no pod is healthy.
-    package var absentPrograms: [UnavailableComponent] { idlePrograms ?? findAbsentPrograms() }
+    package var unavailableComponents: [UnavailableComponent] {
+        cachedUnavailableComponents ?? findUnavailableComponents()
+    }
 
     /// Whether a pod of the operator is there, at work or not.
-    package func shows(operatorOf keeper: DisruptionBudget.ManagingOperator) -> Bool {
-        podRows.contains { row in
+    package func hasPod(of keeper: DisruptionBudget.ManagingOperator) -> Bool {
+        templateRanges.contains { row in
             let first = pods[row.lowerBound]
             let name = first.workload?.name ?? first.id.name
-            return ComponentRequiredForDrain(name, [])?.lifts(budgetsOf: keeper.name) == true
+            return ComponentRequiredForDrain(name, [])?.relaxes(budgetsOf: keeper.name) == true
         }
     }
 
-    private func findAbsentPrograms() -> [UnavailableComponent] {
-        let schedulers = Set(podRows.compactMap { pods[$0.lowerBound].schedulerName })
+    private func findUnavailableComponents() -> [UnavailableComponent] {
+        let schedulers = Set(templateRanges.compactMap { pods[$0.lowerBound].schedulerName })
         var broken: [ComponentRequiredForDrain: Pod] = [:]
-        var atWork: Set<ComponentRequiredForDrain> = []
-        for row in podRows {
+        var running: Set<ComponentRequiredForDrain> = []
+        for row in templateRanges {
             let first = pods[row.lowerBound]
             let name = first.isMirror ? first.staticPodName : first.workload?.name ?? first.id.name
             guard let program = ComponentRequiredForDrain(name, schedulers) else { continue }
             for index in row where !pods[index].isFinished {
                 if pods[index].isHealthy {
-                    atWork.insert(program)
+                    running.insert(program)
                 } else {
                     broken[program] = broken[program] ?? pods[index]
                 }
@@ -196,27 +198,27 @@ extension Cluster {
         for workload in workloads.values where workload.replicas == 0 {
             guard let program = ComponentRequiredForDrain(workload.id.name, schedulers) else { continue }
             absent[program] = UnavailableComponent(
-                program: program,
-                why: "\(workload.id) has 0 replicas",
+                component: program,
+                reason: "\(workload.id) has 0 replicas",
                 fix: "scale \(workload.id) up first"
             )
         }
         for (program, pod) in broken {
             absent[program] = UnavailableComponent(
-                program: program,
-                why: "no pod of \(program.name) is Ready (\(pod.id))",
+                component: program,
+                reason: "no pod of \(program.name) is Ready (\(pod.id))",
                 fix: "wait until \(pod.id) is Ready, and repair it if it does not get there"
             )
         }
-        return absent.filter { !atWork.contains($0.key) }.values.sorted { $0.program.name < $1.program.name }
+        return absent.filter { !running.contains($0.key) }.values.sorted { $0.component.name < $1.component.name }
     }
 }
 
 extension Cluster {
     /// Pods without which new ones do not start on their node, though the scheduler puts them there: the network's and those of
     /// drivers of volumes. Only those that are not healthy on a Ready node, in order of node.
-    package var brokenAgents: [Pod] {
-        let agents = places { $0.isDaemon && $0.workload.map(ComponentRequiredForDrain.isAgent) ?? false }
+    package var unhealthyNodeAgents: [Pod] {
+        let agents = podIndices { $0.isDaemon && $0.workload.map(ComponentRequiredForDrain.isNodeAgent) ?? false }
         return agents.map { pods[$0] }.filter { pod in
             !pod.isHealthy && !pod.isFinished && pod.node.flatMap(node)?.ready == true
         }.sorted { ($0.node ?? "", $0.id) < ($1.node ?? "", $1.id) }
@@ -224,12 +226,12 @@ extension Cluster {
 }
 
 extension ComponentRequiredForDrain {
-    fileprivate static func isAgent(_ workload: WorkloadID) -> Bool {
-        networks.contains { workload.name.hasPrefix($0) } || workload.name.split(separator: "-").contains("csi")
+    fileprivate static func isNodeAgent(_ workload: WorkloadID) -> Bool {
+        networkPlugins.contains { workload.name.hasPrefix($0) } || workload.name.split(separator: "-").contains("csi")
     }
 
     /// How the names of their DaemonSets begin.
-    private static let networks = [
+    private static let networkPlugins = [
         "antrea-agent", "aws-node", "azure-cns", "calico-node", "canal", "cilium", "kindnet", "kube-flannel",
         "kube-ovn-cni",
         "kube-router", "ovnkube-node", "rke2-canal", "weave-net",
@@ -239,7 +241,7 @@ extension ComponentRequiredForDrain {
 extension Pod {
     /// The scheduler that it asks for; nil for the one that every cluster has.
     fileprivate var schedulerName: String? {
-        for case .scheduler(let name) in caveats { return name }
+        for case .scheduler(let name) in evictionRisks { return name }
         return nil
     }
 

@@ -10,5 +10,5 @@ package struct JobFailureCount: Hashable, Sendable {
     }
 
     /// How many more it bears.
-    package var spare: Int { max(0, limit - count) }
+    package var remaining: Int { max(0, limit - count) }
 }

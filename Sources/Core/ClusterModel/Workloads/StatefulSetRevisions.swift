@@ -21,7 +21,7 @@ package struct StatefulSetRevisions: Hashable, Sendable {
     }
 
     /// The same where it is another one than the pod's own.
-    package func change(of pod: Pod) -> String? {
+    package func changedRevision(of pod: Pod) -> String? {
         let next = revision(for: pod)
         guard !next.isEmpty, let own = pod.labels[Self.label], !own.isEmpty else { return nil }
         return next == own ? nil : next

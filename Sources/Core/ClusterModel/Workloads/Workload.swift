@@ -41,7 +41,7 @@ package struct Workload: Hashable, Sendable {
     /// A pod that is to leave stays until another one is healthy in its place: the workload misses none while it moves.
     package var startsFirst = false
     /// An update ends its old pods before it starts new ones (`Recreate`). Mostly, two of them must not run at once.
-    package var isRecreated = false
+    package var usesRecreateStrategy = false
     /// Why its controller cannot make pods at present; nil where it can, as far as anybody says.
     package var failure: String?
     /// It makes a pod only once those with lower numbers are Ready (`podManagementPolicy: OrderedReady`).
@@ -49,7 +49,7 @@ package struct Workload: Hashable, Sendable {
     /// What manages it, as an operator's own object does, and takes changes of it back.
     package var owner: OwnerReference?
     /// What its pods would have; known only of one that is to have none at present.
-    package var restingLabels: Labels?
+    package var scaledToZeroLabels: Labels?
     /// Of a StatefulSet whose pods may come back in another revision.
     package var revisions: StatefulSetRevisions?
     /// Of a Job that takes an evicted pod for a failed one.
@@ -71,6 +71,6 @@ package struct Workload: Hashable, Sendable {
         self.init(id: id, replicas: wanted, minReadySeconds: parts.map(\.minReadySeconds).max() ?? 0)
         let inOrder = parts.sorted { $0.id < $1.id }
         failure = inOrder.compactMap(\.failure).first
-        if wanted == 0 { restingLabels = inOrder.compactMap(\.restingLabels).first }
+        if wanted == 0 { scaledToZeroLabels = inOrder.compactMap(\.scaledToZeroLabels).first }
     }
 }

@@ -11,7 +11,7 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     /// Keeps a number of like pods.
     static let replicates = Self(rawValue: 2)
     /// Any of its pods serves as well as another. Members of a StatefulSet may need a majority of them.
-    static let hasEquals = Self(rawValue: 4)
+    static let hasInterchangeablePods = Self(rawValue: 4)
     /// Says how many pods it wants; of others only the API server knows whether they do.
     static let isCountable = Self(rawValue: 8)
     /// `kubectl scale` changes that number.
@@ -27,24 +27,24 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
     /// Makes its pod for one node, and again once that is back.
     static let servesOneNode = Self(rawValue: 512)
     /// Its work has an end.
-    static let ends = Self(rawValue: 1024)
+    static let runsToCompletion = Self(rawValue: 1024)
     /// A virtual machine of KubeVirt, which goes on in another pod when this one is to be evicted.
-    static let isMachine = Self(rawValue: 2048)
+    static let isVirtualMachine = Self(rawValue: 2048)
 
     private static let members: Self = [.recreates, .replicates]
 
     private static let table: [String: Self] = [
-        "Deployment": [.replicates, .hasEquals, .isScalable],
-        "ReplicaSet": [.members, .hasEquals, .isCountable, .replacesAtOnce],
-        "ReplicationController": [.members, .hasEquals, .isCountable, .isScalable, .replacesAtOnce],
+        "Deployment": [.replicates, .hasInterchangeablePods, .isScalable],
+        "ReplicaSet": [.members, .hasInterchangeablePods, .isCountable, .replacesAtOnce],
+        "ReplicationController": [.members, .hasInterchangeablePods, .isCountable, .isScalable, .replacesAtOnce],
         "StatefulSet": [.members, .isCountable, .reusesNames],
         "DaemonSet": [.recreates, .coversNodes],
-        "Job": [.recreates, .ends],
+        "Job": [.recreates, .runsToCompletion],
         // Static pods belong to their node.
         "Node": .servesOneNode,
         // Argo and OpenShift.
-        "Rollout": [.replicates, .hasEquals, .isScalable, .rollsOut],
-        "DeploymentConfig": [.replicates, .hasEquals, .isScalable, .rollsOut],
+        "Rollout": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
+        "DeploymentConfig": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
         // OpenKruise.
         "CloneSet": [.members, .isCountable, .isScalable],
         // Strimzi and KubeBlocks.
@@ -58,7 +58,7 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "CatalogSource": .recreates,
         // GitHub's runners: it waits for their next jobs, and runs none itself.
         "AutoscalingListener": .recreates,
-        "VirtualMachineInstance": [.recreates, .isMachine],
+        "VirtualMachineInstance": [.recreates, .isVirtualMachine],
         // Longhorn. The first serves a volume to several nodes, and is made again on any of them.
         "ShareManager": .recreates,
         "InstanceManager": .servesOneNode,
@@ -93,10 +93,12 @@ extension WorkloadID {
     package var keepsReplicas: Bool { traits.contains(.replicates) }
 
     /// Its controller may run several replicas. So may one of an unknown kind, for example the members of a database.
-    package var mayKeepReplicas: Bool { traits.isDisjoint(with: [.coversNodes, .servesOneNode, .ends, .isMachine]) }
+    package var mayKeepReplicas: Bool {
+        traits.isDisjoint(with: [.coversNodes, .servesOneNode, .runsToCompletion, .isVirtualMachine])
+    }
 
     /// Any of its pods serves as well as another.
-    package var hasEqualPods: Bool { traits.contains(.hasEquals) }
+    package var hasInterchangeablePods: Bool { traits.contains(.hasInterchangeablePods) }
 
     /// `kubectl scale` changes how many pods it has.
     package var isScalable: Bool { traits.contains(.isScalable) }

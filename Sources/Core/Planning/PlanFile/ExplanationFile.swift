@@ -26,16 +26,16 @@ package struct ExplanationFile: Hashable, Sendable, Encodable {
 
     package init(_ explanation: NodeExplanation) {
         node = explanation.node
-        waves = explanation.places.map { place in
+        waves = explanation.assignments.map { assignment in
             AssignedWaveEntry(
-                wave: place.wave,
-                version: place.version.map { "\($0)" },
-                reason: place.reason,
-                earlier: place.earlier.map(EarlierWaveEntry.init)
+                wave: assignment.wave,
+                version: assignment.version.map { "\($0)" },
+                reason: assignment.reason,
+                earlier: assignment.earlier.map(EarlierWaveEntry.init)
             )
         }
         findings = explanation.findings.map(FindingEntry.init)
-        passedOver = explanation.passedOver
+        passedOver = explanation.skipReason
     }
 }
 
@@ -43,13 +43,13 @@ extension ExplanationFile.EarlierWaveEntry {
     fileprivate init(_ alternative: NodeExplanation.EarlierWave) {
         wave = alternative.wave
         switch alternative.verdict {
-        case .forbidden(let ground, let reason):
+        case .forbidden(let blockingRule, let reason):
             possible = false
-            rule = ground
+            rule = blockingRule
             why = reason
-        case .possible(let reckoned):
+        case .possible(let extraCost):
             possible = true
-            cost = reckoned
+            cost = extraCost
         }
     }
 }

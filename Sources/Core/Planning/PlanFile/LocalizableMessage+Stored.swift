@@ -17,9 +17,9 @@ extension LocalizableMessage {
 
     private init(_ text: String, naming names: [String]) {
         self.init("")
-        for (place, word) in text.split(separator: " ", omittingEmptySubsequences: false).enumerated() {
+        for (index, word) in text.split(separator: " ", omittingEmptySubsequences: false).enumerated() {
             let core = String(word.prefix { !Self.ends.contains($0) })
-            if place > 0 { self += " " }
+            if index > 0 { self += " " }
             if names.contains(core) { self += "\(core)" }
             self += LocalizableMessage(String(names.contains(core) ? word.dropFirst(core.count) : word))
         }

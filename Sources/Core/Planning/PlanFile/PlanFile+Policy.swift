@@ -72,10 +72,10 @@ struct PolicyEntry: Hashable, Codable {
     private func readPools() throws(PlanFileError) -> [NodePoolMaxUnavailable] {
         var limits: [NodePoolMaxUnavailable] = []
         for (index, pool) in (pools ?? []).enumerated() {
-            let place = "policy.pools[\(index)]"
-            let selector = try pool.selector.selector(at: "\(place).selector")
+            let path = "policy.pools[\(index)]"
+            let selector = try pool.selector.selector(at: "\(path).selector")
             limits.append(
-                NodePoolMaxUnavailable(selector: selector, maxOut: try readLimit(pool.maxOut, at: "\(place).maxOut"))
+                NodePoolMaxUnavailable(selector: selector, maxOut: try readLimit(pool.maxOut, at: "\(path).maxOut"))
             )
         }
         return limits
@@ -104,20 +104,20 @@ struct PolicyEntry: Hashable, Codable {
         return values
     }
 
-    private func readOptionalLimit(_ text: String?, at place: String) throws(PlanFileError) -> CountOrPercent? {
+    private func readOptionalLimit(_ text: String?, at path: String) throws(PlanFileError) -> CountOrPercent? {
         guard let text else { return nil }
-        return try readLimit(text, at: place)
+        return try readLimit(text, at: path)
     }
 
-    private func readLimit(_ text: String, at place: String) throws(PlanFileError) -> CountOrPercent {
-        guard let value = CountOrPercent(text) else { throw .value(at: place, found: text, expected: "N or N%") }
+    private func readLimit(_ text: String, at path: String) throws(PlanFileError) -> CountOrPercent {
+        guard let value = CountOrPercent(text) else { throw .value(at: path, found: text, expected: "N or N%") }
         return value
     }
 
-    private func readSeconds(_ seconds: Int64, at place: String) throws(PlanFileError) -> Duration {
+    private func readSeconds(_ seconds: Int64, at path: String) throws(PlanFileError) -> Duration {
         // A year: beyond it no moment can be told any more.
         guard (0...31_536_000).contains(seconds) else {
-            throw .value(at: place, found: "\(seconds)", expected: "a number of seconds from 0 to 31536000")
+            throw .value(at: path, found: "\(seconds)", expected: "a number of seconds from 0 to 31536000")
         }
         return .seconds(seconds)
     }
@@ -132,15 +132,15 @@ extension PolicyEntry.WaiverEntry {
         cordonOwner = waiver.cordonOwner
     }
 
-    fileprivate func waiver(at place: String) throws(PlanFileError) -> Waiver {
+    fileprivate func waiver(at path: String) throws(PlanFileError) -> Waiver {
         guard let rule = Finding.Rule(rawValue: rule), rule.isWaivable else {
-            throw .value(at: "\(place).rule", found: rule, expected: "a rule that can be waived")
+            throw .value(at: "\(path).rule", found: rule, expected: "a rule that can be waived")
         }
         guard let expires = Instant(text: expires) else {
-            throw .value(at: "\(place).expires", found: expires, expected: "a time as 2026-12-24T00:00:00Z")
+            throw .value(at: "\(path).expires", found: expires, expected: "a time as 2026-12-24T00:00:00Z")
         }
-        if cordonOwner != nil, rule != .foreignCordon {
-            throw .value(at: "\(place).rule", found: rule.rawValue, expected: "foreign-cordon, as it has a cordonOwner")
+        if cordonOwner != nil, rule != .externalCordon {
+            throw .value(at: "\(path).rule", found: rule.rawValue, expected: "foreign-cordon, as it has a cordonOwner")
         }
         let owner = cordonOwner ?? Waiver.cordonOwner(of: rule, inReason: reason)
         return Waiver(rule: rule, subject: subject, reason: reason, expires: expires, cordonOwner: owner)

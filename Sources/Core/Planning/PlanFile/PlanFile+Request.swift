@@ -26,9 +26,9 @@ struct PlanRequestEntry: Hashable, Codable {
         var to: String
     }
 
-    init(_ campaign: PlanRequest) {
-        switch campaign.purpose {
-        case .service: purpose = "service"
+    init(_ request: PlanRequest) {
+        switch request.purpose {
+        case .maintenance: purpose = "service"
         case .upgrade(let target):
             purpose = "upgrade"
             version = "\(target)"
@@ -37,29 +37,29 @@ struct PlanRequestEntry: Hashable, Codable {
             self.node = node
             self.with = with
         }
-        selector = SelectorEntry(campaign.selector)
-        nodes = campaign.nodeNames
-        skippedNodes = campaign.skippedNodes.isEmpty ? nil : campaign.skippedNodes
-        deleteNode = campaign.deletesNode ? true : nil
-        awaitsUncordon = campaign.awaitsUncordon ? true : nil
-        step = campaign.step.map { TrialPhaseEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)") }
-        skipsMinors = campaign.skipsMinors ? true : nil
-        via = campaign.stops.isEmpty ? nil : campaign.stops.map { "\($0)" }
+        selector = SelectorEntry(request.selector)
+        nodes = request.nodeNames
+        skippedNodes = request.skippedNodes.isEmpty ? nil : request.skippedNodes
+        deleteNode = request.deletesNode ? true : nil
+        awaitsUncordon = request.awaitsUncordon ? true : nil
+        step = request.trialPhase.map { TrialPhaseEntry(kind: $0.kind.rawValue, from: "\($0.from)", to: "\($0.to)") }
+        skipsMinors = request.skipsMinors ? true : nil
+        via = request.intermediateVersions.isEmpty ? nil : request.intermediateVersions.map { "\($0)" }
     }
 
-    func campaign() throws(PlanFileError) -> PlanRequest {
-        var campaign = PlanRequest(
+    func request() throws(PlanFileError) -> PlanRequest {
+        var request = PlanRequest(
             purpose: try readPurpose(),
             selector: try selector.selector(at: "campaign.selector"),
             nodeNames: nodes,
             skippedNodes: skippedNodes ?? [],
-            stops: try readStops(),
+            intermediateVersions: try readIntermediateVersions(),
             deletesNode: deleteNode ?? false,
             awaitsUncordon: awaitsUncordon ?? false
         )
-        campaign.step = try readStep()
-        campaign.skipsMinors = skipsMinors ?? false
-        return campaign
+        request.trialPhase = try readStep()
+        request.skipsMinors = skipsMinors ?? false
+        return request
     }
 
     private func readStep() throws(PlanFileError) -> TrialPhase? {
@@ -73,7 +73,7 @@ struct PlanRequestEntry: Hashable, Codable {
         return TrialPhase(kind, from: from, to: to)
     }
 
-    private func readStops() throws(PlanFileError) -> [Version] {
+    private func readIntermediateVersions() throws(PlanFileError) -> [Version] {
         var stops: [Version] = []
         for text in via ?? [] {
             guard let stop = Version(text) else {
@@ -86,7 +86,7 @@ struct PlanRequestEntry: Hashable, Codable {
 
     private func readPurpose() throws(PlanFileError) -> PlanRequest.PlanKind {
         switch purpose {
-        case "service": return .service
+        case "service": return .maintenance
         case "upgrade":
             guard let version, let target = Version(version) else {
                 throw .value(at: "campaign.version", found: version ?? "", expected: "a version as v1.36.2")

@@ -18,12 +18,12 @@ struct SelectorEntry: Hashable, Codable {
         }
     }
 
-    func selector(at place: String) throws(PlanFileError) -> LabelSelector {
+    func selector(at path: String) throws(PlanFileError) -> LabelSelector {
         var requirements: [LabelSelector.Requirement] = []
         for (index, entry) in matchExpressions.enumerated() {
             guard let kind = LabelSelector.Requirement.Operator(rawValue: entry.operator) else {
                 throw .value(
-                    at: "\(place).matchExpressions[\(index)].operator",
+                    at: "\(path).matchExpressions[\(index)].operator",
                     found: entry.operator,
                     expected: "In, NotIn, Exists, DoesNotExist, Gt or Lt"
                 )

@@ -51,13 +51,13 @@ struct WaveEntry: Hashable, Codable {
         reason = try container.decodeIfPresent(String.self, forKey: .reason) ?? ""
     }
 
-    func wave(at place: String) throws(PlanFileError) -> Wave {
+    func wave(at path: String) throws(PlanFileError) -> Wave {
         for (key, value) in [("number", number), ("rounds", rounds)] where !(1...1_000_000).contains(value) {
-            throw .value(at: "\(place).\(key)", found: "\(value)", expected: "a number from 1 to 1000000")
+            throw .value(at: "\(path).\(key)", found: "\(value)", expected: "a number from 1 to 1000000")
         }
         var moves: [PlannedMove] = []
         for (index, move) in self.moves.enumerated() {
-            let pod = try podID(move.pod, at: "\(place).moves[\(index)].pod")
+            let pod = try podID(move.pod, at: "\(path).moves[\(index)].pod")
             moves.append(PlannedMove(pod: pod, from: move.from, to: move.to))
         }
         return Wave(
@@ -73,16 +73,16 @@ struct WaveEntry: Hashable, Codable {
                     isDefault: $0.isDefault
                 )
             },
-            version: try readVersion(at: place),
+            version: try readVersion(at: path),
             isCanary: isCanary ?? false,
             reason: reason
         )
     }
 
-    private func readVersion(at place: String) throws(PlanFileError) -> Version? {
+    private func readVersion(at path: String) throws(PlanFileError) -> Version? {
         guard let version else { return nil }
         guard let value = Version(version) else {
-            throw .value(at: "\(place).version", found: version, expected: "a version as v1.36.2")
+            throw .value(at: "\(path).version", found: version, expected: "a version as v1.36.2")
         }
         return value
     }
@@ -126,16 +126,16 @@ struct FindingEntry: Hashable, Codable {
         fix = finding.fix
     }
 
-    func finding(at place: String) throws(PlanFileError) -> Finding {
+    func finding(at path: String) throws(PlanFileError) -> Finding {
         guard let rule = Finding.Rule(rawValue: rule) else {
-            throw .value(at: "\(place).rule", found: rule, expected: "a rule of this version")
+            throw .value(at: "\(path).rule", found: rule, expected: "a rule of this version")
         }
         guard let severity = Finding.Severity(rawValue: severity) else {
-            throw .value(at: "\(place).severity", found: severity, expected: "obstacle, warning or note")
+            throw .value(at: "\(path).severity", found: severity, expected: "obstacle, warning or note")
         }
         let pods = pods ?? 1
         guard (1...1_000_000).contains(pods) else {
-            throw .value(at: "\(place).pods", found: "\(pods)", expected: "a number from 1 to 1000000")
+            throw .value(at: "\(path).pods", found: "\(pods)", expected: "a number from 1 to 1000000")
         }
         let names = [node, pod].compactMap(\.self)
         var finding = Finding(
@@ -151,13 +151,13 @@ struct FindingEntry: Hashable, Codable {
             fix: LocalizableMessage(stored: fix, naming: names)
         )
         finding.waitsFor = waitsFor ?? []
-        if let pod { finding.pod = try podID(pod, at: "\(place).pod") }
-        if let budget { finding.budget = try podID(budget, at: "\(place).budget") }
+        if let pod { finding.pod = try podID(pod, at: "\(path).pod") }
+        if let budget { finding.budget = try podID(budget, at: "\(path).budget") }
         return finding
     }
 }
 
-private func podID(_ text: String, at place: String) throws(PlanFileError) -> PodID {
-    guard let id = PodID(text) else { throw .value(at: place, found: text, expected: "NAMESPACE/NAME") }
+private func podID(_ text: String, at path: String) throws(PlanFileError) -> PodID {
+    guard let id = PodID(text) else { throw .value(at: path, found: text, expected: "NAMESPACE/NAME") }
     return id
 }

@@ -25,9 +25,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
     /// - Parameter hasMoves: false leaves `moves` empty, for a writer that adds them itself.
     package init(_ plan: Plan, hasMoves: Bool = true) {
         createdAt = plan.createdAt
-        namesReplacedAt = plan.namesReplacedAt
+        namesReplacedAt = plan.anonymizedAt
         nodeUIDs = plan.nodeUIDs.isEmpty ? nil : plan.nodeUIDs
-        campaign = PlanRequestEntry(plan.campaign)
+        campaign = PlanRequestEntry(plan.request)
         policy = PolicyEntry(plan.policy)
         playbook = plan.playbook
         waves = plan.waves.map { WaveEntry($0, moves: hasMoves ? $0.moves : []) }
@@ -116,11 +116,11 @@ package struct PlanFile: Hashable, Sendable, Codable {
             findings.append(try entry.finding(at: "findings[\(index)]"))
         }
         return Plan(
-            campaign: try campaign.campaign(),
+            request: try campaign.request(),
             policy: try policy.policy(),
             playbook: playbook,
             createdAt: createdAt,
-            namesReplacedAt: namesReplacedAt,
+            anonymizedAt: namesReplacedAt,
             nodeUIDs: nodeUIDs ?? [:],
             waves: waves,
             findings: findings,

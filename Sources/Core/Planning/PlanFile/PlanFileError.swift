@@ -11,8 +11,8 @@ package enum PlanFileError: Error, Hashable, Sendable, CustomStringConvertible {
         case .kind(let apiVersion, let kind):
             "this is \(Self.name(apiVersion, kind)), not a plan: "
                 + "give a file that evenkeel plan --save wrote (apiVersion evenkeel/v1, kind Plan)"
-        case .value(let place, let found, let expected):
-            "\(place) is \"\(found)\", which is not \(expected): make the plan again with evenkeel plan --save"
+        case .value(let path, let found, let expected):
+            "\(path) is \"\(found)\", which is not \(expected): make the plan again with evenkeel plan --save"
         case .duplicateWave(let number):
             "wave \(number) is there twice: make the plan again with evenkeel plan --save"
         }

@@ -4,12 +4,12 @@ extension DurationEstimates {
     /// What a run takes that starts each node as soon as a place is free, in groups of waves that may overlap.
     func overlap(of plan: Plan, lasting times: [TimeEstimate], in cluster: Cluster) -> TimeEstimate {
         let steps = steps(of: plan)
-        let slow = LongGracePeriods(in: cluster, drainLimit: drainLimit)
+        let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
         let controlPlane = cluster.controlPlane
         var total = TimeEstimate.zero
         var group: [(wave: Wave, time: TimeEstimate)] = []
         func close() {
-            total = total + steps.sharing(group, plan.policy, in: cluster, slow)
+            total = total + steps.overlappedTime(group, plan.policy, in: cluster, slow)
             group = []
         }
         for (wave, time) in zip(plan.waves, times) {
@@ -27,7 +27,7 @@ extension DurationEstimates {
 
     /// The nodes of some waves on the places that the policy gives them, at best; at worst on those of the widest wave. It
     /// never takes longer than the waves one after another.
-    private func sharing(
+    private func overlappedTime(
         _ group: [(wave: Wave, time: TimeEstimate)],
         _ policy: MaintenancePolicy,
         in cluster: Cluster,
@@ -38,20 +38,20 @@ extension DurationEstimates {
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)
-            return wave.nodes.map { drain + service(of: $0) }
+            return wave.nodes.map { drain + maintenance(of: $0) }
         }
         let widest = group.map(\.wave.nodes.count).max() ?? 0
-        let most = max(widest, policy.nodesOut(of: cluster.nodes.count))
-        let barriers = group.reduce(.zero) { $0 + $1.time }
+        let maxSlots = max(widest, policy.nodesOut(of: cluster.nodes.count))
+        let sequential = group.reduce(.zero) { $0 + $1.time }
         return TimeEstimate(
-            low: min(barriers.low, Self.length(of: nodes.map(\.low), on: most) + recovery.low),
-            high: min(barriers.high, Self.length(of: nodes.map(\.high), on: widest) + recovery.high)
+            low: min(sequential.low, Self.makespan(of: nodes.map(\.low), on: maxSlots) + recovery.low),
+            high: min(sequential.high, Self.makespan(of: nodes.map(\.high), on: widest) + recovery.high)
         )
     }
 
     /// How long the tasks take on that many places, the longest first, each on the place that is free first.
-    private static func length(of tasks: [Double], on places: Int) -> Double {
-        var ends = Array(repeating: 0.0, count: max(1, min(places, tasks.count)))
+    private static func makespan(of tasks: [Double], on slots: Int) -> Double {
+        var ends = Array(repeating: 0.0, count: max(1, min(slots, tasks.count)))
         for task in tasks.sorted(by: >) {
             let next = ends.indices.min { ends[$0] < ends[$1] } ?? 0
             ends[next] += task

@@ -26,13 +26,13 @@ package struct DurationEstimates: Hashable, Sendable {
     /// One drain-and-recover round: pods end, and their replacements become ready.
     package var round: TimeEstimate
     /// What the playbook does to a node, its reboot included.
-    package var service: TimeEstimate
+    package var maintenance: TimeEstimate
     /// From the uncordon until the workloads are as healthy as before.
     package var recovery: TimeEstimate
     /// How long all pods of a node may take to leave.
-    package var drainLimit: Double
+    package var drainTimeout: Double
     /// Measured times of single nodes' services, where there are any.
-    package var serviceByNode: [String: TimeEstimate]
+    package var maintenanceByNode: [String: TimeEstimate]
     /// Whether nodes of the next waves start beside those that are out, as a run does at the eager pace.
     package var overlapsWaves = false
 
@@ -40,20 +40,20 @@ package struct DurationEstimates: Hashable, Sendable {
     ///   recovery 10 s to 2 min.
     package init(
         round: TimeEstimate = TimeEstimate(low: 30, high: 180),
-        service: TimeEstimate = TimeEstimate(low: 120, high: 600),
+        maintenance: TimeEstimate = TimeEstimate(low: 120, high: 600),
         recovery: TimeEstimate = TimeEstimate(low: 10, high: 120),
-        serviceByNode: [String: TimeEstimate] = [:],
-        drainLimit: Double = 1800
+        maintenanceByNode: [String: TimeEstimate] = [:],
+        drainTimeout: Double = 1800
     ) {
-        self.drainLimit = drainLimit
+        self.drainTimeout = drainTimeout
         self.round = round
-        self.service = service
+        self.maintenance = maintenance
         self.recovery = recovery
-        self.serviceByNode = serviceByNode
+        self.maintenanceByNode = maintenanceByNode
     }
 
     /// As many rounds as the time for a drain lasts, each as slow as it may be.
-    var mostRounds: Int { max(1, Int(min(drainLimit / max(round.high, 1), 1000))) }
+    var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
 
     /// Waves come one after another, each as slow as its slowest node, or overlap; a canary is watched on top.
     package func estimate(of plan: Plan, in cluster: Cluster) -> TimeEstimate {
@@ -70,16 +70,16 @@ package struct DurationEstimates: Hashable, Sendable {
 
     private func waves(of plan: Plan, policy: MaintenancePolicy, in cluster: Cluster) -> [TimeEstimate] {
         let steps = steps(of: plan)
-        let slow = LongGracePeriods(in: cluster, drainLimit: drainLimit)
+        let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
     /// Nothing is served where a node leaves for good with no playbook.
     func steps(of plan: Plan) -> DurationEstimates {
         var steps = self
-        if plan.playbook == nil, !plan.campaign.returnsNodes {
-            steps.service = .zero
-            steps.serviceByNode = [:]
+        if plan.playbook == nil, !plan.request.returnsNodes {
+            steps.maintenance = .zero
+            steps.maintenanceByNode = [:]
         }
         return steps
     }
@@ -90,21 +90,24 @@ package struct DurationEstimates: Hashable, Sendable {
         in cluster: Cluster,
         slow: LongGracePeriods = LongGracePeriods()
     ) -> TimeEstimate {
-        let services = wave.nodes.map(service(of:))
-        let slowest = TimeEstimate(low: services.map(\.low).max() ?? 0, high: services.map(\.high).max() ?? 0)
+        let maintenanceTimes = wave.nodes.map(maintenance(of:))
+        let slowest = TimeEstimate(
+            low: maintenanceTimes.map(\.low).max() ?? 0,
+            high: maintenanceTimes.map(\.high).max() ?? 0
+        )
         let soak = wave.isCanary ? policy.canary?.soak.seconds ?? 0 : 0
         return drain(of: wave, policy: policy, in: cluster, slow: slow) + slowest + recovery
             + TimeEstimate(low: soak, high: soak)
     }
 
-    func service(of node: String) -> TimeEstimate { serviceByNode[node] ?? service }
+    func maintenance(of node: String) -> TimeEstimate { maintenanceByNode[node] ?? maintenance }
 
     /// From the first eviction until the wave's nodes are empty.
     func drain(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster, slow: LongGracePeriods) -> TimeEstimate {
         var round = round
-        round.high = max(round.high, wave.moves.lazy.compactMap { slow.leaving[$0.pod] }.max() ?? 0)
+        round.high = max(round.high, wave.moves.lazy.compactMap { slow.byPod[$0.pod] }.max() ?? 0)
         var drains = wave.moves.isEmpty ? .zero : round * wave.rounds
-        drains.high = max(drains.high, wave.nodes.lazy.compactMap { slow.ending[$0] }.max() ?? 0)
+        drains.high = max(drains.high, wave.nodes.lazy.compactMap { slow.terminatingByNode[$0] }.max() ?? 0)
         return drains + jobs(of: wave, policy: policy, in: cluster)
     }
 
@@ -118,21 +121,21 @@ package struct DurationEstimates: Hashable, Sendable {
 
 /// Pods that may take longer to end than the 30 seconds that are part of a round; in seconds.
 struct LongGracePeriods {
-    private(set) var leaving: [PodID: Double] = [:]
+    private(set) var byPod: [PodID: Double] = [:]
     /// By node: the longest of those that are ending already.
-    private(set) var ending: [String: Double] = [:]
+    private(set) var terminatingByNode: [String: Double] = [:]
 
     init() {}
 
     /// - Parameter drainLimit: no drain waits longer, whatever a pod asks for.
     init(in cluster: Cluster, drainLimit: Double) {
         let restarting = cluster.restartingMachines
-        for index in cluster.places(whereTraits: { $0.gracePeriod > 30 }) {
+        for index in cluster.podIndices(whereTemplate: { $0.gracePeriod > 30 }) {
             let (id, time) = (cluster.pods[index].id, min(Double(cluster.pods[index].gracePeriod), drainLimit))
             // A migration does not wait for the shutdown of the machine.
-            if !cluster.pods[index].isVirtualMachine || restarting.contains(id) { leaving[id] = time }
+            if !cluster.pods[index].isVirtualMachine || restarting.contains(id) { byPod[id] = time }
             guard cluster.pods[index].terminating, let node = cluster.pods[index].node else { continue }
-            ending[node] = max(ending[node] ?? 0, time)
+            terminatingByNode[node] = max(terminatingByNode[node] ?? 0, time)
         }
     }
 }

@@ -8,9 +8,9 @@ enum EvictionPrioritySorter {
     /// Sorts numbers: a tuple of a move and its pod's place would copy a dozen names for each comparison.
     static func ordered(_ moves: [DraftWave.Move], of pods: [Pod]) -> [DraftWave.Move] {
         if moves.count < 2 { return moves }
-        let places = moves.map { EvictionSortKey(pods[$0.pod]) }
-        let ranks = places.map(\.rank)
-        let order = moves.indices.sorted { ranks[$0] == ranks[$1] ? places[$0] < places[$1] : ranks[$0] < ranks[$1] }
+        let keys = moves.map { EvictionSortKey(pods[$0.pod]) }
+        let ranks = keys.map(\.rank)
+        let order = moves.indices.sorted { ranks[$0] == ranks[$1] ? keys[$0] < keys[$1] : ranks[$0] < ranks[$1] }
         return order.map { moves[$0] }
     }
 }

@@ -2,11 +2,11 @@ import ClusterModel
 
 extension Finding {
     /// Whether both tell of the same thing, whatever their numbers; a warning of a pod is one wherever the pod stands.
-    func isAbout(_ other: Finding) -> Bool {
+    func isDuplicate(of other: Finding) -> Bool {
         guard rule == other.rule, severity == other.severity, pod == other.pod, budget == other.budget else {
             return false
         }
-        if Rule.ofMachines.contains(rule) { return node == other.node && problem == other.problem }
+        if Rule.machineRules.contains(rule) { return node == other.node && problem == other.problem }
         // A node may have several arguments that one release does not take.
         if fact != nil || other.fact != nil { return (fact, node, message) == (other.fact, other.node, other.message) }
         if severity != .obstacle, pod != nil { return true }

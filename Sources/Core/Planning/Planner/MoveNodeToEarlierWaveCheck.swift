@@ -5,65 +5,69 @@ struct MoveNodeToEarlierWaveCheck {
     private let plan: Plan
     private let index: Int
     private let name: String
-    private let own: Wave
+    private let plannedWave: Wave
     private let cluster: Cluster
     private let controlPlane: ControlPlane
     private var wave: Wave { plan.waves[index] }
 
     /// - Parameter own: the index of the wave that the plan has the node in.
-    init(_ plan: Plan, at index: Int, adding name: String, from own: Int, in cluster: Cluster) {
+    init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
         self.plan = plan
         self.index = index
         self.name = name
-        self.own = plan.waves[own]
+        self.plannedWave = plan.waves[plannedWave]
         self.cluster = cluster
         controlPlane = cluster.controlPlane
     }
 
-    func verdict(reckonsCost: Bool) -> NodeExplanation.Verdict {
-        if let (ground, why) = cheapObjection { return .forbidden(by: ground, why: why) }
+    func verdict(computesCost: Bool) -> NodeExplanation.Verdict {
+        if let (rule, why) = quickRejection { return .forbidden(by: rule, why: why) }
         // What the plan sends to the node in this wave needs another place too.
         let kept = wave.moves.filter { $0.to != name }
-        if let claim = refutation(moves: kept, asksForMoves: false) { return forbidden(by: claim) }
+        if let violation = firstViolation(moves: kept, asksForMoves: false) { return forbidden(by: violation) }
         let displaced = wave.moves.filter { $0.to == name }
-        let (found, unschedulable) = PlacementSearch(cluster, leaving: nodes).places(for: name, displaced, beside: kept)
-        var objection = unschedulable.map { NodeExplanation.Verdict.forbidden(by: .room, why: $0) }
+        let (found, unschedulable) = PlacementSearch(cluster, leaving: nodes).findMoves(
+            for: name,
+            displaced,
+            keeping: kept
+        )
+        var rejection = unschedulable.map { NodeExplanation.Verdict.forbidden(by: .capacity, why: $0) }
         var moves = kept + found
-        if objection == nil, let claim = refutation(moves: moves) { objection = forbidden(by: claim) }
-        if let first = objection {
+        if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
+        if let first = rejection {
             // Perhaps the wave's other pods can make way.
-            guard let fresh = freshWitness(), refutation(moves: fresh) == nil else { return first }
+            guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
-        return .possible(reckonsCost ? cost(with: moves) : nil)
+        return .possible(computesCost ? cost(with: moves) : nil)
     }
 
     private var nodes: [String] { wave.nodes + [name] }
 
     /// The stage of the campaign that the wave belongs to.
-    private var campaign: PlanRequest {
-        var campaign = plan.campaign
+    private var request: PlanRequest {
+        var campaign = plan.request
         if let version = wave.version { campaign.purpose = .upgrade(to: version) }
         return campaign
     }
 
     /// What needs no look at the pods.
-    private var cheapObjection: (NodeExplanation.BlockingRule, String)? {
-        if let version = wave.version, let wanted = own.version, version != wanted {
+    private var quickRejection: (NodeExplanation.BlockingRule, String)? {
+        if let version = wave.version, let wanted = plannedWave.version, version != wanted {
             return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
         }
         let watched = plan.waves[..<index].filter(\.isCanary).flatMap(\.nodes).count
         if wave.isCanary, let canary = plan.policy.canary, watched + nodes.count > canary.nodes {
             return (.canary, "it is the canary, kept to \(canary.nodes) of the nodes")
         }
-        if let alone = soleObjection { return (.controlPlane, alone) }
+        if let alone = controlPlaneRejection { return (.controlPlane, alone) }
         let limit = plan.policy.nodesOut(of: cluster.nodes.count)
         if nodes.count > limit { return (.maxOut, "it is full: \(wave.nodes.count) of \(limit) nodes allowed out") }
         return nil
     }
 
     /// Nodes of the control plane leave by themselves.
-    private var soleObjection: String? {
+    private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
         switch (controlPlane.contains(name), member) {
         case (true, let member?): return "control-plane nodes leave one at a time, and \(member) is out then"
@@ -76,46 +80,46 @@ struct MoveNodeToEarlierWaveCheck {
     /// What the verifier holds against the wave with the node in it.
     ///
     /// - Parameter asksForMoves: whether pods of the node without a move are held against it.
-    private func refutation(moves: [PlannedMove], asksForMoves: Bool = true) -> PlanViolation? {
+    private func firstViolation(moves: [PlannedMove], asksForMoves: Bool = true) -> PlanViolation? {
         var trial = plan
-        trial.campaign = campaign
+        trial.request = request
         trial.policy.canary = nil
         trial.waves = [
             Wave(number: wave.number, rounds: wave.rounds, nodes: nodes, moves: moves, version: wave.version)
         ]
-        return PlanVerifier(cluster: cluster, policy: trial.policy, campaign: campaign).brokenClaims(of: trial)
-            .first { claim in
-                if case .move(_, .missing, _) = claim { asksForMoves } else { true }
+        return PlanVerifier(cluster: cluster, policy: trial.policy, request: request).violations(of: trial)
+            .first { violation in
+                if case .move(_, .missing, _) = violation { asksForMoves } else { true }
             }
     }
 
-    private func forbidden(by claim: PlanViolation) -> NodeExplanation.Verdict {
-        .forbidden(by: claim.ground, why: claim.fault)
+    private func forbidden(by violation: PlanViolation) -> NodeExplanation.Verdict {
+        .forbidden(by: violation.blockingRule, why: violation.text)
     }
 
     /// Places for all that the wave would evict, found anew.
-    private func freshWitness() -> [PlannedMove]? {
+    private func replannedMoves() -> [PlannedMove]? {
         let fresh = planned(nodes, in: cluster)
         return fresh.waves.count == 1 && Set(fresh.nodes) == Set(nodes) ? fresh.waves.first?.moves : nil
     }
 
     private func planned(_ names: [String], in cluster: Cluster) -> Plan {
-        var narrowed = campaign
+        var narrowed = request
         narrowed.nodeNames = names
         var policy = plan.policy
         policy.canary = nil
-        var planner = HopPlanner(cluster: cluster, policy: policy, campaign: narrowed, createdAt: plan.createdAt)
+        var planner = HopPlanner(cluster: cluster, policy: policy, request: narrowed, createdAt: plan.createdAt)
         planner.detail = .waves
         return planner.plan()
     }
 
     /// What the rest of this stage takes once the node has left here, against what the plan takes.
     private func cost(with moves: [PlannedMove]) -> NodeExplanation.PlanCostIncrease {
-        var state = ProjectedCluster(cluster, campaign: campaign)
+        var state = ProjectedCluster(cluster, request: request)
         var together = wave
         together.nodes = nodes
         together.moves = moves
-        state.carryOut(together)
+        state.apply(together)
         let stage = plan.waves[index...].filter { $0.version == wave.version }
         let remaining = stage.dropFirst().flatMap(\.nodes).filter { $0 != name }
         let rest = remaining.isEmpty ? [] : planned(remaining, in: state.cluster).waves
@@ -130,14 +134,14 @@ struct MoveNodeToEarlierWaveCheck {
 }
 
 extension PlanViolation {
-    fileprivate var ground: NodeExplanation.BlockingRule {
+    fileprivate var blockingRule: NodeExplanation.BlockingRule {
         switch self {
         case .wave(.severalZones, _): .zone
         case .wave(.tooManyNodes, _): .maxOut
         case .controlPlane: .controlPlane
         case .skew: .versionSkew
         case .budget, .rounds: .budget
-        case .room, .target: .room
+        case .capacity, .target: .capacity
         default: .other
         }
     }

@@ -32,7 +32,7 @@ package struct NodeExplanation: Hashable, Sendable {
         case controlPlane = "control-plane"
         case versionSkew = "version-skew"
         case budget
-        case room
+        case capacity = "room"
         case other
     }
 
@@ -45,9 +45,9 @@ package struct NodeExplanation: Hashable, Sendable {
     }
 
     package var node: String
-    package var places: [AssignedWave]
+    package var assignments: [AssignedWave]
     /// What keeps the node out, or was found on it.
     package var findings: [Finding]
     /// Why the campaign passes over it; nil for a node that it includes.
-    package var passedOver: String?
+    package var skipReason: String?
 }

@@ -4,7 +4,7 @@ import ClusterModel
 struct PlacementSearch {
     private let cluster: Cluster
     private let leaving: Set<String>
-    private let open: [Node]
+    private let schedulableNodes: [Node]
     private let images: ImageRequirementsFinder
 
     init(_ cluster: Cluster, leaving: [String]) {
@@ -12,43 +12,43 @@ struct PlacementSearch {
         self.leaving = Set(leaving)
         images = ImageRequirementsFinder(cluster)
         let gone = self.leaving
-        open = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
+        schedulableNodes = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }
 
     /// The moves of the node's pods and of those that would have come there, as far as they go, and why there is no
     /// further one.
-    func places(
+    func findMoves(
         for node: String,
         _ displaced: [PlannedMove],
-        beside moves: [PlannedMove]
+        keeping moves: [PlannedMove]
     ) -> ([PlannedMove], unschedulable: String?) {
-        var used = load()
+        var used = requestsByNode()
         for move in moves where move.to != move.from {
-            if let pod = cluster.pod(move.pod) { used[move.to, default: .zero] += wanted(by: pod) }
+            if let pod = cluster.pod(move.pod) { used[move.to, default: .zero] += requests(of: pod) }
         }
         var found: [PlannedMove] = []
         let origins = Dictionary(displaced.map { ($0.pod, $0.from) }) { first, _ in first }
-        let unschedulable = (movable(on: node) + displaced.compactMap { cluster.pod($0.pod) }).map(\.renewed)
+        let unschedulable = (movable(on: node) + displaced.compactMap { cluster.pod($0.pod) }).map(\.replacement)
         for pod in unschedulable.sorted(by: Self.isBigger) {
             let requirements = PodNodeRequirements(
                 of: pod,
-                images: images.needs(of: pod),
+                images: images.requirements(of: pod),
                 volumes: cluster.volumes(of: pod)
             )
-            let admitted = open.filter(requirements.admit)
-            let fitting = admitted.filter { free($0, used).firstShortage(of: wanted(by: pod)) == nil }
+            let admitted = schedulableNodes.filter(requirements.areMet)
+            let fitting = admitted.filter { free($0, used).firstShortage(of: requests(of: pod)) == nil }
             guard let best = fitting.min(by: { (free($0, used).cpu, $0.name) < (free($1, used).cpu, $1.name) }) else {
-                return (found, lack(of: pod, on: admitted, used))
+                return (found, shortageText(of: pod, on: admitted, used))
             }
             found.append(PlannedMove(pod: pod.id, from: origins[pod.id] ?? node, to: best.name))
-            used[best.name, default: .zero] += wanted(by: pod)
+            used[best.name, default: .zero] += requests(of: pod)
         }
         return (found, nil)
     }
 
     private func movable(on node: String) -> [Pod] {
         cluster.pods(on: node).filter {
-            !$0.isFinished && !$0.terminating && $0.role.needsAnotherNode
+            !$0.isFinished && !$0.terminating && $0.drainBehavior.needsAnotherNode
         }
     }
 
@@ -56,34 +56,34 @@ struct PlacementSearch {
         (right.requests.cpu, right.requests.memory, left.id) < (left.requests.cpu, left.requests.memory, right.id)
     }
 
-    private func load() -> [String: Resources] {
+    private func requestsByNode() -> [String: Resources] {
         var used: [String: Resources] = [:]
         for pod in cluster.pods where !pod.isFinished {
-            if let node = pod.node ?? pod.reservedNode { used[node, default: .zero] += cluster.demand(of: pod) }
+            if let node = pod.node ?? pod.reservedNode { used[node, default: .zero] += cluster.totalRequests(of: pod) }
         }
         return used
     }
 
     private func free(_ node: Node, _ used: [String: Resources]) -> Resources {
-        cluster.offer(of: node) - used[node.name, default: .zero]
+        cluster.totalAllocatable(of: node) - used[node.name, default: .zero]
     }
 
-    private func wanted(by pod: Pod) -> Resources { cluster.demand(of: pod.renewed) }
+    private func requests(of pod: Pod) -> Resources { cluster.totalRequests(of: pod.replacement) }
 
     /// The node that lacks the least, by the share of what the pod asks for.
-    private func lack(of pod: Pod, on nodes: [Node], _ used: [String: Resources]) -> String {
+    private func shortageText(of pod: Pod, on nodes: [Node], _ used: [String: Resources]) -> String {
         let short = nodes.compactMap { node in
-            free(node, used).firstShortage(of: wanted(by: pod)).map { (node: node.name, shortage: $0) }
+            free(node, used).firstShortage(of: requests(of: pod)).map { (node: node.name, shortage: $0) }
         }
-        let best = short.min { (share($0.shortage), $0.node) < (share($1.shortage), $1.node) }
+        let best = short.min { (missingFraction($0.shortage), $0.node) < (missingFraction($1.shortage), $1.node) }
         guard let best else { return "pod \(pod.id) may run on no other node that is open then" }
         let resource = best.shortage.resource
         return
-            "pod \(pod.id) asks for \(ResourceQuantityFormatter.text(best.shortage.wanted, of: resource)), and the best node, "
+            "pod \(pod.id) asks for \(ResourceQuantityFormatter.text(best.shortage.requested, of: resource)), and the best node, "
             + "\(best.node), has \(ResourceQuantityFormatter.text(max(0, best.shortage.free), of: resource)) free"
     }
 
-    private func share(_ shortage: Resources.Shortage) -> Double {
-        Double(shortage.wanted - shortage.free) / Double(max(1, shortage.wanted))
+    private func missingFraction(_ shortage: Resources.Shortage) -> Double {
+        Double(shortage.requested - shortage.free) / Double(max(1, shortage.requested))
     }
 }

@@ -5,7 +5,7 @@ package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
     /// For how many waves it is reckoned what the node there would cost; each is a search of its own.
-    private let mostReplans = 12
+    private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {
         self.plan = plan
@@ -15,32 +15,32 @@ package struct PlanExplainer: Sendable {
     /// - Returns: nil for a node that the cluster does not have.
     package func explain(_ name: String) -> NodeExplanation? {
         guard let node = cluster.node(name) else { return nil }
-        let stays = plan.waves.indices.filter { plan.waves[$0].nodes.contains(name) }
+        let waveIndices = plan.waves.indices.filter { plan.waves[$0].nodes.contains(name) }
         return NodeExplanation(
             node: name,
-            places: places(of: name, at: stays),
+            assignments: assignments(of: name, at: waveIndices),
             findings: plan.findings.filter { $0.node == name },
-            passedOver: plan.campaign.includes(node) ? nil : whyNotChosen(node)
+            skipReason: plan.request.includes(node) ? nil : whyNotChosen(node)
         )
     }
 
     private func whyNotChosen(_ node: Node) -> String {
-        if case .replace(let other, _) = plan.campaign.purpose { return "the plan replaces \(other) only" }
-        if plan.campaign.skippedNodes.contains(node.name) { return "the plan skips it" }
-        if !plan.campaign.selector.matches(node.labels) { return "the plan's selector does not match its labels" }
-        if node.isVirtual, plan.campaign.nodeNames == nil { return "it is no machine, but stands for pods of a cloud" }
-        if plan.campaign.chooses(node) { return "it runs Windows, and Evenkeel maintains only Linux nodes" }
+        if case .replace(let other, _) = plan.request.purpose { return "the plan replaces \(other) only" }
+        if plan.request.skippedNodes.contains(node.name) { return "the plan skips it" }
+        if !plan.request.selector.matches(node.labels) { return "the plan's selector does not match its labels" }
+        if node.isVirtual, plan.request.nodeNames == nil { return "it is no machine, but stands for pods of a cloud" }
+        if plan.request.selects(node) { return "it runs Windows, and Evenkeel maintains only Linux nodes" }
         return "the plan names its nodes, and not this one"
     }
 
-    private func places(of name: String, at stays: [Int]) -> [NodeExplanation.AssignedWave] {
-        var state = ProjectedCluster(cluster, campaign: plan.campaign)
-        var places: [NodeExplanation.AssignedWave] = []
+    private func assignments(of name: String, at waveIndices: [Int]) -> [NodeExplanation.AssignedWave] {
+        var state = ProjectedCluster(cluster, request: plan.request)
+        var result: [NodeExplanation.AssignedWave] = []
         var alternatives: [NodeExplanation.EarlierWave] = []
         var replans = 0
-        for (index, wave) in plan.waves.enumerated() where index <= stays.last ?? -1 {
-            if stays.contains(index) {
-                places.append(
+        for (index, wave) in plan.waves.enumerated() where index <= waveIndices.last ?? -1 {
+            if waveIndices.contains(index) {
+                result.append(
                     NodeExplanation.AssignedWave(
                         wave: wave.number,
                         version: wave.version,
@@ -49,14 +49,14 @@ package struct PlanExplainer: Sendable {
                     )
                 )
                 alternatives = []
-            } else if let own = stays.first(where: { $0 > index }) {
+            } else if let own = waveIndices.first(where: { $0 > index }) {
                 let trial = MoveNodeToEarlierWaveCheck(plan, at: index, adding: name, from: own, in: state.cluster)
-                let verdict = trial.verdict(reckonsCost: replans < mostReplans)
+                let verdict = trial.verdict(computesCost: replans < maxReplans)
                 if case .possible = verdict { replans += 1 }
                 alternatives.append(NodeExplanation.EarlierWave(wave: wave.number, verdict: verdict))
             }
-            state.carryOut(wave)
+            state.apply(wave)
         }
-        return places
+        return result
     }
 }

@@ -15,15 +15,15 @@ extension Planner {
     ///
     /// ``plan()`` itself proves nothing. So a sound plan costs one proof, and tests of the planner see its faults.
     package func prove(_ plan: Plan, by verifier: PlanVerifier) -> PlanVerificationResult {
-        prove(plan, by: verifier) { $0.brokenClaims(of: $1) }
+        prove(plan, by: verifier) { $0.violations(of: $1) }
     }
 
     func prove(_ plan: Plan, by verifier: PlanVerifier, proof: @escaping PlanVerification) -> PlanVerificationResult {
-        guard let claim = proof(verifier, plan).first else { return .proven }
-        var careful = self
-        careful.draftProof = proof
-        let other = careful.plan()
-        if other.waves.isEmpty || !proof(verifier, other).isEmpty { return .refused(claim) }
-        return .replaced(by: other, broken: claim)
+        guard let violation = proof(verifier, plan).first else { return .proven }
+        var verifyingPlanner = self
+        verifyingPlanner.draftProof = proof
+        let other = verifyingPlanner.plan()
+        if other.waves.isEmpty || !proof(verifier, other).isEmpty { return .refused(violation) }
+        return .replaced(by: other, broken: violation)
     }
 }

@@ -6,12 +6,12 @@ package struct Planner: Sendable {
     private let cluster: Cluster
     private let ownCordons: [Waiver]
     private let policy: MaintenancePolicy
-    private let campaign: PlanRequest
+    private let request: PlanRequest
     private let playbook: AttachedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
     /// How many ways to search are tried at most, for each hop.
-    package var effort = HopPlanner.thorough
+    package var effort = HopPlanner.defaultEffort
     /// What the plan tells beside its waves.
     package var detail = PlanDetail.everything
     /// What the checks of the playbook have found, each about one node. An obstacle keeps its node in service.
@@ -26,16 +26,19 @@ package struct Planner: Sendable {
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
-        campaign: PlanRequest,
+        request: PlanRequest,
         playbook: AttachedPlaybook? = nil,
         createdAt: Instant,
         estimates: DurationEstimates = DurationEstimates(),
         run: String? = nil
     ) {
         ownCordons = policy.ownCordons(in: cluster)
-        self.cluster = campaign.foreseen(in: cluster).namingCordons(except: run, accepting: ownCordons)
+        self.cluster = request.expectedCluster(from: cluster).markingCordonsAsExternal(
+            except: run,
+            accepting: ownCordons
+        )
         self.policy = policy
-        self.campaign = campaign
+        self.request = request
         self.playbook = playbook
         self.createdAt = createdAt
         self.estimates = estimates
@@ -45,25 +48,20 @@ package struct Planner: Sendable {
     package func plan() -> Plan {
         var plan = planWaves()
         if detail < .everything { return plan }
-        plan.findings += StaleNodePoolAndWaiverCheck(
-            cluster: cluster,
-            campaign: campaign,
-            policy: policy,
-            at: createdAt
-        )
-        .findings(beside: plan.findings)
-        plan.findings += unnamedPatches(of: plan)
-        plan.findings += unseenNodes(of: plan)
+        plan.findings += StaleNodePoolAndWaiverCheck(cluster: cluster, request: request, policy: policy, at: createdAt)
+            .findings(excluding: plan.findings)
+        plan.findings += missingPatchFindings(of: plan)
+        plan.findings += uninspectedNodeFindings(of: plan)
         plan.findings = plan.findings.inReadingOrder
         plan.estimate = estimates.estimate(of: plan, in: cluster)
         return plan
     }
 
     /// Only the machines tell how their kubelets were started.
-    private func unseenNodes(of plan: Plan) -> [Finding] {
-        guard let target = campaign.targetVersion else { return [] }
-        let raised = Set(plan.nodes).subtracting(cluster.evidence.seenNodes).filter { name in
-            cluster.node(name)?.kubeletVersion.map(target.isOfLaterMinor) ?? false
+    private func uninspectedNodeFindings(of plan: Plan) -> [Finding] {
+        guard let target = request.targetVersion else { return [] }
+        let raised = Set(plan.nodes).subtracting(cluster.upgradeCheckData.inspectedNodes).filter { name in
+            cluster.node(name)?.kubeletVersion.map(target.hasLaterMinor) ?? false
         }
         if raised.isEmpty { return [] }
         return [
@@ -77,39 +75,39 @@ package struct Planner: Sendable {
     }
 
     /// A playbook installs a version, and a minor is none.
-    private func unnamedPatches(of plan: Plan) -> [Finding] {
-        guard playbook != nil, let target = campaign.targetVersion else { return [] }
+    private func missingPatchFindings(of plan: Plan) -> [Finding] {
+        guard playbook != nil, let target = request.targetVersion else { return [] }
         let minors = Set(plan.waves.compactMap(\.version)).filter { $0.patch == nil }
         return minors.sorted().map { minor in
-            let way = minor == target ? "the plan goes to" : "the way to \(target) leads through"
+            let prefix = minor == target ? "the plan goes to" : "the way to \(target) leads through"
             let option = minor == target ? "--to" : "--through"
             return Finding(
                 rule: .unnamedPatch,
                 severity: .warning,
-                message: "\(way) \(minor), and no patch of it is named for the playbook",
+                message: "\(prefix) \(minor), and no patch of it is named for the playbook",
                 fix: "name it with \(option) \(minor.major).\(minor.minor).PATCH, unless the playbook knows by itself"
             )
         }
     }
 
     private func planWaves() -> Plan {
-        guard let target = campaign.targetVersion, let path = UpgradePath(of: campaign, in: cluster) else {
+        guard let target = request.targetVersion, let path = UpgradePath(of: request, in: cluster) else {
             return planOnce()
         }
         return path.hops.count > 1 ? planHops(path.hops, to: target) : planOnce()
     }
 
     private func planOnce() -> Plan {
-        var plan = planner(for: campaign, policy, in: cluster).plan()
-        for index in plan.waves.indices { plan.waves[index].version = campaign.targetVersion }
+        var plan = planner(for: request, policy, in: cluster).plan()
+        for index in plan.waves.indices { plan.waves[index].version = request.targetVersion }
         return plan
     }
 
-    private func planner(for campaign: PlanRequest, _ policy: MaintenancePolicy, in cluster: Cluster) -> HopPlanner {
+    private func planner(for request: PlanRequest, _ policy: MaintenancePolicy, in cluster: Cluster) -> HopPlanner {
         var planner = HopPlanner(
             cluster: cluster,
             policy: policy,
-            campaign: campaign,
+            request: request,
             playbook: playbook,
             createdAt: createdAt,
             estimates: estimates
@@ -123,35 +121,35 @@ package struct Planner: Sendable {
     /// A node either gets to the wanted version or stays where it is: those that could only go a part of the way are
     /// left out, and the others planned again without them.
     private func planHops(_ hops: [UpgradePath.VersionStep], to target: Version) -> Plan {
-        var progress = travel(hops, campaign)
+        var progress = planEachHop(hops, request)
         let findings = progress.findings
-        var rest = campaign
+        var rest = request
         while true {
             let behind = progress.nodesLeftBehind(at: target)
             if behind.isEmpty { break }
             rest.skippedNodes += behind
-            progress = travel(UpgradePath(of: rest, in: cluster)?.hops ?? [], rest)
+            progress = planEachHop(UpgradePath(of: rest, in: cluster)?.hops ?? [], rest)
         }
         return Plan(
-            campaign: campaign,
+            request: request,
             policy: policy,
             playbook: playbook,
             createdAt: createdAt,
-            namesReplacedAt: cluster.namesReplacedAt,
+            anonymizedAt: cluster.anonymizedAt,
             waves: progress.waves,
             findings: findings.withEffects(onlyOn: Set(progress.waves.flatMap(\.nodes))),
             bounds: progress.bounds
         )
     }
 
-    private func travel(_ hops: [UpgradePath.VersionStep], _ campaign: PlanRequest) -> VersionStepPlanningState {
+    private func planEachHop(_ hops: [UpgradePath.VersionStep], _ request: PlanRequest) -> VersionStepPlanningState {
         var progress = VersionStepPlanningState(cluster, policy)
         for (index, hop) in hops.enumerated() {
             let isLast = index == hops.count - 1
-            let stage = isLast ? campaign : PlanRequest(purpose: .upgrade(to: hop.version), nodeNames: hop.nodes)
+            let stage = isLast ? request : PlanRequest(purpose: .upgrade(to: hop.version), nodeNames: hop.nodes)
             var part = planner(for: stage, progress.policy, in: progress.state.cluster).plan()
             for wave in part.waves.indices { part.waves[wave].version = hop.version }
-            progress.take(part, of: hop)
+            progress.merge(part, of: hop)
         }
         return progress
     }
@@ -165,10 +163,10 @@ private struct VersionStepPlanningState {
     var waves: [Wave] = []
     private var found: [Finding] = []
     /// A waiver that one hop does without may be needed by another: told is what all hops tell.
-    private var idleWaivers: Set<Finding>?
+    private var unusedWaivers: Set<Finding>?
     var bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
     /// The first hop that did not get all of its control plane through; what comes after it only looks for obstacles.
-    private var halt: BlockedVersionStep?
+    private var blockedHop: BlockedVersionStep?
 
     private struct BlockedVersionStep {
         var version: Version
@@ -177,31 +175,31 @@ private struct VersionStepPlanningState {
     }
 
     init(_ cluster: Cluster, _ policy: MaintenancePolicy) {
-        state = ProjectedCluster(cluster, campaign: PlanRequest(purpose: .service))
+        state = ProjectedCluster(cluster, request: PlanRequest(purpose: .maintenance))
         self.policy = policy
     }
 
-    mutating func take(_ part: Plan, of hop: UpgradePath.VersionStep) {
-        take(part.findings)
-        if let halt {
-            holdBack(hop, for: halt)
+    mutating func merge(_ part: Plan, of hop: UpgradePath.VersionStep) {
+        merge(part.findings)
+        if let blockedHop {
+            holdBack(hop, for: blockedHop)
         } else {
             // Hops that move nothing leave the pods where every other plan does too.
             let bound = VersionStepCostLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
                 waves.append(wave)
-                state.carryOut(wave)
+                state.apply(wave)
             }
             add(bound.bounds)
             countCanaries(in: part)
             let planned = Set(part.nodes)
             let left = hop.controlPlane.filter { !planned.contains($0) }
-            halt = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
+            blockedHop = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
         }
-        guard halt != nil else { return }
+        guard blockedHop != nil else { return }
         // As if the hop had gone well, so that the later ones tell of their own obstacles only.
-        for name in hop.nodes { state.raise(name, to: hop.version) }
+        for name in hop.nodes { state.upgrade(name, to: hop.version) }
     }
 
     private mutating func countCanaries(in part: Plan) {
@@ -215,7 +213,7 @@ private struct VersionStepPlanningState {
         policy.canary = missing.map { CanaryPolicy(nodes: $0, soak: canary.soak) }
     }
 
-    var findings: [Finding] { found + (idleWaivers ?? []) }
+    var findings: [Finding] { found + (unusedWaivers ?? []) }
 
     /// Nodes whose last wave is not the one to `target`.
     func nodesLeftBehind(at target: Version) -> [String] {
@@ -226,15 +224,15 @@ private struct VersionStepPlanningState {
         return last.filter { $0.value != target }.keys.sorted()
     }
 
-    private mutating func take(_ more: [Finding]) {
+    private mutating func merge(_ more: [Finding]) {
         let idle = Set(more.filter { $0.rule == .expiredWaiver })
-        idleWaivers = idleWaivers.map { $0.intersection(idle) } ?? idle
+        unusedWaivers = unusedWaivers.map { $0.intersection(idle) } ?? idle
         add(more.filter { $0.rule != .expiredWaiver })
     }
 
     /// Hops often meet the same obstacle; it is told once.
     private mutating func add(_ more: [Finding]) {
-        for finding in more where !found.contains(where: { $0.isAbout(finding) }) { found.append(finding) }
+        for finding in more where !found.contains(where: { $0.isDuplicate(of: finding) }) { found.append(finding) }
     }
 
     private mutating func add(_ more: PlanCostLowerBounds) {
@@ -274,7 +272,8 @@ private struct VersionStepCostLowerBounds {
         let leaving = Set(part.nodes)
         let isSpareless = cluster.nodes.allSatisfy { leaving.contains($0.name) || !$0.ready || $0.unschedulable }
         let movable = cluster.pods.count { pod in
-            !pod.isFinished && !pod.terminating && pod.role.needsAnotherNode && pod.node.map(leaving.contains) == true
+            !pod.isFinished && !pod.terminating && pod.drainBehavior.needsAnotherNode
+                && pod.node.map(leaving.contains) == true
         }
         let waves = part.bounds.waves
         bounds = PlanCostLowerBounds(waves: waves, rounds: waves, evictions: isSpareless ? movable : 0)

@@ -3,21 +3,21 @@ package import ClusterModel
 /// A cluster as it stands once waves have been carried out and every pod went where its witness says.
 package struct ProjectedCluster: Sendable {
     package private(set) var cluster: Cluster
-    private let campaign: PlanRequest
+    private let request: PlanRequest
     /// Nodes that serve the API.
     private let servers: Set<String>
 
-    package init(_ cluster: Cluster, campaign: PlanRequest) {
+    package init(_ cluster: Cluster, request: PlanRequest) {
         self.cluster = cluster
-        self.campaign = campaign
+        self.request = request
         servers = Set(cluster.controlPlane.servers.keys)
     }
 
     /// Brings the pods to their targets, and the nodes to their version.
-    package mutating func carryOut(_ wave: Wave) {
+    package mutating func apply(_ wave: Wave) {
         let nodes = wave.nodes.compactMap { cluster.node($0) }
         for move in wave.moves {
-            guard var pod = cluster.pod(move.pod)?.renewed else { continue }
+            guard var pod = cluster.pod(move.pod)?.replacement else { continue }
             if move.to == move.from, pod.owner == nil {
                 cluster.apply(.podGone(pod.id, uid: pod.uid))
             } else {
@@ -29,26 +29,26 @@ package struct ProjectedCluster: Sendable {
         for pod in cluster.pods where pod.terminating && pod.node.map(leaving.contains) == true {
             cluster.apply(.podGone(pod.id, uid: pod.uid))
         }
-        for node in nodes { settle(node, to: wave.version ?? campaign.targetVersion) }
+        for node in nodes { finishMaintenance(node, to: wave.version ?? request.targetVersion) }
     }
 
-    private mutating func settle(_ node: Node, to version: Version?) {
-        guard campaign.returnsNodes else {
+    private mutating func finishMaintenance(_ node: Node, to version: Version?) {
+        guard request.returnsNodes else {
             cluster.apply(.nodeGone(node.name))
             return
         }
         guard let version else { return }
-        raise(node.name, to: version)
+        upgrade(node.name, to: version)
     }
 
     /// Says that the node has the version now; what the API server stated before no longer holds then.
-    mutating func raise(_ name: String, to version: Version) {
+    mutating func upgrade(_ name: String, to version: Version) {
         guard var node = cluster.node(name) else { return }
-        node.kubeletVersion = version.following(node.kubeletVersion)
+        node.kubeletVersion = version.keepingDistribution(node.kubeletVersion)
         cluster.apply(.node(node))
-        cluster.evidence.passedMinors[name, default: []].insert(version.minor)
+        cluster.upgradeCheckData.passedMinors[name, default: []].insert(version.minor)
         guard servers.contains(name) else { return }
         cluster.serverVersion = nil
-        cluster.serverBehaviours[name] = nil
+        cluster.effectiveServerVersions[name] = nil
     }
 }

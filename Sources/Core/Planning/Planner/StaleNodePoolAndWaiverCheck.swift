@@ -3,19 +3,19 @@ import ClusterModel
 /// What a campaign, its pools and its waivers name that is not there, or no longer holds.
 struct StaleNodePoolAndWaiverCheck {
     private let cluster: Cluster
-    private let campaign: PlanRequest
+    private let request: PlanRequest
     private let policy: MaintenancePolicy
     private let now: Instant
 
-    init(cluster: Cluster, campaign: PlanRequest, policy: MaintenancePolicy, at now: Instant) {
+    init(cluster: Cluster, request: PlanRequest, policy: MaintenancePolicy, at now: Instant) {
         self.cluster = cluster
-        self.campaign = campaign
+        self.request = request
         self.policy = policy
         self.now = now
     }
 
     /// Those that are not among `known` by now.
-    func findings(beside known: [Finding]) -> [Finding] {
+    func findings(excluding known: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }
         if !known.contains(where: { $0.rule == .expiredWaiver }) { found += expiredWaivers() }
@@ -37,8 +37,8 @@ struct StaleNodePoolAndWaiverCheck {
     }
 
     private func missingNodes() -> [Finding] {
-        var names = (campaign.nodeNames ?? []) + campaign.skippedNodes
-        if case .replace(let node, let with) = campaign.purpose { names += [node] + (with.map { [$0] } ?? []) }
+        var names = (request.nodeNames ?? []) + request.skippedNodes
+        if case .replace(let node, let with) = request.purpose { names += [node] + (with.map { [$0] } ?? []) }
         return Set(names).sorted().filter { cluster.node($0) == nil }.map { name in
             Finding(
                 rule: .missingNode,

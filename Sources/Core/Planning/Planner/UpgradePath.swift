@@ -43,12 +43,14 @@ package struct UpgradePath: Hashable, Sendable {
     /// The last one has the wanted version, the others minors, with a patch where `stops` names one. Nodes that are there
     /// already, or beyond, are in none; a node of unknown version is in the last.
     package private(set) var hops: [VersionStep] = []
-    private let stops: [Version]
-    private let way: VersionSkewPolicy
+    private let intermediateVersions: [Version]
+    private let skewPolicy: VersionSkewPolicy
     private let skipsMinors: Bool
 
     /// Patches that no node gets: the way does not lead through their minors.
-    package var unusedStops: [Version] { stops.filter { stop in !hops.contains { $0.version == stop } } }
+    package var unusedIntermediateVersions: [Version] {
+        intermediateVersions.filter { stop in !hops.contains { $0.version == stop } }
+    }
 
     /// - Parameters:
     ///   - target: the wanted version.
@@ -59,35 +61,37 @@ package struct UpgradePath: Hashable, Sendable {
     ///   - skipsMinors: workers go over minors wherever they may lag so far behind, whatever the distribution wants.
     package init(
         to target: Version,
-        by stops: [Version] = [],
+        by intermediateVersions: [Version] = [],
         controlPlane: [UpgradingNode],
         workers: [UpgradingNode],
-        way: VersionSkewPolicy = .standard,
+        skewPolicy: VersionSkewPolicy = .standard,
         skipsMinors: Bool = false
     ) {
-        (self.stops, self.way, self.skipsMinors) = (stops, way, skipsMinors)
-        var members = controlPlane.filter { !Self.isThere($0, target) }
-        var others = workers.filter { !Self.isThere($0, target) }
+        (self.intermediateVersions, self.skewPolicy, self.skipsMinors) = (intermediateVersions, skewPolicy, skipsMinors)
+        var members = controlPlane.filter { !Self.hasReached($0, target) }
+        var others = workers.filter { !Self.hasReached($0, target) }
         let slowest = members.compactMap { $0.minor(of: target.major) }.min() ?? target.minor
         for minor in slowest..<max(slowest, target.minor) {
-            raiseLaggards(&others, before: minor + 1, target: target)
-            if minor + 1 < target.minor { raise(&members, to: stop(target.major, minor + 1)) }
+            addWorkerHop(&others, before: minor + 1, target: target)
+            if minor + 1 < target.minor {
+                addControlPlaneHop(&members, to: intermediateVersion(target.major, minor + 1))
+            }
         }
         let last = VersionStep(version: target, controlPlane: members.map(\.name), workers: others.map(\.name))
         if !last.nodes.isEmpty { hops.append(last) }
     }
 
     /// Where nodes stop that pass through a minor.
-    private func stop(_ major: Int, _ minor: Int) -> Version {
-        stops.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
+    private func intermediateVersion(_ major: Int, _ minor: Int) -> Version {
+        intermediateVersions.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
     }
 
-    private static func isThere(_ node: UpgradingNode, _ target: Version) -> Bool {
+    private static func hasReached(_ node: UpgradingNode, _ target: Version) -> Bool {
         !node.hasOlderServer && node.version.map { $0.reaches(target) } ?? false
     }
 
     /// Takes the members that are behind `version` there.
-    private mutating func raise(_ members: inout [UpgradingNode], to version: Version) {
+    private mutating func addControlPlaneHop(_ members: inout [UpgradingNode], to version: Version) {
         let behind = members.indices.filter { members[$0].minor(of: version.major).map { $0 < version.minor } ?? false }
         if behind.isEmpty { return }
         add(VersionStep(version: version, controlPlane: behind.map { members[$0].name }))
@@ -96,8 +100,8 @@ package struct UpgradePath: Hashable, Sendable {
 
     /// Takes the workers up that an API server of `minor` would leave too far behind, and those others with them that
     /// have to stop on the way once more in any case.
-    private mutating func raiseLaggards(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
-        let now = stop(target.major, minor - 1)
+    private mutating func addWorkerHop(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
+        let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
         let behind = workers.indices.filter { index in
             workers[index].minor(of: target.major).map { $0 < now.minor } ?? false
@@ -105,16 +109,16 @@ package struct UpgradePath: Hashable, Sendable {
         guard behind.contains(where: { (workers[$0].minor(of: target.major) ?? minor) < minor - limit }) else { return }
         let leaving = behind.filter { index in
             guard let own = workers[index].minor(of: target.major) else { return false }
-            let stops = stopCount(from: own, server: now.minor, to: target.minor)
+            let stops = minIntermediateHops(from: own, server: now.minor, to: target.minor)
             return own < minor - limit
-                || (stops > 0 && stopCount(from: now.minor, server: now.minor, to: target.minor) < stops)
+                || (stops > 0 && minIntermediateHops(from: now.minor, server: now.minor, to: target.minor) < stops)
         }
         add(VersionStep(version: now, workers: leaving.map { workers[$0].name }))
         for index in leaving { workers[index].version = now }
     }
 
     /// Stops on the way up that a worker cannot do without: it waits as long as it may, and then takes what there is.
-    private func stopCount(from worker: Int, server: Int, to target: Int) -> Int {
+    private func minIntermediateHops(from worker: Int, server: Int, to target: Int) -> Int {
         var worker = worker
         var count = 0
         for next in server + 1..<max(server + 1, target + 1) where next - worker > allowedLag(next) {
@@ -125,7 +129,7 @@ package struct UpgradePath: Hashable, Sendable {
     }
 
     private func allowedLag(_ minor: Int) -> Int {
-        skipsMinors ? way.allowedLag(ofServer: minor) : way.plannedLag(ofServer: minor)
+        skipsMinors ? skewPolicy.allowedLag(ofServer: minor) : skewPolicy.plannedLag(ofServer: minor)
     }
 
     /// Workers that go where the control plane has just gone share its hop.
@@ -145,27 +149,27 @@ extension UpgradePath.UpgradingNode {
 
 extension UpgradePath {
     /// The path of the nodes that `campaign` includes; nil where it upgrades nothing.
-    package init?(of campaign: PlanRequest, in cluster: Cluster) {
-        guard let target = campaign.targetVersion else { return nil }
-        let travellers = cluster.nodes.filter(campaign.includes)
+    package init?(of request: PlanRequest, in cluster: Cluster) {
+        guard let target = request.targetVersion else { return nil }
+        let selected = cluster.nodes.filter(request.includes)
         let controlPlane = cluster.controlPlane
         func named(_ nodes: [Node]) -> [UpgradingNode] {
             nodes.map { node in
-                var traveller = UpgradingNode(name: node.name, version: node.kubeletVersion)
+                var upgrading = UpgradingNode(name: node.name, version: node.kubeletVersion)
                 if controlPlane.servers[node.name] != nil {
-                    traveller.server = cluster.apiVersion(on: node)
-                    traveller.hasOlderServer = cluster.hasOlderServer(on: node, than: target)
+                    upgrading.server = cluster.apiVersion(on: node)
+                    upgrading.hasOlderServer = cluster.hasOlderServer(on: node, than: target)
                 }
-                return traveller
+                return upgrading
             }
         }
         self.init(
             to: target,
-            by: campaign.stops,
-            controlPlane: named(travellers.filter { controlPlane.contains($0.name) }),
-            workers: named(travellers.filter { !controlPlane.contains($0.name) }),
-            way: cluster.upgradeWay,
-            skipsMinors: campaign.skipsMinors
+            by: request.intermediateVersions,
+            controlPlane: named(selected.filter { controlPlane.contains($0.name) }),
+            workers: named(selected.filter { !controlPlane.contains($0.name) }),
+            skewPolicy: cluster.skewPolicy,
+            skipsMinors: request.skipsMinors
         )
     }
 }

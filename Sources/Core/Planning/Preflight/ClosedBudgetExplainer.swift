@@ -27,44 +27,47 @@ struct ClosedBudgetExplainer {
                     + "without a controller"
             )
         }
-        if let holdup = limit.holdup, let manager = limit.budget.flatMap({ context.cluster.budget($0) })?.keeper {
+        if let holdup = limit.operatorBlocker,
+            let manager = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator
+        {
             switch holdup {
             case .pod(let pod):
                 return (
-                    .spentBudget, "allows no eviction, and \(manager.name) changes that only once \(pod) is healthy",
+                    .exhaustedBudget,
+                    "allows no eviction, and \(manager.name) changes that only once \(pod) is healthy",
                     "repair \(pod), or remove it for good as \(manager.name) wants it"
                 )
-            case .program(let program):
+            case .component(let program):
                 return (
-                    .spentBudget,
-                    "allows no eviction, and \(manager.name), which would change that, is not at work: \(program.why)",
+                    .exhaustedBudget,
+                    "allows no eviction, and \(manager.name), which would change that, is not at work: \(program.reason)",
                     program.fix
                 )
             }
         }
-        if let manager = limit.opener, let condition = manager.condition, limit.isImpossible {
+        if let manager = limit.conditionalOperator, let condition = manager.condition, limit.isImpossible {
             return (
-                .spentBudget, "allows no eviction now, and belongs to \(manager.name), which \(manager.deed)",
+                .exhaustedBudget, "allows no eviction now, and belongs to \(manager.name), which \(manager.actionText)",
                 "wait until \(condition), and plan again"
             )
         }
         if limit.isImpossible { return explainImpossible(limit) }
         if limit.healthy - limit.desired > 0 {
             return (
-                .spentBudget, "allows \(limit.stated ?? 0) evictions now by its status",
+                .exhaustedBudget, "allows \(limit.allowedByStatus ?? 0) evictions now by its status",
                 "wait until the budget allows an eviction, and plan again"
             )
         }
-        if limit.unready > 0, !limit.freesUnready {
+        if limit.unready > 0, !limit.allowsEvictingUnready {
             return (
                 .unhealthyPods,
                 "wants \(limit.desired) healthy of \(limit.expected) and has \(limit.healthy), so not even the "
                     + "\(limit.unready, "unready \(context.wording.pod)") may go",
-                "make the \(context.wording.pod)s ready\(context.wording.freeing)"
+                "make the \(context.wording.pod)s ready\(context.wording.unhealthyPodFix)"
             )
         }
         return (
-            .spentBudget,
+            .exhaustedBudget,
             "wants \(limit.desired) healthy of \(limit.expected) and has \(limit.healthy), so none may go now",
             spentBudgetFix(limit)
         )
@@ -91,7 +94,7 @@ struct ClosedBudgetExplainer {
                 return "\(wait), or add a replica"
             }
             // If this pod has no node, it is unschedulable, and so would be another replica.
-            return context.indexed.home[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
+            return context.indexed.initialNode[pod] == nil ? lowerMinAvailableFix(to: limit.healthy - 1) : wait
         }
         if let fix = stuckPodFix(for: limit) { return fix }
         guard let pod = limit.firstUnready.map({ context.cluster.pods[$0] }) else { return wait }
@@ -138,7 +141,7 @@ struct ClosedBudgetExplainer {
     }
 
     private func isUnschedulable(_ pod: Int) -> Bool {
-        context.indexed.home[pod] == nil && !context.canScheduleReplica(of: pod)
+        context.indexed.initialNode[pod] == nil && !context.canScheduleReplica(of: pod)
     }
 
     /// Says that the PDB selects only a part of a workload, for example the primary of a database.
@@ -161,7 +164,7 @@ struct ClosedBudgetExplainer {
 
     private func budgetChange(_ limit: DisruptionLimit) -> LocalizableMessage {
         if limit.isDefault { return "allow a default budget of at least 1" }
-        if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.keeper?.wayOut { return fix }
+        if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator?.fix { return fix }
         switch limit.rule {
         case .minAvailable(.count(let count)):
             if let workload = partlySelectedWorkload(of: limit) {
@@ -170,11 +173,13 @@ struct ClosedBudgetExplainer {
             guard let first = limit.workloads.keys.min() else {
                 return "lower minAvailable to \(max(0, limit.expected - 1))"
             }
-            if context.cluster.workloads[first]?.isRecreated == true {
+            if context.cluster.workloads[first]?.usesRecreateStrategy == true {
                 return "lower minAvailable to \(max(0, limit.expected - 1)), as \(first) never runs two pods at once"
             }
             if let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) {
-                return lowerMinAvailableFix(to: (context.indexed.home[pod] == nil ? limit.healthy : limit.expected) - 1)
+                return lowerMinAvailableFix(
+                    to: (context.indexed.initialNode[pod] == nil ? limit.healthy : limit.expected) - 1
+                )
             }
             if let autoscaler = context.cluster.autoscalers[first] {
                 return
@@ -186,7 +191,7 @@ struct ClosedBudgetExplainer {
                 ?? "(with an autoscaler: its minReplicas)"
             return "raise the replicas to \(count + 1) \(location), or lower minAvailable"
         case .minAvailable(.percent): return "replace minAvailable with maxUnavailable 1"
-        case .maxUnavailable: return context.wording.limiting
+        case .maxUnavailable: return context.wording.maxUnavailableFix
         }
     }
 

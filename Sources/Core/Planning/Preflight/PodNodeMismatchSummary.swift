@@ -17,12 +17,12 @@ struct UnschedulableReason {
 struct PodNodeMismatchSummary {
     /// In the order in which they are told.
     private enum Kind: CaseIterable {
-        case closed, labels, excluded, topologyKeys, taints, features, images, volumes
+        case unavailable, labels, excluded, topologyKeys, taints, features, images, volumes
     }
 
     private let pod: Pod
     private let requirements: PodNodeRequirements
-    private let terms: OrchestratorWording
+    private let wording: OrchestratorWording
     /// The node that it has to leave comes back.
     private let returns: Bool
     /// What manages its workload, and takes changes of that back.
@@ -31,41 +31,43 @@ struct PodNodeMismatchSummary {
     /// What is missing, or in the way, on these nodes.
     private var details: [Kind: Set<String>] = [:]
     /// The first closed node on which the pod may run otherwise.
-    private var closedHome: String?
+    private var unavailableMatch: String?
     /// Some other node runs its images, whatever else keeps the pod from there.
-    private var hasHost = false
+    private var hasNodeForImages = false
 
     /// - Parameters:
     ///   - home: the node that the pod has to leave.
     ///   - returns: whether that comes back.
     init(_ cluster: Cluster, _ pod: Pod, _ requirements: PodNodeRequirements, on home: Int, returns: Bool) {
         self.returns = returns
-        (self.pod, self.requirements, terms) = (pod, requirements, cluster.terms)
+        (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
         manager = pod.workload.flatMap { cluster.workloads[$0]?.owner }
         for index in cluster.nodes.indices where index != home { add(cluster.nodes[index]) }
     }
 
     private mutating func add(_ node: Node) {
-        if requirements.images.areMet(by: node) { hasHost = true }
+        if requirements.images.areMet(by: node) { hasNodeForImages = true }
         if !node.ready || node.unschedulable {
-            if closedHome == nil, requirements.mismatch(with: node, isBack: true) == nil { closedHome = node.name }
-            return note(.closed)
+            if unavailableMatch == nil, requirements.mismatch(with: node, isBack: true) == nil {
+                unavailableMatch = node.name
+            }
+            return record(.unavailable)
         }
         switch requirements.mismatch(with: node) {
         case .nodeSelector:
             let missing = pod.nodeSelector.filter { node.labels[$0.key] != $0.value }
-            note(.labels, missing.map { "\($0.key)=\($0.value)" })
-        case .nodeAffinity: note(.excluded)
-        case .topologyKey(let key): note(.topologyKeys, [key])
-        case .taint(let taint): note(.taints, [taint.text])
-        case .features: note(.features, pod.features)
-        case .images(let needs): note(.images, [needs.text])
-        case .volume: note(.volumes)
+            record(.labels, missing.map { "\($0.key)=\($0.value)" })
+        case .nodeAffinity: record(.excluded)
+        case .topologyKey(let key): record(.topologyKeys, [key])
+        case .taint(let taint): record(.taints, [taint.text])
+        case .features: record(.features, pod.features)
+        case .images(let needs): record(.images, [needs.text])
+        case .volume: record(.volumes)
         case nil: break
         }
     }
 
-    private mutating func note(_ kind: Kind, _ more: [String] = []) {
+    private mutating func record(_ kind: Kind, _ more: [String] = []) {
         counts[kind, default: 0] += 1
         details[kind, default: []].formUnion(more)
     }
@@ -81,9 +83,9 @@ struct PodNodeMismatchSummary {
     /// As a part of a sentence about nodes.
     private func text(_ kind: Kind) -> LocalizableMessage {
         switch kind {
-        case .closed: "not Ready, or \(terms.cordoned)"
+        case .unavailable: "not Ready, or \(wording.cordoned)"
         case .labels: "without the label \(list(kind)) it asks for"
-        case .excluded: terms.excluded
+        case .excluded: wording.excludedNodesText
         case .topologyKeys: "without the label \(list(kind)) of its topology spread"
         case .taints: "with a taint it does not tolerate: \(list(kind))"
         case .features: "that do not declare \(list(kind))"
@@ -93,22 +95,23 @@ struct PodNodeMismatchSummary {
     }
 
     private var fix: LocalizableMessage {
-        guard let closedHome else { return fixForOthers }
-        return "bring \(closedHome) back to service first" + (counts.count == 1 ? "" : ", or \(fixForOthers)")
+        guard let unavailableMatch else { return fixForOthers }
+        return "bring \(unavailableMatch) back to service first" + (counts.count == 1 ? "" : ", or \(fixForOthers)")
     }
 
     /// What helps most of what was found, without the closed nodes.
     private var fixForOthers: LocalizableMessage {
-        if !hasHost, !requirements.images.areNone, !isTiedToHost { return fixForImages }
-        switch Kind.allCases.first(where: { $0 != .closed && counts[$0] != nil }) {
+        if !hasNodeForImages, !requirements.images.isEmpty, !isTiedToHost { return fixForImages }
+        switch Kind.allCases.first(where: { $0 != .unavailable && counts[$0] != nil }) {
         case .labels: return fixForLabels
-        case .excluded: return terms.widening
+        case .excluded: return wording.nodeAffinityFix
         case .topologyKeys: return "give the other nodes the label \(list(.topologyKeys))"
-        case .taints: return "add a node without the taint, or let the pod tolerate it\(place)"
+        case .taints: return "add a node without the taint, or let the pod tolerate it\(ownerHint)"
         case .features: return "upgrade another node that it may run on first"
         case .images: return "add a node with \(list(.images))"
         case .volumes: return "add a node from where they can be reached"
-        case .closed, nil: return counts[.closed] == nil ? "add a node" : "bring another node back to service first"
+        case .unavailable, nil:
+            return counts[.unavailable] == nil ? "add a node" : "bring another node back to service first"
         }
     }
 
@@ -125,10 +128,10 @@ struct PodNodeMismatchSummary {
     /// Some labels tell what a machine is, and cannot be given to another one.
     private var fixForLabels: LocalizableMessage {
         let facts = details[.labels, default: []].filter { label in
-            CustomNodeMetadata.isFact(label: String(label.prefix { $0 != "=" }))
+            CustomNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
         }
         if isTiedToHost { return fixForHost }
-        if facts.isEmpty { return "give another node the label, or take it out of the pod's nodeSelector\(place)" }
+        if facts.isEmpty { return "give another node the label, or take it out of the pod's nodeSelector\(ownerHint)" }
         return "add another node with \(facts.sorted().joined(separator: ", "))"
     }
 
@@ -145,7 +148,7 @@ struct PodNodeMismatchSummary {
     }
 
     /// Where its template is changed, as a last part of the advice.
-    private var place: LocalizableMessage {
+    private var ownerHint: LocalizableMessage {
         manager.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }
 

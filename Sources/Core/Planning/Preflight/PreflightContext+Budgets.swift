@@ -3,14 +3,14 @@ import ClusterModel
 extension PreflightContext {
     /// Names a PDB or a default budget in a message, together with its rule.
     func title(of limit: DisruptionLimit) -> LocalizableMessage {
-        let rule: LocalizableMessage = wording.own("(\(limit.rule))")
+        let rule: LocalizableMessage = wording.translate("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.limit) \(limit.name) \(rule)" }
         return "the default \(wording.limit) of \(limit.name)\(limit.isShared ? ", which serve together," : "") \(rule)"
     }
 
     /// Describes how to let this many pods be down at once, and warns if their workload then loses its quorum.
     func fixToAllow(podsDown pods: Int, under limit: DisruptionLimit, _ workload: WorkloadID?) -> LocalizableMessage {
-        let members = workload.flatMap { cluster.membersThatVote(of: $0) } ?? 0
+        let members = workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
         let quorumWarning: LocalizableMessage =
             2 * (members - pods) <= members && members > 0 ? ", which takes their majority for that time" : ""
         return budgetChange(pods, under: limit, workload) + quorumWarning
@@ -26,13 +26,13 @@ extension PreflightContext {
 
     /// True if the pod's workload can be scaled down by one, and its budgets still allow an eviction afterwards.
     func canScaleDown(workloadOf index: Int) -> Bool {
-        guard let workload = indexed.pod(index).workload, workload.hasEqualPods,
+        guard let workload = indexed.pod(index).workload, workload.hasInterchangeablePods,
             let replicas = cluster.workloads[workload]?.replicas, replicas > 2
         else { return false }
         var allowsEviction = true
         ledger.forEachLimit(of: index) { limit in
             let budget = ledger.limits[limit]
-            let scaledDown = ReplicaCount(wanted: budget.expected - 1, healthy: budget.healthy - 1)
+            let scaledDown = ReplicaCount(desired: budget.expected - 1, healthy: budget.healthy - 1)
             if scaledDown.spare(under: budget.rule) <= 0 { allowsEviction = false }
         }
         return allowsEviction
@@ -41,18 +41,18 @@ extension PreflightContext {
     /// True if one more replica of the pod would fit on another node now.
     func canScheduleReplica(of pod: Int) -> Bool {
         eligibleNodes(forReplicaOf: pod).contains { node in
-            node != indexed.home[pod] && hasFreeCapacity(node, for: pod) && !hasConflict(pod, on: node)
+            node != indexed.initialNode[pod] && hasFreeCapacity(node, for: pod) && !hasConflict(pod, on: node)
         }
     }
 
     private func eligibleNodes(forReplicaOf index: Int) -> [Int] {
         var pod = indexed.pod(index)
-        if pod.claims.isEmpty { return indexed.places.nodes(for: index) }
+        if pod.claims.isEmpty { return indexed.nodeFilters.nodes(for: index) }
         // A new replica gets its own volumes on its own node, so only shared volumes restrict it.
         let (reusesNames, claimPrefix) = (pod.owner?.reusesNames == true, "\(pod.id.name)-")
         pod.claims.removeAll { reusesNames || $0.hasPrefix(claimPrefix) }
         if cluster.volumes(of: pod).contains(where: \.attachesToOneNode) { return [] }
-        return NodeFilters(cluster.withPods([pod]), isOpen: indexed.isOpen).nodes(for: 0)
+        return NodeFilters(cluster.withPods([pod]), isOpen: indexed.isSchedulable).nodes(for: 0)
     }
 
     private func hasFreeCapacity(_ node: Int, for pod: Int) -> Bool {
@@ -64,10 +64,10 @@ extension PreflightContext {
 
     /// True if anti-affinity or a used host port keeps the pod off the node.
     private func hasConflict(_ pod: Int, on node: Int) -> Bool {
-        let kind = indexed.relations.kinds[Int(indexed.relations.kindOf[pod])]
+        let kind = indexed.relations.ruleSets[Int(indexed.relations.ruleSetOfPod[pod])]
         return (kind.avoids + kind.ports).contains { counter in
-            let slot = indexed.relations.place(counter, node)
-            return slot >= 0 && indexed.standing.counts[slot] > 0
+            let slot = indexed.relations.countIndex(counter, node)
+            return slot >= 0 && indexed.initial.counts[slot] > 0
         }
     }
 }

@@ -3,13 +3,13 @@ import ClusterModel
 extension PreflightContext {
     /// Returns the pod's Job and its failure count. Nil if the pod has no Job that counts evictions as failures.
     func jobFailures(of pod: Int) -> (job: WorkloadID, failures: JobFailureCount)? {
-        guard indexed.marks[pod].contains(.job), let job = indexed.pod(pod).workload else { return nil }
+        guard indexed.flags[pod].contains(.job), let job = indexed.pod(pod).workload else { return nil }
         return cluster.workloads[job]?.jobFailures.map { (job, $0) }
     }
 
     /// Returns the names that a waiver may use to allow the eviction of a Job's pod.
     func jobWaiverSubjects(of pod: Int) -> [String] {
-        indexed.pod(pod).waiverSubjects + (indexed.home[pod].map { [nodeName($0)] } ?? [])
+        indexed.pod(pod).waiverSubjects + (indexed.initialNode[pod].map { [nodeName($0)] } ?? [])
     }
 
     /// Describes how to raise `backoffLimit` so that the Job survives this many evictions.
@@ -21,6 +21,6 @@ extension PreflightContext {
     }
 
     func jobWaitText(timeout: Duration) -> LocalizableMessage {
-        wording.own("a drain waits \(timeout.components.seconds / 60) min for it to end, then evicts it")
+        wording.translate("a drain waits \(timeout.components.seconds / 60) min for it to end, then evicts it")
     }
 }

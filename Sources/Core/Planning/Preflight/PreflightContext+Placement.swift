@@ -10,12 +10,12 @@ extension PreflightContext {
     ///
     /// The user must remove such a cordon anyway, so the checks do not report problems that only the cordon causes.
     private func assumesUncordon(_ node: Int) -> Bool {
-        indexed.node(node).staysCordoned && waivers.answer(to: .foreignCordon, [nodeName(node)]) == nil
+        indexed.node(node).staysCordoned && waivers.matchingWaiver(for: .externalCordon, [nodeName(node)]) == nil
     }
 
     /// Explains why the pod fits on no other node, even if these nodes are empty. Nil if the pod could fit on one.
     func permanentReason(for pod: Int, on node: Int) -> UnschedulableReason? {
-        let others = indexed.places.nodes(for: pod).lazy.filter { $0 != node }
+        let others = indexed.nodeFilters.nodes(for: pod).lazy.filter { $0 != node }
         if others.isEmpty {
             let spec = indexed.pod(pod)
             if let (why, fix) = VolumeDiagnosis(indexed, spec, on: node).explanation {
@@ -27,18 +27,18 @@ extension PreflightContext {
             return PodNodeMismatchSummary(
                 cluster,
                 spec,
-                indexed.places.requirements(of: pod),
+                indexed.nodeFilters.requirements(of: pod),
                 on: node,
                 returns: indexed.letsPodsWait
             )
             .reason
         }
-        return others.contains { indexed.canEverHold($0, pod) } ? nil : tooLargeReason(pod, Array(others))
+        return others.contains { indexed.fitsWhenEmpty($0, pod) } ? nil : tooLargeReason(pod, Array(others))
     }
 
     private func tooLargeReason(_ pod: Int, _ others: [Int]) -> UnschedulableReason {
-        let shortfall = ResourceShortfall.least(for: pod, on: others, indexed) {
-            indexed.capacity[$0, $1] - indexed.fixed[$0, $1]
+        let shortfall = ResourceShortfall.smallest(for: pod, on: others, indexed) {
+            indexed.capacity[$0, $1] - indexed.nodeBoundLoad[$0, $1]
         }
         if let driver = shortfall.flatMap({ indexed.missingDriver($0.resource, on: others) }) {
             return UnschedulableReason(
@@ -48,7 +48,7 @@ extension PreflightContext {
             )
         }
         return UnschedulableReason(
-            rule: .noRoom,
+            rule: .noCapacity,
             why: "fits on no other node, not even an empty one" + (shortfall.map { ": \($0.text(indexed))" } ?? ""),
             fix: "add a node of that size, or lower \(wording.requests)"
         )
@@ -56,12 +56,12 @@ extension PreflightContext {
 
     /// Explains the case in which all other schedulable nodes are being deleted. Nil in any other case.
     private func deletionOfAllNodes(except drainedNode: Int) -> (why: LocalizableMessage, fix: LocalizableMessage)? {
-        let schedulable = indexed.isOpen.indices.filter { $0 != drainedNode && indexed.isOpen[$0] }
+        let schedulable = indexed.isSchedulable.indices.filter { $0 != drainedNode && indexed.isSchedulable[$0] }
         let affected = schedulable.compactMap { node in
             externalMaintenance[nodeName(node)].map { (name: nodeName(node), maintenance: $0) }
         }
         guard let first = affected.first, affected.count == schedulable.count,
-            affected.allSatisfy({ $0.maintenance.stage == .deleting })
+            affected.allSatisfy({ $0.maintenance.state == .deleting })
         else {
             return nil
         }
@@ -78,7 +78,7 @@ extension PreflightContext {
     /// In the message, `why` directly follows the name of the node.
     func reasonNotToReturn(_ pod: Int, to node: Int) -> (why: LocalizableMessage, fix: LocalizableMessage?)? {
         if !indexed.letsPodsWait { return nil }
-        let fits = indexed.canEverHold(node, pod)
+        let fits = indexed.fitsWhenEmpty(node, pod)
         var reason = mismatch(of: pod, with: node)
         if reason == nil, let (why, fix) = misschedulingReason(pod) { reason = (": \(why)", fix) }
         if let (why, fix) = reason {
@@ -87,7 +87,7 @@ extension PreflightContext {
         }
         if !fits { return (why: ": its next pod asks for more than that node has", fix: nil) }
         let pending = indexed.pendingPods(aheadOf: pod, on: node)
-        guard let first = pending.first, !indexed.canEverHold(node, pending + [pod]) else { return nil }
+        guard let first = pending.first, !indexed.fitsWhenEmpty(node, pending + [pod]) else { return nil }
         return (
             why: ": \(indexed.pod(first).id) is Pending, and would take its room",
             fix: "make room for pending \(wording.pod)s first, or delete them"
@@ -100,14 +100,14 @@ extension PreflightContext {
         if home.staysCordoned, !assumesUncordon(node) {
             return (", which stays \(wording.cordoned)", "bring \(home.name) back to service first")
         }
-        switch indexed.places.requirements(of: pod).mismatch(with: home, isBack: true) {
+        switch indexed.nodeFilters.requirements(of: pod).mismatch(with: home, isBack: true) {
         case .taint(let taint):
             return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
         case .nodeSelector(let key, let value):
-            let isFixedLabel = key == "kubernetes.io/hostname" || CustomNodeMetadata.isFact(label: key)
+            let isFixedLabel = key == "kubernetes.io/hostname" || CustomNodeMetadata.isMachineSpecific(label: key)
             let label = "\(key)=\(value)"
             return (", which has no label \(label)", isFixedLabel ? nil : "give \(home.name) the label \(label)")
-        case .nodeAffinity: return (": it is a node \(wording.excluded)", nil)
+        case .nodeAffinity: return (": it is a node \(wording.excludedNodesText)", nil)
         case .topologyKey(let key):
             return (", which has no label \(key) of its topology spread", "give \(home.name) the label \(key)")
         case .features, .images, .volume, nil: return nil
@@ -116,9 +116,9 @@ extension PreflightContext {
 
     /// Explains why the replacement pod may be scheduled to a node on which its images cannot run.
     func misschedulingReason(_ pod: Int) -> (LocalizableMessage, LocalizableMessage)? {
-        guard let misschedulingNode = indexed.places.misschedulingNode(for: pod) else { return nil }
+        guard let misschedulingNode = indexed.nodeFilters.misschedulingNode(for: pod) else { return nil }
         let (needs, node) = (
-            indexed.places.requirements(of: pod).images.unmet(by: indexed.node(misschedulingNode)),
+            indexed.nodeFilters.requirements(of: pod).images.unmet(by: indexed.node(misschedulingNode)),
             nodeName(misschedulingNode)
         )
         let label =
@@ -128,7 +128,7 @@ extension PreflightContext {
             label.map { "set the nodeSelector \($0) for its pods, or give \(node) a taint" }
             ?? "load \(needs.text) on \(node)"
             // No registry has an image whose name starts with `localhost/`.
-            + (needs.unpulled.contains { $0.hasPrefix("localhost/") }
+            + (needs.neverPulled.contains { $0.hasPrefix("localhost/") }
                 ? "" : ", or let its pods pull it (imagePullPolicy: IfNotPresent)")
         return ("the scheduler may put its next pod on \(node), where it never starts without \(needs.text)", fix)
     }
@@ -149,11 +149,12 @@ extension PreflightContext {
         // Suggest a waiver only if it unblocks the node, and the pod can return there. An earlier wave may have moved
         // the pod, so its present node must admit it too: the waiver is checked against that node.
         let mayReturn =
-            mayReturn && indexed.canEverHold(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
-            && [node, indexed.home[pod] ?? node].allSatisfy {
-                indexed.places.admits(pod, onReturnOf: indexed.node($0))
+            mayReturn && indexed.fitsWhenEmpty(node, pod) && !indexed.soleNodeWebhookPods.contains(id)
+            && [node, indexed.initialNode[pod] ?? node].allSatisfy {
+                indexed.nodeFilters.admits(pod, onReturnOf: indexed.node($0))
             }
-        let waiverHelps = indexed.fate[pod] == .mayWaitForNode ? !searchFailed : budgetsAllowWaiting(of: pod, on: node)
+        let waiverHelps =
+            indexed.evictionResult[pod] == .mayWaitForNode ? !searchFailed : budgetsAllowWaiting(of: pod, on: node)
         return PreflightObstacle(
             node: node,
             rule: reason.rule,
@@ -169,7 +170,7 @@ extension PreflightContext {
     private func budgetsAllowWaiting(of pod: Int, on node: Int) -> Bool {
         var areEnough = true
         ledger.forEachLimit(of: pod) { limit in
-            if ledger.nodewise.contains(limit) || ledger.limits[limit].mayMissNode { return }
+            if ledger.perNodeLimits.contains(limit) || ledger.limits[limit].toleratesNodeOutage { return }
             var evictions = 0
             for other in indexed.evictablePods[node] {
                 ledger.forEachLimit(of: other) { evictions += $0 == limit ? 1 : 0 }

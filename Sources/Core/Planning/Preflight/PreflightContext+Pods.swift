@@ -25,7 +25,8 @@ extension PreflightContext {
     /// Groups the unfinished batch pods by the workload that they work for together.
     func batchPodsByGroup() -> [WorkloadID: [Int]] {
         var groups: [WorkloadID: [Int]] = [:]
-        for pod in cluster.places(whereTraits: { $0.role == .ends }) where !cluster.pods[pod].isFinished {
+        for pod in cluster.podIndices(whereTemplate: { $0.drainBehavior == .interrupted })
+        where !cluster.pods[pod].isFinished {
             if let group = cluster.workGroup(of: cluster.pods[pod]) { groups[group, default: []].append(pod) }
         }
         return groups
@@ -39,7 +40,7 @@ extension PreflightContext {
     func replicatedMembers(among singlePods: [WorkloadID: Int]) -> Set<WorkloadID> {
         if singlePods.isEmpty { return [] }
         var groups: [Int: [MemberGroupKey: Int]] = [:]
-        for pod in cluster.pods.indices where indexed.marks[pod].contains(.single) {
+        for pod in cluster.pods.indices where indexed.flags[pod].contains(.singleReplica) {
             guard let group = MemberGroupKey(cluster.pods[pod], in: cluster) else { continue }
             ledger.forEachLimit(of: pod) { if keepsOneMember($0) { groups[$0, default: [:]][group, default: 0] += 1 } }
         }
@@ -79,7 +80,7 @@ private struct MemberGroupKey: Hashable {
         guard let id = pod.workload else { return nil }
         kind = id.kind
         manager = cluster.workloads[id]?.owner
-        serviceGroup = cluster.partners[id]?.first
+        serviceGroup = cluster.serviceGroups[id]?.first
         names = Self.nameLabels.map { pod.labels[$0] }
         if manager == nil, serviceGroup == nil { return nil }
     }

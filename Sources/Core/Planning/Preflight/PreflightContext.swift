@@ -27,24 +27,24 @@ final class PreflightContext {
         self.waivers = waivers
         self.estimates = estimates
         self.playbook = playbook
-        externalMaintenance = indexed.cluster.foreignWork.filter { !$0.value.isOver(at: waivers.moment) }
-        upgradeRules = indexed.cluster.upgradeWay
+        externalMaintenance = indexed.cluster.externalMaintenance.filter { !$0.value.isOver(at: waivers.moment) }
+        upgradeRules = indexed.cluster.skewPolicy
     }
 
     var cluster: Cluster { indexed.cluster }
-    var wording: OrchestratorWording { indexed.cluster.terms }
+    var wording: OrchestratorWording { indexed.cluster.wording }
 
     func nodeName(_ node: Int) -> String { indexed.node(node).name }
 
     /// Returns the waiver that turns such an obstacle into a warning, or nil if there is none.
     func waiver(for rule: Finding.Rule, subjects: [String]) -> Waiver? {
-        acceptsWaivers(for: rule) ? waivers.answer(to: rule, subjects) : nil
+        acceptsWaivers(for: rule) ? waivers.matchingWaiver(for: rule, subjects) : nil
     }
 
     /// False for rules about unschedulable pods if the nodes do not come back, because no pod can then wait for
     /// its node.
     func acceptsWaivers(for rule: Finding.Rule) -> Bool {
-        request.letsPodsWait || !ActiveWaivers.placeRules.contains(rule)
+        request.letsPodsWait || !ActiveWaivers.placementRules.contains(rule)
     }
 
     /// Describes how long a pod is Pending if it waits for this node.
@@ -62,6 +62,6 @@ final class PreflightContext {
     }
 
     private func maintenanceTime(of node: Int) -> TimeEstimate {
-        estimates.serviceByNode[nodeName(node)] ?? estimates.service
+        estimates.maintenanceByNode[nodeName(node)] ?? estimates.maintenance
     }
 }

@@ -68,7 +68,7 @@ struct PreflightReport {
     private mutating func add(_ outage: PreflightCheckResult.WaivedOutage) {
         for index in findings.indices
         where findings[index].pod == outage.pod && findings[index].severity == .warning && findings[index].outage == nil
-            && ActiveWaivers.placeRules.contains(findings[index].rule)
+            && ActiveWaivers.placementRules.contains(findings[index].rule)
         {
             findings[index].workload = outage.workload
             findings[index].outage = outage.duration

@@ -12,7 +12,7 @@ struct PreflightRunner {
         self.context = context
         self.detail = detail
         let nodes = context.cluster.nodes
-        report = PreflightReport(nodes: nodes.indices.filter { context.request.chooses(nodes[$0]) })
+        report = PreflightReport(nodes: nodes.indices.filter { context.request.selects(nodes[$0]) })
     }
 
     /// Runs the checks that decide which nodes the search may plan.

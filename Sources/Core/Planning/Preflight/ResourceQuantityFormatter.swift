@@ -7,7 +7,7 @@ enum ResourceQuantityFormatter {
         case "cpu": "\(decimal(amount, unit: 1000)) cores"
         case "memory", "ephemeral-storage": "\(bytes(amount)) of \(resource)"
         case "pods": amount == 1 ? "1 pod" : "\(amount) pods"
-        case _ where resource.hasPrefix(Volume.roomBeginning): "\(bytes(amount)) of \(resource)"
+        case _ where resource.hasPrefix(Volume.capacityKeyPrefix): "\(bytes(amount)) of \(resource)"
         case _ where amount == 1 && resource.hasPrefix("volumes "): "1 volume\(resource.dropFirst("volumes".count))"
         default: "\(amount) \(resource)"
         }

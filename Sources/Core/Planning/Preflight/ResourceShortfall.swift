@@ -4,11 +4,11 @@ import ClusterModel
 struct ResourceShortfall {
     var node: Int
     var resource: Int
-    var wanted: Int64
+    var requested: Int64
     var missing: Int64
 
     /// - Parameter free: what a node has of a resource.
-    static func least(
+    static func smallest(
         for pod: Int,
         on nodes: [Int],
         _ indexed: IndexedCluster,
@@ -23,7 +23,7 @@ struct ResourceShortfall {
                 if wanted <= 0 || missing <= 0 { continue }
                 let lack = Double(missing) * indexed.scale[column] + 1e-9
                 if lack > worst?.lack ?? 0 {
-                    worst = (lack, ResourceShortfall(node: node, resource: column, wanted: wanted, missing: missing))
+                    worst = (lack, ResourceShortfall(node: node, resource: column, requested: wanted, missing: missing))
                 }
             }
             guard let worst else { return nil }
@@ -34,9 +34,9 @@ struct ResourceShortfall {
 
     func text(_ indexed: IndexedCluster) -> LocalizableMessage {
         let name = indexed.resources[resource]
-        return "it asks for \(ResourceQuantityFormatter.text(wanted, of: name)), and the best node, "
+        return "it asks for \(ResourceQuantityFormatter.text(requested, of: name)), and the best node, "
             + "\(indexed.node(node).name), lacks \(ResourceQuantityFormatter.text(missing, of: name))"
-            + (indexed.limit(of: resource, on: [node]) ?? "")
+            + (indexed.attachLimitText(of: resource, on: [node]) ?? "")
     }
 }
 
@@ -48,10 +48,10 @@ extension IndexedCluster {
     }
 
     /// How many volumes of a driver nodes attach at most, where the resource stands for that.
-    func limit(of resource: Int, on nodes: [Int]) -> LocalizableMessage? {
+    func attachLimitText(of resource: Int, on nodes: [Int]) -> LocalizableMessage? {
         guard ResourceFit.driver(ofResource: resources[resource]) != nil else { return nil }
         let limits = nodes.map { capacity[$0, resource] }
-        guard let least = limits.min(), let most = limits.max() else { return nil }
-        return " (a node attaches at most \(least == most ? "\(least)" : "\(least) to \(most)"))"
+        guard let lowest = limits.min(), let highest = limits.max() else { return nil }
+        return " (a node attaches at most \(lowest == highest ? "\(lowest)" : "\(lowest) to \(highest)"))"
     }
 }

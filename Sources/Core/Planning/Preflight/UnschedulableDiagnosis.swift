@@ -3,24 +3,25 @@ import ClusterModel
 extension PlacementRules {
     /// Each with the rule of its findings, in the order in which they are told. Budgets stand before rules between pods, of which
     /// they make a deadlock.
-    static let told: [(rule: Finding.Rule, broken: PlacementRules)] = [
-        (.noRoom, .room), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread), (.budgetDeadlock, .rounds),
-        (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .together), (.pinnedPod, .node),
+    static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRules)] = [
+        (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
+        (.budgetDeadlock, .rounds),
+        (.podAffinity, .affinity), (.hostPort, .ports), (.volume, .sharedVolume), (.pinnedPod, .node),
     ]
 
-    private static let all = told.reduce(into: PlacementRules()) { $0.formUnion($1.broken) }
+    private static let all = reportingOrder.reduce(into: PlacementRules()) { $0.formUnion($1.broken) }
 
     var count: Int { rawValue.nonzeroBitCount }
 
     /// The place of the first of them in that order.
-    var rank: Int { Self.told.firstIndex { contains($0.broken) } ?? Self.told.count }
+    var rank: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
 
     /// One rule that prevents something by itself, else the few that do so together; nil where it is not possible without all of
     /// them either.
     static func preventing(_ isPossible: (PlacementRules) -> Bool) -> PlacementRules? {
-        if let one = told.first(where: { isPossible($0.broken) }) { return one.broken }
+        if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
-        return told.reversed().reduce(all) { left, rule in
+        return reportingOrder.reversed().reduce(all) { left, rule in
             let fewer = left.subtracting(rule.broken)
             return isPossible(fewer) ? fewer : left
         }
@@ -40,19 +41,19 @@ struct UnschedulableDiagnosis {
         self.context = context
         self.node = node
         indexed = context.indexed
-        let broken = pods.isEmpty ? [:] : state.brokenRules(for: node)
+        let broken = pods.isEmpty ? [:] : state.violatedRules(for: node)
         let isOfBudgets = broken.values.contains { $0.contains(.affinity) }
-        let lone = isOfBudgets ? Set(state.unschedulable(of: node, without: .rounds)) : []
+        let lone = isOfBudgets ? Set(state.unschedulablePods(of: node, ignoring: .rounds)) : []
         self.state = state
         for pod in pods {
-            if let lasting = context.permanentReason(for: pod, on: node) {
-                found.append((pod, lasting))
+            if let permanent = context.permanentReason(for: pod, on: node) {
+                found.append((pod, permanent))
                 continue
             }
-            var rules = broken[pod] ?? .room
+            var rules = broken[pod] ?? .capacity
             // All would find each other again if they could go at once.
             if rules.contains(.affinity), !lone.contains(pod) { rules = .rounds }
-            for (rule, own) in PlacementRules.told where rules.contains(own) {
+            for (rule, own) in PlacementRules.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }
             }
         }
@@ -63,9 +64,9 @@ struct UnschedulableDiagnosis {
         if rule == .pinnedPod { return context.permanentReason(for: pod, on: node).map { [$0] } ?? [] }
         let (why, fix): (LocalizableMessage, LocalizableMessage) =
             switch rule {
-            case .noRoom: lackOfRoom(pod)
-            case .podAntiAffinity: conflict(pod)
-            case .topologySpread: unevenness(pod)
+            case .noCapacity: explainCapacity(pod)
+            case .podAntiAffinity: explainAntiAffinity(pod)
+            case .topologySpread: explainSpread(pod)
             case .podAffinity:
                 (
                     "needs a pod beside it that no other node has after all waves that can be planned",
@@ -81,7 +82,7 @@ struct UnschedulableDiagnosis {
                     "shares a volume that attaches to one node with pods that stay on another",
                     "let one pod use the volume, or give it the access mode ReadWriteMany"
                 )
-            case _ where !state.relations.kind(of: pod).together.isEmpty:
+            case _ where !state.relations.ruleSet(of: pod).sharedVolumes.isEmpty:
                 (
                     "shares a volume that attaches to one node with other pods there, and the budgets let them go only one "
                         + "after another: the first one would wait for the volume, and the next one for the first",
@@ -101,16 +102,16 @@ struct UnschedulableDiagnosis {
         return "port \(ports.joined(separator: ", "))"
     }
 
-    private func lackOfRoom(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
-        let others = others(of: pod)
-        let lack = ResourceShortfall.least(for: pod, on: others, indexed) { node, resource in
-            state.free[node, resource] - indexed.reserve(of: resource, on: node, from: pod)
+    private func explainCapacity(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+        let others = candidateNodes(of: pod)
+        let lack = ResourceShortfall.smallest(for: pod, on: others, indexed) { node, resource in
+            state.free[node, resource] - indexed.reservedAmount(of: resource, on: node, from: pod)
         }
         let count = state.podsOnNode[node].count - 1
         let why: LocalizableMessage =
-            lack.map { ": \($0.text(indexed))\(reserve(of: $0, from: pod))" }
+            lack.map { ": \($0.text(indexed))\(reservationText(of: $0, from: pod))" }
             ?? " together with the \(count, "other \(context.wording.pod)") of \(context.nodeName(node))"
-            + (scarcity(on: others) ?? ", though it does alone")
+            + (totalShortageText(on: others) ?? ", though it does alone")
         return (
             "fits on no other node after all waves that can be planned\(why)",
             "add a node or free that much, and plan again"
@@ -118,15 +119,15 @@ struct UnschedulableDiagnosis {
     }
 
     /// For whom the scheduler keeps what is missing.
-    private func reserve(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
-        guard indexed.reserve(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
-        let nominatedPods = indexed.standing.nominatedPods[lack.node, default: []].map(indexed.pod)
+    private func reservationText(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
+        guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
+        let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)
         let names = nominatedPods.filter { $0.priority >= indexed.pod(pod).priority }.map { "\($0.id)" }
         return " (the scheduler keeps room there for \(names.joined(separator: ", ")))"
     }
 
     /// A resource of which all other nodes together have too little for the node's pods.
-    private func scarcity(on others: [Int]) -> LocalizableMessage? {
+    private func totalShortageText(on others: [Int]) -> LocalizableMessage? {
         for resource in indexed.resources.indices {
             let wanted = state.podsOnNode[node].reduce(0) { $0 + indexed.requests[$1, resource] }
             let free = others.reduce(0) { $0 + max(0, state.free[$1, resource]) }
@@ -134,24 +135,25 @@ struct UnschedulableDiagnosis {
             let name = indexed.resources[resource]
             return
                 ": they ask for \(ResourceQuantityFormatter.text(wanted, of: name)), and the other nodes have room for "
-                + "\(ResourceQuantityFormatter.text(free, of: name))\(indexed.limit(of: resource, on: others) ?? "")"
+                + "\(ResourceQuantityFormatter.text(free, of: name))\(indexed.attachLimitText(of: resource, on: others) ?? "")"
         }
         return nil
     }
 
     /// Where the pod may run; all open nodes for one that has been told to be kept from every one.
-    private func others(of pod: Int) -> [Int] {
-        let others = indexed.places.nodes(for: pod).filter { $0 != node }
-        return others.isEmpty ? indexed.isOpen.indices.filter { $0 != node && indexed.isOpen[$0] } : others
+    private func candidateNodes(of pod: Int) -> [Int] {
+        let others = indexed.nodeFilters.nodes(for: pod).filter { $0 != node }
+        return others.isEmpty
+            ? indexed.isSchedulable.indices.filter { $0 != node && indexed.isSchedulable[$0] } : others
     }
 
-    private func conflict(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+    private func explainAntiAffinity(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
         var trial = state
         trial.takeOut(node)
-        let others = others(of: pod)
-        let avoids = state.relations.kind(of: pod).avoids
+        let others = candidateNodes(of: pod)
+        let avoids = state.relations.ruleSet(of: pod).avoids
         let taken = others.filter { other in avoids.contains { trial.relations.count($0, at: other) > 0 } }
-        let example = taken.lazy.compactMap { state.neighbour(of: pod, near: $0, leaving: node) }.first
+        let example = taken.lazy.compactMap { state.conflictingPod(of: pod, near: $0, leaving: node) }.first
         let which: LocalizableMessage =
             example.map { ", as \(indexed.pod($0.pod).id) on \(context.nodeName($0.node))" } ?? ""
         return (
@@ -159,16 +161,16 @@ struct UnschedulableDiagnosis {
                 + "\(others.count, "other node") it may run on\(which)",
             "add a node it may run on"
                 + (context.canScaleDown(workloadOf: pod) ? ", or scale the \(context.wording.pod)s down by one" : "")
-                + context.wording.joining
+                + context.wording.antiAffinityFix
         )
     }
 
-    private func unevenness(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
+    private func explainSpread(_ pod: Int) -> (LocalizableMessage, LocalizableMessage) {
         let spread = indexed.pod(pod).topologySpread.first
         let lost = spread.flatMap { lostDomain(of: $0.topologyKey) }
         let rule: LocalizableMessage = spread.map { "a skew of \($0.maxSkew) over \($0.topologyKey)" } ?? "its spread"
         return (
-            "may stand on \(others(of: pod).count, "other node"), and each would break \(rule)"
+            "may stand on \(candidateNodes(of: pod).count, "other node"), and each would break \(rule)"
                 + (lost.map { ", as \($0) counts as a place without any" } ?? ""),
             (lost.map { "repair \($0), or delete its Node object if it is gone; or " } ?? "")
                 + "raise maxSkew, or let the spread be ScheduleAnyway for the maintenance"

@@ -19,7 +19,7 @@ struct VolumeDiagnosis {
             return ("its claim \(claim) does not exist", "create the claim \(claim), or take it out of the pod")
         case .unbound(let claim):
             return ("its claim \(claim) is not bound to a volume", "look at the events of claim \(claim)")
-        case .taken(let claim):
+        case .inUse(let claim):
             return (
                 "its claim \(claim) is for one pod only, and another pod uses it",
                 "let only one pod use \(claim), or give it the access mode ReadWriteMany"
@@ -28,16 +28,18 @@ struct VolumeDiagnosis {
         }
         let nodes = indexed.cluster.nodes
         let requirements = PodNodeRequirements(of: pod)
-        let others = nodes.indices.filter { $0 != index && indexed.isOpen[$0] && requirements.admit(nodes[$0]) }
+        let others = nodes.indices.filter {
+            $0 != index && indexed.isSchedulable[$0] && requirements.areMet(by: nodes[$0])
+        }
         let volumes = indexed.cluster.volumes(of: pod)
         guard !others.isEmpty,
             let tied = volumes.first(where: { volume in !others.contains { volume.allows(nodes[$0]) } })
         else { return nil }
         if tied.isLocal {
             return (
-                "\(indexed.cluster.terms.volume) \(tied.claim) lies on \(nodes[index].name) itself, and none of "
+                "\(indexed.cluster.wording.volume) \(tied.claim) lies on \(nodes[index].name) itself, and none of "
                     + "\(others.count, "other node") reaches it",
-                wayToLeave(tied.claim, indexed, pod, on: nodes[index].name)
+                localVolumeFix(tied.claim, indexed, pod, on: nodes[index].name)
             )
         }
         if tied.binding == .waitsForPod {
@@ -48,7 +50,7 @@ struct VolumeDiagnosis {
             )
         }
         return (
-            "\(indexed.cluster.terms.volume) \(tied.claim) can be reached from none of "
+            "\(indexed.cluster.wording.volume) \(tied.claim) can be reached from none of "
                 + "\(others.count, "other node") it may run on",
             "add a node where the volume can be reached, or move its data"
         )
@@ -56,17 +58,17 @@ struct VolumeDiagnosis {
 
     /// Where each pod of an owner has a volume of its own, they may be copies of each other, as the members of a database are: the
     /// next pod can then begin anew. Nobody needs that of a node that comes back.
-    private static func wayToLeave(
+    private static func localVolumeFix(
         _ claim: ClaimID,
         _ indexed: IndexedCluster,
         _ pod: Pod,
         on node: String
     ) -> LocalizableMessage {
-        let hasFellows = indexed.cluster.pods.contains { other in
+        let hasSiblings = indexed.cluster.pods.contains { other in
             other.id != pod.id && other.id.namespace == pod.id.namespace && other.owner == pod.owner
                 && !other.isFinished && !other.claims.isEmpty && !other.claims.contains(claim.name)
         }
-        guard !indexed.letsPodsWait, let owner = pod.owner, hasFellows else {
+        guard !indexed.letsPodsWait, let owner = pod.owner, hasSiblings else {
             return "move the data to a volume that other nodes reach"
         }
         return

@@ -12,18 +12,18 @@ struct RebalanceCandidates {
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
         }
-        let caveats = EvictionRiskFinder(cluster)
-        let heldNodes = Set(cluster.nodes.filter { $0.foreignWork != nil }.map(\.name))
-            .union(cluster.pods.filter { $0.holding != nil }.compactMap(\.node))
+        let riskFinder = EvictionRiskFinder(cluster)
+        let heldNodes = Set(cluster.nodes.filter { $0.externalMaintenance != nil }.map(\.name))
+            .union(cluster.pods.filter { $0.maintenanceHold != nil }.compactMap(\.node))
         pods = cluster.pods.enumerated().map { index, pod in
-            guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas, id.hasEqualPods,
-                healthy[id, default: 0] >= replicas, Self.isOrdinary(pod), caveats.of(pod).isEmpty,
+            guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas, id.hasInterchangeablePods,
+                healthy[id, default: 0] >= replicas, Self.isOrdinary(pod), riskFinder.risks(of: pod).isEmpty,
                 pod.node.map({ !heldNodes.contains($0) }) == true
             else { return false }
             if pod.startsFirst, replicas == 1 { return true }
-            var isAllowed = replicas > 1 && ledger.refusals[index] == nil
+            var isAllowed = replicas > 1 && ledger.overlappingBudgets[index] == nil
             ledger.forEachLimit(of: index) { limit in
-                if ledger.allowed[limit] < 1 || ledger.nodewise.contains(limit) { isAllowed = false }
+                if ledger.allowed[limit] < 1 || ledger.perNodeLimits.contains(limit) { isAllowed = false }
             }
             return isAllowed
         }
@@ -31,7 +31,8 @@ struct RebalanceCandidates {
 
     /// Nobody has said anything against it, and no other pod depends on this one.
     private static func isOrdinary(_ pod: Pod) -> Bool {
-        pod.isHealthy && pod.phase == .running && pod.role == .moves && !pod.leads && pod.veto == nil
-            && !pod.mountsVolumes && pod.hostFolder == nil && !pod.waitsForSuccessor
+        pod.isHealthy && pod.phase == .running && pod.drainBehavior == .moves && !pod.isPrimary
+            && pod.doNotEvictAnnotation == nil
+            && !pod.mountsVolumes && pod.hostFolder == nil && !pod.waitsForReplacement
     }
 }

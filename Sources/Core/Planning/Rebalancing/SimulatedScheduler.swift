@@ -4,29 +4,29 @@ import ClusterModel
 struct SimulatedScheduler {
     let indexed: IndexedCluster
     /// By pod: the node it stands on, or -1. Pods that no drain evicts are nowhere.
-    private(set) var at: [Int]
+    private(set) var nodeOfPod: [Int]
     /// By node: the scheduler may place pods there for now.
-    private(set) var isOpen: [Bool]
+    private(set) var isSchedulable: [Bool]
     /// By node and resource.
     private var free: ResourceTable
     private var relations: InterPodRuleCounts
     private let members: [WorkloadID: [Int]]
 
     /// In a big cluster the scheduler looks no further than that for nodes with room.
-    private static let mostNodesSeen = 100
+    private static let maxFeasibleNodes = 100
 
     init(_ cluster: Cluster) {
         let waivers = ActiveWaivers(policy: MaintenancePolicy(), moment: Instant(milliseconds: 0))
         indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: false)
-        isOpen = indexed.isOpen
+        isSchedulable = indexed.isSchedulable
         free = indexed.capacity
-        relations = InterPodRuleCounts(indexed.relations, indexed.standing, nodes: isOpen.count)
-        at = Array(repeating: -1, count: cluster.pods.count)
+        relations = InterPodRuleCounts(indexed.relations, indexed.initial, nodes: isSchedulable.count)
+        nodeOfPod = Array(repeating: -1, count: cluster.pods.count)
         var members: [WorkloadID: [Int]] = [:]
         for (node, pods) in indexed.evictablePods.enumerated() {
             free.subtract(indexed.load, node, from: node)
             for pod in pods {
-                at[pod] = node
+                nodeOfPod[pod] = node
                 if let workload = cluster.pods[pod].workload { members[workload, default: []].append(pod) }
             }
         }
@@ -36,7 +36,7 @@ struct SimulatedScheduler {
     /// The part of the node's CPU or memory that is requested, whichever is more.
     ///
     /// - Parameter pod: counts as if it stood there, too.
-    func fullness(_ node: Int, with pod: Int? = nil) -> Double { max(share(0, node, pod), share(1, node, pod)) }
+    func utilization(_ node: Int, with pod: Int? = nil) -> Double { max(share(0, node, pod), share(1, node, pod)) }
 
     private func share(_ column: Int, _ node: Int, _ pod: Int?) -> Double {
         let capacity = indexed.capacity[node, column]
@@ -44,36 +44,36 @@ struct SimulatedScheduler {
         return 1 - Double(free[node, column] - (pod.map { indexed.requests[$0, column] } ?? 0)) / Double(capacity)
     }
 
-    mutating func open(_ nodes: [Int]) { for node in nodes { isOpen[node] = indexed.isOpen[node] } }
+    mutating func uncordon(_ nodes: [Int]) { for node in nodes { isSchedulable[node] = indexed.isSchedulable[node] } }
 
-    mutating func close(_ nodes: [Int]) { for node in nodes { isOpen[node] = false } }
+    mutating func cordon(_ nodes: [Int]) { for node in nodes { isSchedulable[node] = false } }
 
     /// Takes the pod from its node.
-    mutating func lift(_ pod: Int) {
-        let node = at[pod]
+    mutating func remove(_ pod: Int) {
+        let node = nodeOfPod[pod]
         free.add(amounts(of: pod, on: node), pod, to: node)
-        relations.stand(pod, on: node, by: -1)
-        at[pod] = -1
+        relations.countPod(pod, on: node, by: -1)
+        nodeOfPod[pod] = -1
     }
 
     /// Puts a pod that stands nowhere on a node.
     mutating func put(_ pod: Int, on node: Int) {
         free.subtract(amounts(of: pod, on: node), pod, from: node)
-        relations.stand(pod, on: node, by: 1)
-        at[pod] = node
+        relations.countPod(pod, on: node, by: 1)
+        nodeOfPod[pod] = node
     }
 
     /// On another node, the pod's successor comes from the controller's template, which may request other amounts.
     private func amounts(of pod: Int, on node: Int) -> ResourceTable {
-        indexed.home[pod] == node ? indexed.held : indexed.requests
+        indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }
 
     /// How many other pods of its workload stand on the node, and in its zone.
-    func company(of pod: Int, on node: Int) -> (node: Int, zone: Int) {
+    func peerCount(of pod: Int, on node: Int) -> (node: Int, zone: Int) {
         var count = (node: 0, zone: 0)
-        for other in peers(of: pod) where at[other] >= 0 && other != pod {
-            if at[other] == node { count.node += 1 }
-            if indexed.zone[at[other]] == indexed.zone[node] { count.zone += 1 }
+        for other in peers(of: pod) where nodeOfPod[other] >= 0 && other != pod {
+            if nodeOfPod[other] == node { count.node += 1 }
+            if indexed.zone[nodeOfPod[other]] == indexed.zone[node] { count.zone += 1 }
         }
         return count
     }
@@ -84,18 +84,18 @@ struct SimulatedScheduler {
     /// it fits nowhere.
     ///
     /// - Parameter avoided: nodes that the scheduler is asked to avoid.
-    func place(for pod: Int, avoiding avoided: Set<Int> = []) -> Int? {
+    func selectNode(for pod: Int, avoiding avoided: Set<Int> = []) -> Int? {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: [])
         var matchCounts: [Int: Int] = [:]
-        for other in peers(of: pod) where at[other] >= 0 { matchCounts[at[other], default: 0] += 1 }
+        for other in peers(of: pod) where nodeOfPod[other] >= 0 { matchCounts[nodeOfPod[other], default: 0] += 1 }
         func rank(_ node: Int) -> (Int, Int, Double, Int) {
-            (avoided.contains(node) ? 1 : 0, matchCounts[node, default: 0], fullness(node, with: pod), node)
+            (avoided.contains(node) ? 1 : 0, matchCounts[node, default: 0], utilization(node, with: pod), node)
         }
-        let allowed = indexed.places.nodes(for: pod)
+        let allowed = indexed.nodeFilters.nodes(for: pod)
         let fitting = allowed.indices.lazy.map { allowed[($0 + pod) % allowed.count] }.filter { node in
-            isOpen[node] && free.covers(indexed.requests, pod, at: node)
-                && indexed.leavesReserve(pod, on: node, in: free) && check.allows(node, relations)
+            isSchedulable[node] && free.covers(indexed.requests, pod, at: node)
+                && indexed.respectsReservations(pod, on: node, in: free) && check.allows(node, relations)
         }
-        return fitting.prefix(Self.mostNodesSeen).map(rank).min { $0 < $1 }?.3
+        return fitting.prefix(Self.maxFeasibleNodes).map(rank).min { $0 < $1 }?.3
     }
 }

@@ -6,7 +6,7 @@ struct ActiveWaivers: Sendable {
     let moment: Instant
     /// Those that hold, the first of each rule and subject.
     private let bySubject: [Finding.Rule: [String: Waiver]]
-    private let waivesPlaces: Bool
+    private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
     /// - Parameter ownCordons: see ``Policy/ownCordons(in:)``. Other waivers with a `cordonOwner` do not count.
@@ -21,7 +21,7 @@ struct ActiveWaivers: Sendable {
             }
         }
         self.bySubject = bySubject
-        waivesPlaces = Self.placeRules.contains { bySubject[$0] != nil }
+        waivesPlacement = Self.placementRules.contains { bySubject[$0] != nil }
     }
 
     /// The waiver that answers for an obstacle, if any.
@@ -33,26 +33,26 @@ struct ActiveWaivers: Sendable {
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
     /// Rules that say why a budget lets nothing go.
-    static let budgetRules: [Finding.Rule] = [.impossibleBudget, .spentBudget, .unhealthyPods, .uncountedBudget]
+    static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
     /// Rules that say why a pod fits nowhere else.
-    static let placeRules: [Finding.Rule] = [
-        .pinnedPod, .noRoom, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
+    static let placementRules: [Finding.Rule] = [
+        .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
     ]
 
     /// Rules that say that somebody else has the node.
-    static let foreignRules: [Finding.Rule] = [.foreignCordon, .foreignWork]
+    static let externalRules: [Finding.Rule] = [.externalCordon, .externalMaintenance]
 
     /// Whether a limit that allows nothing may let one pod go all the same.
-    func frees(limitOf subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
+    func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
     /// What becomes of a pod that is evicted.
-    func fate(of pod: Pod, onNode node: String, returns: Bool) -> EvictionResult {
+    func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> EvictionResult {
         if bySubject.isEmpty { return .moves }
-        if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .ends : .moves }
-        guard returns, waivesPlaces else { return .moves }
+        if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .notRecreated : .moves }
+        guard returns, waivesPlacement else { return .moves }
         let subjects = pod.waiverSubjects
-        return Self.placeRules.contains { waives($0, subjects) } ? .mayWaitForNode : .moves
+        return Self.placementRules.contains { waives($0, subjects) } ? .mayWaitForNode : .moves
     }
 }
 
@@ -63,15 +63,15 @@ enum EvictionResult: UInt8, Sendable {
     /// It may wait for its own node where it finds no other.
     case mayWaitForNode
     /// Nobody makes it again.
-    case ends
+    case notRecreated
 }
 
 extension ActiveWaivers {
     /// Rules of which a waiver for one answers for the others too.
-    private static func family(of rule: Finding.Rule) -> [Finding.Rule] {
+    private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if budgetRules.contains(rule) { return budgetRules }
-        if placeRules.contains(rule) { return placeRules }
-        if foreignRules.contains(rule) { return foreignRules }
+        if placementRules.contains(rule) { return placementRules }
+        if externalRules.contains(rule) { return externalRules }
         if rule == .machineUnknown { return [.machineUnknown, .machineCheck] }
         return rule.isWaivable ? [rule] : []
     }
@@ -80,8 +80,8 @@ extension ActiveWaivers {
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
     /// The waiver by which a campaign goes on in spite of an obstacle, if any.
-    func answer(to rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
-        if rule == .foreignCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
-        return Self.family(of: rule).lazy.compactMap { waiver($0, subjects) }.first
+    func matchingWaiver(for rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
+        if rule == .externalCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
+        return Self.relatedRules(of: rule).lazy.compactMap { waiver($0, subjects) }.first
     }
 }

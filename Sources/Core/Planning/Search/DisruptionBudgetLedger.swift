@@ -9,20 +9,20 @@ struct DisruptionBudgetLedger {
     /// By limit.
     private(set) var allowed: [Int] = []
     /// Limits of which a node costs one, whatever it holds.
-    private(set) var nodewise: Set<Int> = []
+    private(set) var perNodeLimits: Set<Int> = []
     /// By pod: the limit that its eviction spends, or -1.
-    private var first: [Int32]
+    private var firstLimit: [Int32]
     /// Further limits of pods that may go by a waiver though several budgets select them.
-    private var further: [Int: [Int]] = [:]
+    private var extraLimits: [Int: [Int]] = [:]
     /// By pod: the budgets that together refuse its eviction.
-    private(set) var refusals: [Int: [Int]] = [:]
+    private(set) var overlappingBudgets: [Int: [Int]] = [:]
     /// Indices of budgets that select no unfinished pod.
     private(set) var emptyBudgets: [Int] = []
 
     init(cluster: Cluster, defaultBudget: CountOrPercent?, waivers: ActiveWaivers) {
         let selection = DisruptionBudgetIndex(cluster.budgets)
         var memo = SelectorMatchCache()
-        let selecting = cluster.mapByTraits { memo.selecting($0, selection.budgets) }
+        let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
         // The disruption controller asks the controllers of finished pods as well.
         var ended = members
@@ -33,7 +33,7 @@ struct DisruptionBudgetLedger {
                 for budget in budgets { ended[budget].append(pod) }
             }
         }
-        let absent = cluster.absentPrograms
+        let absent = cluster.unavailableComponents
         for (budget, pods) in members.enumerated() {
             if pods.isEmpty { emptyBudgets.append(budget) }
             limits.append(
@@ -46,35 +46,35 @@ struct DisruptionBudgetLedger {
                 )
             )
         }
-        first = Array(repeating: -1, count: cluster.pods.count)
-        let isLimited = cluster.mapByTraits(\.mayBeReplica)
+        firstLimit = Array(repeating: -1, count: cluster.pods.count)
+        let isLimited = cluster.mapByTemplate(\.mayBeReplica)
         let unselected = isLimited.indices.filter { isLimited[$0] && selecting[$0].isEmpty }
         let defaults = defaultBudget.map { addDefaults($0, for: unselected, isLimited, in: cluster) } ?? [:]
-        for limit in limits.indices where waivers.frees(limitOf: limits[limit].subject) {
-            limits[limit].waived = limits[limit].allowed
+        for limit in limits.indices where waivers.waivesLimit(of: limits[limit].subject) {
+            limits[limit].allowedWithoutWaiver = limits[limit].allowed
             limits[limit].allowed = max(1, limits[limit].allowed)
         }
         allowed = limits.map(\.allowed)
-        nodewise = Set(limits.indices.filter { limits[$0].keeper != nil })
-        let letsJobsEnd = waivers.policy.jobs.letsJobsEnd
-        for row in cluster.podRows {
+        perNodeLimits = Set(limits.indices.filter { limits[$0].managingOperator != nil })
+        let letsJobsEnd = waivers.policy.jobs.waitsForJobs
+        for row in cluster.templateRanges {
             let (pod, budgets) = (cluster.pods[row.lowerBound], selecting[row.lowerBound])
             if letsJobsEnd, pod.owner?.kind == "Job" { continue }
             let own = isLimited[row.lowerBound] ? pod.workload.flatMap { defaults[$0] } : nil
             guard let limit = budgets.first ?? own else { continue }
             for index in row where !cluster.pods[index].isFinished && cluster.pods[index].phase != .pending {
                 if budgets.count > 1 {
-                    refuse(index, cluster.pods[index], budgets, waivers)
-                } else if cluster.pods[index].ready || !limits[limit].freesUnready {
-                    first[index] = Int32(limit)
+                    recordOverlap(index, cluster.pods[index], budgets, waivers)
+                } else if cluster.pods[index].ready || !limits[limit].allowsEvictingUnready {
+                    firstLimit[index] = Int32(limit)
                 }
             }
         }
     }
 
     /// How much of a limit a wave may spend.
-    func ceiling(_ limit: Int, inRounds rounds: Int) -> Int {
-        nodewise.isEmpty || !nodewise.contains(limit) ? rounds * allowed[limit] : 1
+    func maxEvictions(_ limit: Int, inRounds rounds: Int) -> Int {
+        perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
 
     /// How many pods of one node may be away as long as the node.
@@ -83,19 +83,19 @@ struct DisruptionBudgetLedger {
     /// Every limit whose allowance the pod's eviction spends.
     @inline(__always)
     func forEachLimit(of pod: Int, _ body: (Int) -> Void) {
-        if first[pod] < 0 { return }
-        body(Int(first[pod]))
-        if further.isEmpty { return }
-        for limit in further[pod] ?? [] { body(limit) }
+        if firstLimit[pod] < 0 { return }
+        body(Int(firstLimit[pod]))
+        if extraLimits.isEmpty { return }
+        for limit in extraLimits[pod] ?? [] { body(limit) }
     }
 
     /// Several budgets together refuse a pod's eviction, unless somebody has answered for that.
-    private mutating func refuse(_ index: Int, _ pod: Pod, _ budgets: [Int], _ waivers: ActiveWaivers) {
-        refusals[index] = budgets
+    private mutating func recordOverlap(_ index: Int, _ pod: Pod, _ budgets: [Int], _ waivers: ActiveWaivers) {
+        overlappingBudgets[index] = budgets
         let subjects = budgets.map { limits[$0].subject } + pod.waiverSubjects
         if !waivers.waives(.twoBudgets, subjects) { return }
-        first[index] = Int32(budgets[0])
-        further[index] = Array(budgets.dropFirst())
+        firstLimit[index] = Int32(budgets[0])
+        extraLimits[index] = Array(budgets.dropFirst())
     }
 
     /// Limits for the workloads that have a pod no budget selects.
@@ -111,7 +111,7 @@ struct DisruptionBudgetLedger {
             unprotected.insert(cluster.defaultBudgetOwner(of: id))
         }
         var members: [WorkloadID: [Int]] = [:]
-        for row in cluster.podRows {
+        for row in cluster.templateRanges {
             guard isLimited[row.lowerBound], let workload = cluster.pods[row.lowerBound].workload else { continue }
             let id = cluster.defaultBudgetOwner(of: workload)
             let pods = row.filter { !cluster.pods[$0].isFinished }
@@ -119,7 +119,7 @@ struct DisruptionBudgetLedger {
         }
         var result: [WorkloadID: Int] = [:]
         for (id, pods) in members.sorted(by: { $0.key < $1.key }) {
-            for partner in cluster.partners[id] ?? [id] { result[partner] = limits.count }
+            for member in cluster.serviceGroups[id] ?? [id] { result[member] = limits.count }
             limits.append(DisruptionLimit(budget, of: id, pods: pods, in: cluster))
         }
         return result

@@ -16,21 +16,21 @@ struct DisruptionLimit {
     /// The first pod that is not ready, or has not started yet, by its index; nil where there is none.
     var firstUnready: Int?
     /// A running pod that is not ready may go without being counted.
-    var freesUnready: Bool
+    var allowsEvictingUnready: Bool
     var isCurrent = true
     /// A kind of its pods' controllers that does not say how many pods it wants, where the budget has to know.
     var uncountableKind: String?
     /// How many pods it selects of each workload that can be given more of them.
     var workloads: [WorkloadID: Int] = [:]
     /// What the status allows, if there is a current one.
-    var stated: Int?
+    var allowedByStatus: Int?
 
     /// An operator that lets a node go by itself: the budget is no matter of pods then, but of nodes, one at a time.
-    var keeper: DisruptionBudget.ManagingOperator?
+    var managingOperator: DisruptionBudget.ManagingOperator?
     /// An operator that lifts the budget, but for no cordon.
-    var opener: DisruptionBudget.ManagingOperator?
+    var conditionalOperator: DisruptionBudget.ManagingOperator?
     /// Why its operator lets nothing go.
-    var holdup: OperatorPDBBlockReason?
+    var operatorBlocker: OperatorPDBBlockReason?
     /// What keeps its operator from moving the work: a claim for one node at a time.
     var exclusiveClaim: ClaimID?
 
@@ -39,13 +39,13 @@ struct DisruptionLimit {
     /// How many pods of one node it lets be away together: those that have to stay of several nodes are no reason to keep one.
     var allowedOnNode = 0
     /// All of its pods on a node may be away as long as the node, however few may go at once.
-    var mayMissNode = false
+    var toleratesNodeOutage = false
 
     /// A pod that is broken already, by its index, though the default lets a healthy one go beside it.
-    var broken: Int?
+    var unhealthyPod: Int?
 
     /// What it would allow without the waiver that frees it; nil without one.
-    var waived: Int?
+    var allowedWithoutWaiver: Int?
     /// What a waiver names: the budget's `NAMESPACE/NAME`, or that of the workload.
     var subject = ""
 
@@ -55,11 +55,11 @@ struct DisruptionLimit {
     var isImpossible: Bool { desired >= expected && (expected > 0 || !isDefault) }
 
     /// How much of it a wave may spend.
-    func ceiling(inRounds rounds: Int) -> Int { keeper == nil ? rounds * allowed : 1 }
+    func maxEvictions(inRounds rounds: Int) -> Int { managingOperator == nil ? rounds * allowed : 1 }
 
     /// Rounds that `evictions` take; nothing allowed takes for ever.
     func rounds(for evictions: Int) -> Int? {
-        if keeper != nil { return 1 }
+        if managingOperator != nil { return 1 }
         return allowed > 0 ? (evictions + allowed - 1) / allowed : nil
     }
 }
@@ -75,35 +75,38 @@ extension DisruptionLimit {
         in cluster: Cluster,
         without absent: [UnavailableComponent]
     ) {
-        let census = DisruptionLimitPodCounts(pods, in: cluster)
+        let counts = DisruptionLimitPodCounts(pods, in: cluster)
         name = "\(budget.id)"
         subject = name
         self.budget = budget.id
         rule = budget.rule
         let count = ReplicaCount(
-            wanted: budget.rule.asksControllers ? census.wanted : pods.count,
-            healthy: census.healthy
+            desired: budget.rule.usesControllerScale ? counts.desired : pods.count,
+            healthy: counts.healthy
         )
-        (expected, healthy) = (count.wanted, count.healthy)
-        unready = census.unready
-        firstUnready = census.firstUnready
+        (expected, healthy) = (count.desired, count.healthy)
+        unready = counts.unready
+        firstUnready = counts.firstUnready
         desired = budget.rule.desiredHealthy(of: expected)
         // What the controller has counted can be counted.
-        if budget.rule.asksControllers, budget.status?.isCurrent != true {
-            uncountableKind = census.uncountableKind ?? ended.first.flatMap { cluster.pods[$0].owner?.kind }
+        if budget.rule.usesControllerScale, budget.status?.isCurrent != true {
+            uncountableKind = counts.uncountableKind ?? ended.first.flatMap { cluster.pods[$0].owner?.kind }
         }
         isCurrent = uncountableKind == nil && budget.status?.isCurrent ?? true
-        stated = isCurrent ? budget.status?.disruptionsAllowed : nil
+        allowedByStatus = isCurrent ? budget.status?.disruptionsAllowed : nil
         allowed = isCurrent ? max(0, count.allowed(by: budget)) : 0
-        workloads = census.workloads
+        workloads = counts.workloads
         allowedOnNode = allowed
-        if workloads.count == 1 { allowed = cluster.leavingAtOnce(allowed, of: healthy, like: cluster.pods[pods[0]]) }
-        freesUnready = count.freesUnready(under: budget) && (isCurrent || budget.unhealthyPodEviction == .alwaysAllow)
-        guard let keeper = budget.keeper, keeper.hasPeers(in: cluster, budget.id.namespace) else { return }
-        holdup = cluster.holdup(of: budget, without: absent)
-        if holdup != nil { return }
-        exclusiveClaim = keeper.movesWhileRunning ? Self.exclusiveClaim(of: pods, in: cluster) : nil
-        if exclusiveClaim == nil { yield(to: keeper) }
+        if workloads.count == 1 {
+            allowed = cluster.maxConcurrentEvictions(allowed, of: healthy, like: cluster.pods[pods[0]])
+        }
+        allowsEvictingUnready =
+            count.allowsEvictingUnready(under: budget) && (isCurrent || budget.unhealthyPodEviction == .alwaysAllow)
+        guard let manager = budget.managingOperator, manager.hasPeers(in: cluster, budget.id.namespace) else { return }
+        operatorBlocker = cluster.operatorBlocker(of: budget, without: absent)
+        if operatorBlocker != nil { return }
+        exclusiveClaim = manager.migratesLive ? Self.exclusiveClaim(of: pods, in: cluster) : nil
+        if exclusiveClaim == nil { delegate(to: manager) }
     }
 
     private static func exclusiveClaim(of pods: [Int], in cluster: Cluster) -> ClaimID? {
@@ -111,48 +114,49 @@ extension DisruptionLimit {
     }
 
     /// What is spent because a pod is broken is no matter of the operator.
-    private mutating func yield(to keeper: DisruptionBudget.ManagingOperator) {
-        if keeper.condition != nil {
-            opener = keeper
-        } else if isImpossible || keeper.letsNodesGo && allowed == 1 {
-            self.keeper = keeper
-            stated = allowed
+    private mutating func delegate(to manager: DisruptionBudget.ManagingOperator) {
+        if manager.condition != nil {
+            conditionalOperator = manager
+        } else if isImpossible || manager.releasesWholeNodes && allowed == 1 {
+            self.managingOperator = manager
+            allowedByStatus = allowed
             allowed = 1
         }
     }
 
     /// The policy's default, as a `maxUnavailable` of the workload's replicas, and those of its partners.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
-        let census = DisruptionLimitPodCounts(pods, in: cluster)
-        name = cluster.defaultName(of: workload)
+        let counts = DisruptionLimitPodCounts(pods, in: cluster)
+        name = cluster.defaultBudgetName(of: workload)
         subject = "\(workload.namespace)/\(workload.name)"
         rule = .maxUnavailable(share)
-        healthy = census.healthy
+        healthy = counts.healthy
         if let groups = cluster.groups(ledBy: workload) {
-            (expected, healthy) = (groups.wanted, groups.healthy)
-        } else if let partners = cluster.partners[workload] {
+            (expected, healthy) = (groups.desired, groups.healthy)
+        } else if let members = cluster.serviceGroups[workload] {
             isShared = true
             // One of them may have lost its only pod.
-            let empty = partners.filter { census.workloads[$0] == nil }
-            expected = empty.reduce(census.wanted) { $0 + (cluster.workloads[$1]?.replicas ?? 0) }
+            let empty = members.filter { counts.workloads[$0] == nil }
+            expected = empty.reduce(counts.desired) { $0 + (cluster.workloads[$1]?.replicas ?? 0) }
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
         // Nobody asked for this budget. It is to keep pods that serve elsewhere, or may be needed for a majority.
         let home = pods.first.map { cluster.pods[$0].node }
-        mayMissNode = isShared || workload.hasEqualPods || pods.allSatisfy { cluster.pods[$0].node == home }
-        unready = census.unready
-        firstUnready = census.firstUnready
+        toleratesNodeOutage =
+            isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
+        unready = counts.unready
+        firstUnready = counts.firstUnready
         desired = rule.desiredHealthy(of: expected)
-        let count = ReplicaCount(wanted: expected, healthy: healthy, staying: healthy + census.broken)
+        let count = ReplicaCount(desired: expected, healthy: healthy, nonTerminating: healthy + counts.broken)
         allowed = max(0, count.allowed(byDefault: share, leavesBroken: false))
         allowedOnNode = allowed
-        if !isShared { allowed = cluster.leavingAtOnce(allowed, of: healthy, like: cluster.pods[pods[0]]) }
-        freesUnready = true
-        let leavesBroken = workload.hasEqualPods && !isShared
+        if !isShared { allowed = cluster.maxConcurrentEvictions(allowed, of: healthy, like: cluster.pods[pods[0]]) }
+        allowsEvictingUnready = true
+        let leavesBroken = workload.hasInterchangeablePods && !isShared
         if allowed == 0, count.allowed(byDefault: share, leavesBroken: leavesBroken) > 0 {
             allowed = 1
-            broken = firstUnready
+            unhealthyPod = firstUnready
         }
     }
 }
@@ -171,7 +175,7 @@ extension DisruptionBudget.ManagingOperator {
 /// The pods of a limit, counted.
 private struct DisruptionLimitPodCounts {
     /// By their controllers; pods without one are wanted by nobody.
-    var wanted = 0
+    var desired = 0
     var healthy = 0
     var unready = 0
     var firstUnready: Int?
@@ -184,14 +188,14 @@ private struct DisruptionLimitPodCounts {
         var start = 0
         while start < pods.count {
             var end = start + 1
-            while end < pods.count, cluster.pods[pods[end]].isKnownTwin(of: cluster.pods[pods[start]]) { end += 1 }
-            for index in pods[start..<end] { look(at: cluster.pods[index], index) }
+            while end < pods.count, cluster.pods[pods[end]].sharesTemplate(with: cluster.pods[pods[start]]) { end += 1 }
+            for index in pods[start..<end] { countStatus(of: cluster.pods[index], index) }
             add(cluster.pods[pods[start]], end - start, in: cluster)
             start = end
         }
     }
 
-    private mutating func look(at pod: Pod, _ index: Int) {
+    private mutating func countStatus(of pod: Pod, _ index: Int) {
         if pod.isHealthy { healthy += 1 }
         if pod.ready || pod.terminating { return }
         firstUnready = firstUnready ?? index
@@ -204,10 +208,10 @@ private struct DisruptionLimitPodCounts {
         guard let owner = pod.owner else { return }
         if !owner.isCountable { uncountableKind = uncountableKind ?? owner.kind }
         guard let id = pod.workload, let replicas = cluster.workloads[id]?.replicas else {
-            wanted += count
+            desired += count
             return
         }
-        if workloads[id] == nil { wanted += replicas }
+        if workloads[id] == nil { desired += replicas }
         workloads[id, default: 0] += count
     }
 }

@@ -6,7 +6,7 @@ struct DraftWaveConverter {
     let ledger: DisruptionBudgetLedger
     let task: DrainTask
     /// The pods as they stand; those of `indexed` are what their controllers will make.
-    let standing: [Pod]
+    let currentPods: [Pod]
     /// What the pass brings its nodes to; nil where it upgrades nothing.
     var version: Version?
 
@@ -16,10 +16,10 @@ struct DraftWaveConverter {
                 number: number,
                 rounds: draft.rounds,
                 nodes: draft.nodes.map(name),
-                moves: EvictionPrioritySorter.ordered(draft.moves, of: standing).map {
+                moves: EvictionPrioritySorter.ordered(draft.moves, of: currentPods).map {
                     PlannedMove(pod: indexed.pod($0.pod).id, from: name($0.from), to: name($0.to))
                 },
-                budgets: draft.spent.map { use(limit: $0.limit, evictions: $0.evictions) },
+                budgets: draft.evictionsByLimit.map { usage(limit: $0.limit, evictions: $0.evictions) },
                 version: version,
                 isCanary: draft.isCanary,
                 reason: reason(draft)
@@ -29,7 +29,7 @@ struct DraftWaveConverter {
 
     private func name(_ node: Int) -> String { indexed.node(node).name }
 
-    private func use(limit: Int, evictions: Int) -> WaveDisruptionBudgetUsage {
+    private func usage(limit: Int, evictions: Int) -> WaveDisruptionBudgetUsage {
         let limit = ledger.limits[limit]
         return WaveDisruptionBudgetUsage(
             budget: limit.name,
@@ -47,23 +47,23 @@ struct DraftWaveConverter {
         }
         if draft.isCanary { parts.insert("canary", at: 0) }
         if draft.rounds > 1 { parts.append("\(draft.rounds) rounds") }
-        if let leader = leader(draft) { parts.append("late, as \(leader) leads there") }
-        if let tightest = tightest(draft) { parts.append(tightest) }
+        if let leader = primaryPod(draft) { parts.append("late, as \(leader) leads there") }
+        if let tightest = tightestLimitText(draft) { parts.append(tightest) }
         return parts.joined(separator: "; ")
     }
 
     /// A pod because of which a node had better leave last.
-    private func leader(_ draft: DraftWave) -> String? {
-        if draft.late == 0 { return nil }
-        return draft.moves.lazy.map { indexed.pod($0.pod) }.first(where: \.leads).map { "\($0.id)" }
+    private func primaryPod(_ draft: DraftWave) -> String? {
+        if draft.primaryNodes == 0 { return nil }
+        return draft.moves.lazy.map { indexed.pod($0.pod) }.first(where: \.isPrimary).map { "\($0.id)" }
     }
 
     /// The budget of which the wave leaves the smallest share.
-    private func tightest(_ draft: DraftWave) -> String? {
+    private func tightestLimitText(_ draft: DraftWave) -> String? {
         func share(_ use: (limit: Int, evictions: Int)) -> Double {
             Double(use.evictions) / Double(max(1, ledger.limits[use.limit].allowed))
         }
-        let best = draft.spent.max { (share($0), $1.limit) < (share($1), $0.limit) }
+        let best = draft.evictionsByLimit.max { (share($0), $1.limit) < (share($1), $0.limit) }
         guard let best else { return nil }
         let limit = ledger.limits[best.limit]
         return "\(limit.name) spends \(best.evictions) of \(limit.allowed * draft.rounds)"

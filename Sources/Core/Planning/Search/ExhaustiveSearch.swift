@@ -3,31 +3,33 @@
 /// Looks for as many nodes as can leave at all, however many waves that takes.
 struct ExhaustiveSearch {
     private struct SearchPosition: Hashable {
-        var at: [Int]
-        var left: [Int]
+        var nodeOfPod: [Int]
+        var unplanned: [Int]
     }
 
     private var seen: Set<SearchPosition> = []
     /// How many places of pods are still tried.
-    private var steps: Int
+    private var remainingSteps: Int
     private(set) var best: (draft: PlanDraft, end: SearchState)
     private let task: DrainTask
 
-    init(start: SearchState, best: (draft: PlanDraft, end: SearchState), steps: Int) {
+    init(start: SearchState, best: (draft: PlanDraft, end: SearchState), remainingSteps: Int) {
         self.best = best
-        self.steps = steps
+        self.remainingSteps = remainingSteps
         task = start.task
-        explore(start, PlanDraft(left: task.nodes))
+        explore(start, PlanDraft(unplanned: task.nodes))
     }
 
-    private var isDone: Bool { steps <= 0 || best.draft.left.isEmpty }
+    private var isDone: Bool { remainingSteps <= 0 || best.draft.unplanned.isEmpty }
 
     private mutating func explore(_ state: SearchState, _ draft: PlanDraft) {
-        if draft.left.count < best.draft.left.count {
+        if draft.unplanned.count < best.draft.unplanned.count {
             best = (draft, state)
-            best.draft.workersWait = task.controlPlaneFirst && draft.left.contains { task.servers.contains($0) }
+            best.draft.workersWait = task.controlPlaneFirst && draft.unplanned.contains { task.servers.contains($0) }
         }
-        if isDone || !seen.insert(SearchPosition(at: state.at, left: draft.left)).inserted { return }
+        if isDone || !seen.insert(SearchPosition(nodeOfPod: state.nodeOfPod, unplanned: draft.unplanned)).inserted {
+            return
+        }
         for group in groups(of: draft, state) where !isDone {
             if state.mayJoin(together: group) { drain(group, state, draft) }
         }
@@ -35,7 +37,7 @@ struct ExhaustiveSearch {
 
     /// One node, or several where rules between pods may need it; control-plane nodes alone and first.
     private func groups(of draft: PlanDraft, _ state: SearchState) -> [[Int]] {
-        let members = draft.left.filter { task.controlPlane.contains($0) }
+        let members = draft.unplanned.filter { task.controlPlane.contains($0) }
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }
         var groups: [[Int]] = []
         if !hasWorkersOut {
@@ -46,11 +48,11 @@ struct ExhaustiveSearch {
             if task.controlPlaneFirst && !servers.isEmpty { return groups }
             groups += members.filter { task.etcdNodes.contains($0) }.map { [$0] }
         }
-        let workers = draft.left.filter { !task.controlPlane.contains($0) }
+        let workers = draft.unplanned.filter { !task.controlPlane.contains($0) }
         groups += workers.map { [$0] }
-        let most = task.nextWave(after: draft.waves).most
-        if state.indexed.relations.isTrivial || most < 2 { return groups }
-        return groups + Self.subsets(of: workers, upTo: min(most, 4))
+        let maxNodes = task.nextWave(after: draft.waves).most
+        if state.indexed.relations.isEmpty || maxNodes < 2 { return groups }
+        return groups + Self.subsets(of: workers, upTo: min(maxNodes, 4))
     }
 
     /// Of two elements and more.
@@ -67,36 +69,36 @@ struct ExhaustiveSearch {
     }
 
     private mutating func place(from index: Int, _ state: inout SearchState, _ draft: PlanDraft) {
-        if index == state.wave.pods.count { return conclude(state, draft) }
+        if index == state.wave.pods.count { return finishWave(state, draft) }
         let pod = state.wave.pods[index]
-        for node in state.everyPlace(for: pod) {
-            steps -= 1
+        for node in state.allTargets(for: pod) {
+            remainingSteps -= 1
             if isDone { return }
-            state.occupy(node, with: pod)
+            state.assign(node, pod: pod)
             place(from: index + 1, &state, draft)
-            state.vacate(pod)
+            state.unassign(pod)
         }
     }
 
-    private mutating func conclude(_ state: SearchState, _ draft: PlanDraft) {
-        guard state.holdsTogether(with: []) else { return }
+    private mutating func finishWave(_ state: SearchState, _ draft: PlanDraft) {
+        guard state.passesWholeWaveChecks(with: []) else { return }
         var state = state
         var draft = draft
         let isControlPlane = state.wave.nodes.contains { task.controlPlane.contains($0) }
         let isCanary = !isControlPlane && task.nextWave(after: draft.waves).isCanary
         let wave = state.finish(isControlPlane: isControlPlane, isCanary: isCanary)
         draft.waves.append(wave)
-        draft.left.removeAll { wave.nodes.contains($0) }
+        draft.unplanned.removeAll { wave.nodes.contains($0) }
         explore(state, draft)
     }
 }
 
 extension SearchState {
     /// Everywhere a pod of the wave could go as things stand; settled nodes first, its own node last.
-    fileprivate func everyPlace(for pod: Int) -> [Int] {
-        let open = openPlaces(for: pod)
+    fileprivate func allTargets(for pod: Int) -> [Int] {
+        let open = feasibleNodes(for: pod)
         let settled = open.filter { phase[$0] == .settled }
-        let waits = mayWaitForNode(pod) && mayReturn(pod) ? [at[pod]] : []
-        return settled + open.filter { phase[$0] == .waiting } + waits
+        let waits = mayWaitForNode(pod) && mayReturn(pod) ? [nodeOfPod[pod]] : []
+        return settled + open.filter { phase[$0] == .pending } + waits
     }
 }

@@ -7,12 +7,12 @@ package import ClusterModel
 package struct HopPlanner: Sendable {
     private let cluster: Cluster
     private let policy: MaintenancePolicy
-    private let campaign: PlanRequest
+    private let request: PlanRequest
     private let playbook: AttachedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
     /// How many ways to search are tried at most.
-    package var effort = HopPlanner.thorough
+    package var effort = HopPlanner.defaultEffort
     /// What the plan tells beside its waves.
     package var detail = PlanDetail.everything
     /// See ``CampaignPlanner/machineFindings``.
@@ -22,7 +22,7 @@ package struct HopPlanner: Sendable {
     /// If set, the search keeps only drafts that pass it. That costs a proof for each better draft.
     var draftProof: PlanVerification?
 
-    package static let thorough = 800
+    package static let defaultEffort = 800
 
     /// - Parameters:
     ///   - playbook: what a run does on each node; the plan carries it along.
@@ -31,14 +31,14 @@ package struct HopPlanner: Sendable {
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
-        campaign: PlanRequest,
+        request: PlanRequest,
         playbook: AttachedPlaybook? = nil,
         createdAt: Instant,
         estimates: DurationEstimates = DurationEstimates()
     ) {
         self.cluster = cluster
         self.policy = policy
-        self.campaign = campaign
+        self.request = request
         self.playbook = playbook
         self.createdAt = createdAt
         self.estimates = estimates
@@ -47,12 +47,12 @@ package struct HopPlanner: Sendable {
     /// Never fails: what cannot be planned is an obstacle among the plan's findings, and the rest is planned.
     package func plan() -> Plan {
         let waivers = ActiveWaivers(policy: policy, moment: createdAt, ownCordons: ownCordons)
-        let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: campaign.letsPodsWait)
+        let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: request.letsPodsWait)
         let ledger = DisruptionBudgetLedger(cluster: cluster, defaultBudget: policy.defaultBudget, waivers: waivers)
         let context = PreflightContext(
             indexed: indexed,
             ledger: ledger,
-            request: campaign,
+            request: request,
             waivers: waivers,
             estimates: estimates,
             playbook: playbook
@@ -66,19 +66,19 @@ package struct HopPlanner: Sendable {
             indexed: indexed,
             ledger: ledger,
             task: task,
-            standing: cluster.pods,
-            version: campaign.targetVersion
+            currentPods: cluster.pods,
+            version: request.targetVersion
         )
         let search = MultiStrategyWaveSearch(
             indexed: indexed,
             ledger: ledger,
             effort: effort,
-            mostRounds: estimates.mostRounds,
-            isSound: draftCheck(writer)
+            maxRounds: estimates.maxRounds,
+            isValid: draftCheck(writer)
         )
         let (draft, end) = search.best(from: start)
         let planned = draft.waves.flatMap(\.nodes)
-        let settled = Set(planned + draft.left)
+        let settled = Set(planned + draft.unplanned)
         let untriedNodes = task.nodes.filter { !settled.contains($0) }
         preflight.runAfterSearch(WaveSearchOutcome(draft: draft, start: start, end: end, untriedNodes: untriedNodes))
         let bounds = PlanCostLowerBoundCalculator(
@@ -88,11 +88,11 @@ package struct HopPlanner: Sendable {
             podsWaitingForNode: end.podsWaitingForNode
         )
         return Plan(
-            campaign: campaign,
+            request: request,
             policy: policy,
             playbook: playbook,
             createdAt: createdAt,
-            namesReplacedAt: cluster.namesReplacedAt,
+            anonymizedAt: cluster.anonymizedAt,
             waves: writer.waves(draft.waves),
             findings: preflight.report.findings.inReadingOrder,
             bounds: bounds.bounds
@@ -101,11 +101,11 @@ package struct HopPlanner: Sendable {
 
     private func draftCheck(_ writer: DraftWaveConverter) -> (PlanDraft) -> Bool {
         guard let draftProof else { return { _ in true } }
-        var verifier = PlanVerifier(cluster: cluster, policy: policy, campaign: campaign)
+        var verifier = PlanVerifier(cluster: cluster, policy: policy, request: request)
         verifier.ownCordons = ownCordons
         return { [verifier] draft in
             let plan = Plan(
-                campaign: campaign,
+                request: request,
                 policy: policy,
                 createdAt: createdAt,
                 waves: writer.waves(draft.waves),
@@ -121,17 +121,17 @@ package struct HopPlanner: Sendable {
         let members = nodes.filter(indexed.isControlPlane)
         // A database's primary then hands over to a pod that has moved already.
         let controlPlane =
-            members.filter { !indexed.leading.contains($0) } + members.filter { indexed.leading.contains($0) }
+            members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
         return DrainTask(
             servers: controlPlane.filter(indexed.servesAPI),
             etcdNodes: controlPlane.filter { !indexed.servesAPI($0) },
             workers: nodes.filter { !indexed.isControlPlane($0) },
             limits: WaveMaxUnavailableNodes(policy, cluster),
-            controlPlaneFirst: campaign.targetVersion != nil,
+            controlPlaneFirst: request.targetVersion != nil,
             leaders: Set(nodes.filter { cluster.leaders.contains(cluster.nodes[$0].name) }),
-            late: indexed.leading.intersection(nodes.filter { !indexed.isControlPlane($0) }),
+            primaryNodes: indexed.primaryNodes.intersection(nodes.filter { !indexed.isControlPlane($0) }),
             canary: policy.canary?.nodes,
-            returnsNodes: campaign.returnsNodes
+            returnsNodes: request.returnsNodes
         )
     }
 }

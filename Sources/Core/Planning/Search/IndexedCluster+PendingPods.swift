@@ -13,7 +13,8 @@ extension IndexedCluster {
             let pending = cluster.pods[index]
             return pending.priority >= evicted.priority
                 && (pending.workload == nil || pending.workload != evicted.workload)
-                && canEverHold(node, index) && places.admits(index, onReturnOf: cluster.nodes[node], isUncordoned: true)
+                && fitsWhenEmpty(node, index)
+                && nodeFilters.admits(index, onReturnOf: cluster.nodes[node], isUncordoned: true)
         }
     }
 }
@@ -26,8 +27,8 @@ extension InitialPlacement {
         requests: ResourceTable,
         capacity: ResourceTable
     ) -> [Int] {
-        home.indices.filter { index in
-            guard home[index] == nil else { return false }
+        initialNode.indices.filter { index in
+            guard initialNode[index] == nil else { return false }
             let pod = cluster.pods[index]
             guard pod.node == nil, !pod.isFinished, !pod.terminating else { return false }
             return !filters.nodes(for: index).contains { node in

@@ -6,8 +6,8 @@ struct PlacementRules: OptionSet, Hashable {
     static let affinity = Self(rawValue: 4)
     static let spread = Self(rawValue: 8)
     /// Pods that share a volume for one node.
-    static let together = Self(rawValue: 16)
-    static let room = Self(rawValue: 32)
+    static let sharedVolume = Self(rawValue: 16)
+    static let capacity = Self(rawValue: 32)
     /// Budgets that let pods go only one after another.
     static let rounds = Self(rawValue: 64)
     /// What the pod asks of the node itself, if it may run on no other one.
@@ -16,10 +16,10 @@ struct PlacementRules: OptionSet, Hashable {
 
 /// Judges one pod against the rules between pods, for one node after another.
 struct InterPodRuleCheck {
-    private let kind: InterPodRules.RuleSet
+    private let rules: InterPodRules.RuleSet
     private let relaxed: PlacementRules
     /// The counts of the emptiest domains, by spread.
-    private let least: [Int32]
+    private let minCounts: [Int32]
     /// Nothing that the pod needs stands anywhere, and it may be the first.
     private let isFirst: Bool
     /// The node near which all that the pod needs still stands.
@@ -38,51 +38,52 @@ struct InterPodRuleCheck {
         origin: Int? = nil
     ) {
         self.origin = origin
-        kind = counts.kind(of: pod)
+        rules = counts.ruleSet(of: pod)
         self.relaxed = loose ? relaxed.union(.spread) : relaxed
-        least = self.relaxed.contains(.spread) ? [] : kind.spreads.map { counts.least($0) }
+        minCounts = self.relaxed.contains(.spread) ? [] : rules.spreads.map { counts.minCount($0) }
         isFirst = mayBeFirst && counts.mayBeFirst(pod)
     }
 
-    func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { broken(on: node, counts, most: 1).isEmpty }
+    func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { violations(on: node, counts, limit: 1).isEmpty }
 
     /// The rules that keep the pod from the node.
     ///
     /// - Parameter most: how many of them are looked for.
-    func broken(on node: Int, _ counts: InterPodRuleCounts, most: Int = .max) -> PlacementRules {
+    func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRules {
         var broken: PlacementRules = []
-        if !relaxed.contains(.antiAffinity), kind.avoids.contains(where: { counts.count($0, at: node) > 0 }) {
+        if !relaxed.contains(.antiAffinity), rules.avoids.contains(where: { counts.count($0, at: node) > 0 }) {
             broken.insert(.antiAffinity)
-            if most == 1 { return broken }
+            if limit == 1 { return broken }
         }
-        if !relaxed.contains(.ports), kind.ports.contains(where: { counts.count($0, at: node) > 0 }) {
+        if !relaxed.contains(.ports), rules.ports.contains(where: { counts.count($0, at: node) > 0 }) {
             broken.insert(.ports)
-            if most == 1 { return broken }
+            if limit == 1 { return broken }
         }
-        if !relaxed.contains(.together),
-            kind.together.contains(where: { counts.totals[$0] != counts.count($0, at: node) })
+        if !relaxed.contains(.sharedVolume),
+            rules.sharedVolumes.contains(where: { counts.totals[$0] != counts.count($0, at: node) })
         {
-            broken.insert(.together)
-            if most == 1 { return broken }
+            broken.insert(.sharedVolume)
+            if limit == 1 { return broken }
         }
-        if !relaxed.contains(.affinity), !kind.needs.allSatisfy({ isMet($0, on: node, counts) }) {
+        if !relaxed.contains(.affinity), !rules.needs.allSatisfy({ isMet($0, on: node, counts) }) {
             broken.insert(.affinity)
-            if most == 1 { return broken }
+            if limit == 1 { return broken }
         }
-        if !relaxed.contains(.spread), !keepsEven(node, counts) { broken.insert(.spread) }
+        if !relaxed.contains(.spread), !satisfiesSpread(node, counts) { broken.insert(.spread) }
         return broken
     }
 
     private func isMet(_ need: Int, on node: Int, _ counts: InterPodRuleCounts) -> Bool {
-        if !counts.has(need, node) { return false }
-        return isFirst || counts.count(need, at: node) > 0 || origin.map { counts.joins(need, node, $0) } ?? false
+        if !counts.hasDomain(need, node) { return false }
+        return isFirst || counts.count(need, at: node) > 0
+            || origin.map { counts.sharesDomain(need, node, $0) } ?? false
     }
 
-    private func keepsEven(_ node: Int, _ counts: InterPodRuleCounts) -> Bool {
-        for (spread, least) in zip(kind.spreads, least) {
-            if !counts.has(spread.tally, node) { return false }
-            let count = counts.count(spread.tally, at: node) + (spread.isSelf ? 1 : 0)
-            if count - least > Int32(spread.maxSkew) { return false }
+    private func satisfiesSpread(_ node: Int, _ counts: InterPodRuleCounts) -> Bool {
+        for (spread, minCount) in zip(rules.spreads, minCounts) {
+            if !counts.hasDomain(spread.counter, node) { return false }
+            let count = counts.count(spread.counter, at: node) + (spread.matchesSelf ? 1 : 0)
+            if count - minCount > Int32(spread.maxSkew) { return false }
         }
         return true
     }

@@ -5,106 +5,112 @@ struct InterPodRuleCounts {
     /// By tally: all that it means, wherever they stand; for pods that others need, those too that stand nowhere.
     private(set) var totals: [Int32]
     /// By place: how many nodes of the domain take part.
-    private var present: [Int32]
+    private var eligibleNodes: [Int32]
 
-    init(_ relations: InterPodRules, _ standing: InitialPlacement, nodes: Int) {
+    init(_ relations: InterPodRules, _ initial: InitialPlacement, nodes: Int) {
         self.relations = relations
-        counts = standing.counts
-        totals = standing.totals
-        present = Array(repeating: 0, count: relations.width)
-        let spreads = Set(relations.kinds.lazy.flatMap { $0.spreads.map(\.tally) })
-        for tally in spreads.sorted() {
+        counts = initial.counts
+        totals = initial.totals
+        eligibleNodes = Array(repeating: 0, count: relations.width)
+        let spreads = Set(relations.ruleSets.lazy.flatMap { $0.spreads.map(\.counter) })
+        for counter in spreads.sorted() {
             for node in 0..<nodes {
-                let place = relations.place(tally, node)
-                if place >= 0 { present[place] += 1 }
+                let index = relations.countIndex(counter, node)
+                if index >= 0 { eligibleNodes[index] += 1 }
             }
         }
     }
 
-    func kind(of pod: Int) -> InterPodRules.RuleSet { relations.kinds[Int(relations.kindOf[pod])] }
+    func ruleSet(of pod: Int) -> InterPodRules.RuleSet { relations.ruleSets[Int(relations.ruleSetOfPod[pod])] }
 
-    func isJudgedLate(_ pod: Int) -> Bool {
-        relations.kindOf[pod] != 0 && relations.kinds[Int(relations.kindOf[pod])].isJudgedLate
+    func needsWholeWaveCheck(_ pod: Int) -> Bool {
+        relations.ruleSetOfPod[pod] != 0 && relations.ruleSets[Int(relations.ruleSetOfPod[pod])].needsWholeWaveCheck
     }
 
-    func isOrdinary(_ pod: Int) -> Bool { relations.kindOf[pod] == 0 }
+    func hasNoRules(_ pod: Int) -> Bool { relations.ruleSetOfPod[pod] == 0 }
 
     /// A pod comes to stand on a node, or leaves it.
-    mutating func stand(_ pod: Int, on node: Int, by change: Int32) {
-        if relations.kindOf[pod] == 0 { return }
-        add(relations.kinds[Int(relations.kindOf[pod])].adds, node, change)
-        anchor(pod, on: node, by: change)
+    mutating func countPod(_ pod: Int, on node: Int, by change: Int32) {
+        if relations.ruleSetOfPod[pod] == 0 { return }
+        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].increments, node, change)
+        countForAffinity(pod, on: node, by: change)
     }
 
     /// A pod waits for its own node, which is out: it is in nobody's way anew, and nobody finds it there.
-    mutating func wait(_ pod: Int, on node: Int, by change: Int32) {
-        if relations.kindOf[pod] == 0 { return }
-        add(kind(of: pod).adds.filter { !relations.tallies[$0].isSpread }, node, change)
+    mutating func countWaitingPod(_ pod: Int, on node: Int, by change: Int32) {
+        if relations.ruleSetOfPod[pod] == 0 { return }
+        add(ruleSet(of: pod).increments.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
     /// A pod that waits has not left its cordoned node yet. Spreads count it there, unless they leave such nodes out.
-    mutating func leaveLast(_ pod: Int, on node: Int) {
-        add(kind(of: pod).adds.filter { relations.tallies[$0].isSpread && !relations.leaving.contains($0) }, node, 1)
+    mutating func countLastEviction(_ pod: Int, on node: Int) {
+        add(
+            ruleSet(of: pod).increments.filter {
+                relations.counters[$0].isSpread && !relations.countersIgnoringCordons.contains($0)
+            },
+            node,
+            1
+        )
     }
 
     /// A pod on its way out has ended.
-    mutating func end(_ pod: Int, on node: Int) {
-        if relations.kindOf[pod] == 0 { return }
-        add(kind(of: pod).adds, node, -1)
-        for tally in kind(of: pod).anchors { totals[tally] -= 1 }
+    mutating func removeTerminated(_ pod: Int, on node: Int) {
+        if relations.ruleSetOfPod[pod] == 0 { return }
+        add(ruleSet(of: pod).increments, node, -1)
+        for counter in ruleSet(of: pod).satisfies { totals[counter] -= 1 }
     }
 
-    mutating func anchor(_ pod: Int, on node: Int, by change: Int32) {
-        if relations.kindOf[pod] == 0 { return }
-        add(relations.kinds[Int(relations.kindOf[pod])].anchors, node, change)
+    mutating func countForAffinity(_ pod: Int, on node: Int, by change: Int32) {
+        if relations.ruleSetOfPod[pod] == 0 { return }
+        add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfies, node, change)
     }
 
     /// Notes that one of the pods of a tally is there at any time, whichever it is.
-    mutating func keepOne(of tally: Int, at place: Int) {
-        totals[tally] += 1
-        counts[place] += 1
+    mutating func keepOne(of counter: Int, at index: Int) {
+        totals[counter] += 1
+        counts[index] += 1
     }
 
-    private mutating func add(_ tallies: [Int], _ node: Int, _ change: Int32) {
-        for tally in tallies {
-            totals[tally] += change
-            let place = relations.place(tally, node)
-            if place >= 0 { counts[place] += change }
+    private mutating func add(_ counters: [Int], _ node: Int, _ change: Int32) {
+        for counter in counters {
+            totals[counter] += change
+            let index = relations.countIndex(counter, node)
+            if index >= 0 { counts[index] += change }
         }
     }
 
     /// Takes a node out of the tallies that do not count nodes which are out, or puts it back.
-    mutating func hide(_ node: Int, remaining: [Int], by change: Int32) {
-        for tally in relations.leaving {
-            let place = relations.place(tally, node)
-            if place < 0 { continue }
-            present[place] += change
-            for pod in remaining where kind(of: pod).adds.contains(tally) { counts[place] += change }
+    mutating func countNode(_ node: Int, remaining: [Int], by change: Int32) {
+        for counter in relations.countersIgnoringCordons {
+            let index = relations.countIndex(counter, node)
+            if index < 0 { continue }
+            eligibleNodes[index] += change
+            for pod in remaining where ruleSet(of: pod).increments.contains(counter) { counts[index] += change }
         }
     }
 
-    func count(_ tally: Int, at node: Int) -> Int32 {
-        let place = relations.place(tally, node)
-        return place < 0 ? 0 : counts[place]
+    func count(_ counter: Int, at node: Int) -> Int32 {
+        let index = relations.countIndex(counter, node)
+        return index < 0 ? 0 : counts[index]
     }
 
-    func has(_ tally: Int, _ node: Int) -> Bool { relations.place(tally, node) >= 0 }
+    func hasDomain(_ counter: Int, _ node: Int) -> Bool { relations.countIndex(counter, node) >= 0 }
 
     /// Whether both nodes are in one domain.
-    func joins(_ tally: Int, _ node: Int, _ other: Int) -> Bool {
-        has(tally, node) && relations.place(tally, node) == relations.place(tally, other)
+    func sharesDomain(_ counter: Int, _ node: Int, _ other: Int) -> Bool {
+        hasDomain(counter, node) && relations.countIndex(counter, node) == relations.countIndex(counter, other)
     }
 
     /// The emptiest domain's count; too few domains count as an empty one.
-    func least(_ spread: InterPodRules.SpreadRule) -> Int32 {
-        let tally = relations.tallies[spread.tally]
+    func minCount(_ spread: InterPodRules.SpreadRule) -> Int32 {
+        let counter = relations.counters[spread.counter]
         var domains = 0
-        var least = Int32.max
-        for place in tally.offset..<(tally.offset + tally.width) where present[place] > 0 {
+        var lowest = Int32.max
+        for index in counter.offset..<(counter.offset + counter.width) where eligibleNodes[index] > 0 {
             domains += 1
-            least = min(least, counts[place])
-            if least == 0 { return 0 }
+            lowest = min(lowest, counts[index])
+            if lowest == 0 { return 0 }
         }
-        return domains < spread.minDomains || domains == 0 ? 0 : least
+        return domains < spread.minDomains || domains == 0 ? 0 : lowest
     }
 }

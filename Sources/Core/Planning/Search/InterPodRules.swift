@@ -14,23 +14,23 @@ struct InterPodRules: Sendable {
         /// Pods are spread by it: who waits for a node stands nowhere, and counts for nothing.
         var isSpread: Bool
         /// A node that is out does not count, whatever stands there.
-        var leavesWithNode: Bool
+        var ignoresCordonedNodes: Bool
     }
 
     struct SpreadRule: Hashable, Sendable {
-        var tally: Int
+        var counter: Int
         var maxSkew: Int
         var minDomains: Int
         /// The pod counts itself.
-        var isSelf: Bool
+        var matchesSelf: Bool
     }
 
     /// What pods with the same rules have in common.
     struct RuleSet: Hashable, Sendable {
         /// Tallies that a standing pod adds to.
-        var adds: [Int] = []
+        var increments: [Int] = []
         /// The same for tallies that others need.
-        var anchors: [Int] = []
+        var satisfies: [Int] = []
         /// Tallies of pods that must not be in the domain.
         var avoids: [Int] = []
         /// Tallies of pods that bind a port of the node which is wanted.
@@ -38,19 +38,19 @@ struct InterPodRules: Sendable {
         /// Tallies of pods of which one must be in the domain.
         var needs: [Int] = []
         /// It is selected by all that it needs.
-        var groundsItself = false
+        var matchesOwnAffinity = false
         var spreads: [SpreadRule] = []
         /// Tallies of pods that must all be on one node.
-        var together: [Int] = []
+        var sharedVolumes: [Int] = []
 
         /// Rules that depend on the whole wave, and are judged at its end.
-        var isJudgedLate: Bool { !needs.isEmpty || !spreads.isEmpty || !together.isEmpty }
+        var needsWholeWaveCheck: Bool { !needs.isEmpty || !spreads.isEmpty || !sharedVolumes.isEmpty }
     }
 
     /// By pod; 0 is a pod without such rules.
-    let kindOf: [Int32]
-    let kinds: [RuleSet]
-    let tallies: [DomainCounter]
+    let ruleSetOfPod: [Int32]
+    let ruleSets: [RuleSet]
+    let counters: [DomainCounter]
     /// By set of domains and node: the domain, or -1.
     private let domainOf: [Int32]
     /// By set of nodes and node.
@@ -59,32 +59,32 @@ struct InterPodRules: Sendable {
     /// How many counts there are in all.
     let width: Int
     /// Tallies from which nodes that are out are taken.
-    let leaving: [Int]
+    let countersIgnoringCordons: [Int]
 
     init(
-        kindOf: [Int32],
-        kinds: [RuleSet],
-        tallies: [DomainCounter],
+        ruleSetOfPod: [Int32],
+        ruleSets: [RuleSet],
+        counters: [DomainCounter],
         domains: [TopologyDomains],
         nodeSets: [[Bool]],
         nodes: Int
     ) {
-        self.kindOf = kindOf
-        self.kinds = kinds
-        self.tallies = tallies
+        self.ruleSetOfPod = ruleSetOfPod
+        self.ruleSets = ruleSets
+        self.counters = counters
         domainOf = domains.flatMap(\.ofNode)
         isEligible = nodeSets.flatMap { $0 }
         self.nodes = nodes
-        width = tallies.last.map { $0.offset + $0.width } ?? 0
-        leaving = tallies.indices.filter { tallies[$0].leavesWithNode }
+        width = counters.last.map { $0.offset + $0.width } ?? 0
+        countersIgnoringCordons = counters.indices.filter { counters[$0].ignoresCordonedNodes }
     }
 
     /// No pod has rules about others.
-    var isTrivial: Bool { kinds.count == 1 }
+    var isEmpty: Bool { ruleSets.count == 1 }
 
     /// The place of a node's count in the row of all counts; -1 where the node does not take part.
-    func place(_ tally: Int, _ node: Int) -> Int {
-        let entry = tallies[tally]
+    func countIndex(_ counter: Int, _ node: Int) -> Int {
+        let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])
         if domain < 0 { return -1 }
         if entry.eligible >= 0, !isEligible[entry.eligible * nodes + node] { return -1 }

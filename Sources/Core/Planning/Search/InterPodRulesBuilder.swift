@@ -4,11 +4,11 @@ import ClusterModel
 struct InterPodRulesBuilder {
     private let cluster: Cluster
     /// By pod: pods of one row have the same rules.
-    private let rows: [Int32]
+    private let templateNumbers: [Int32]
     /// By pod: the place of its kind in `kinds`, or -1.
     private var slots: [Int]
-    private var kinds: [InterPodRules.RuleSet] = []
-    private var tallies: [InterPodRules.DomainCounter] = []
+    private var ruleSets: [InterPodRules.RuleSet] = []
+    private var counters: [InterPodRules.DomainCounter] = []
     private var domains: [TopologyDomains] = []
     private var domainNumbers: [String: Int] = [:]
     private var nodeSets: [[Bool]] = []
@@ -20,7 +20,7 @@ struct InterPodRulesBuilder {
 
     private init(_ cluster: Cluster) {
         self.cluster = cluster
-        rows = cluster.rowNumbers
+        templateNumbers = cluster.templateNumbers
         slots = Array(repeating: -1, count: cluster.pods.count)
         domains = [TopologyDomains(nodes: cluster.nodes.count)]
     }
@@ -29,17 +29,17 @@ struct InterPodRulesBuilder {
         var builder = InterPodRulesBuilder(cluster)
         var selectors: Set<LabelSelector> = []
         var row = Int32(-1)
-        let ruled = cluster.places { pod in
+        let ruled = cluster.podIndices { pod in
             !pod.podAffinity.isEmpty || !pod.podAntiAffinity.isEmpty || !pod.topologySpread.isEmpty
         }
-        for index in ruled where builder.rows[index] != row && !cluster.pods[index].isFinished {
-            row = builder.rows[index]
+        for index in ruled where builder.templateNumbers[index] != row && !cluster.pods[index].isFinished {
+            row = builder.templateNumbers[index]
             let pod = cluster.pods[index]
             for term in pod.podAffinity { if let selector = term.selector { selectors.insert(selector) } }
             for term in pod.podAntiAffinity { if let selector = term.selector { selectors.insert(selector) } }
             for spread in pod.topologySpread { if let selector = spread.selector { selectors.insert(selector) } }
         }
-        let index = PodSelectorIndex(cluster.pods, rows: builder.rows, for: Array(selectors))
+        let index = PodSelectorIndex(cluster.pods, templateNumbers: builder.templateNumbers, for: Array(selectors))
         builder.addAntiAffinity(index)
         builder.addAffinity(index)
         builder.addSpread(index)
@@ -56,24 +56,24 @@ struct InterPodRulesBuilder {
         var last: (slot: Int, number: Int32)?
         for (pod, slot) in slots.enumerated() where slot >= 0 {
             // Replicas stand side by side, and comparing is quicker than hashing.
-            if let last, kinds[last.slot] == kinds[slot] {
+            if let last, ruleSets[last.slot] == ruleSets[slot] {
                 kindOf[pod] = last.number
                 continue
             }
-            let kind = kinds[slot]
+            let rules = ruleSets[slot]
             defer { last = (slot, kindOf[pod]) }
-            if let known = numbers[kind] {
+            if let known = numbers[rules] {
                 kindOf[pod] = known
             } else {
-                numbers[kind] = Int32(distinct.count)
+                numbers[rules] = Int32(distinct.count)
                 kindOf[pod] = Int32(distinct.count)
-                distinct.append(kind)
+                distinct.append(rules)
             }
         }
         return InterPodRules(
-            kindOf: kindOf,
-            kinds: distinct,
-            tallies: tallies,
+            ruleSetOfPod: kindOf,
+            ruleSets: distinct,
+            counters: counters,
             domains: domains,
             nodeSets: nodeSets,
             nodes: cluster.nodes.count
@@ -81,20 +81,20 @@ struct InterPodRulesBuilder {
     }
 
     /// - Parameter eligible: the set of nodes that a spread counts; others count all.
-    private mutating func tally(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
+    private mutating func addCounter(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
         let count = self.domains[domains].count
-        tallies.append(
+        counters.append(
             InterPodRules.DomainCounter(
                 domains: domains,
                 offset: width,
                 width: count,
                 eligible: eligible,
                 isSpread: eligible >= 0,
-                leavesWithNode: leavesWithNode
+                ignoresCordonedNodes: leavesWithNode
             )
         )
         width += count
-        return tallies.count - 1
+        return counters.count - 1
     }
 
     private mutating func domains(of key: String) -> Int {
@@ -104,23 +104,23 @@ struct InterPodRulesBuilder {
         return domains.count - 1
     }
 
-    private mutating func change(_ pod: Int, _ change: (inout InterPodRules.RuleSet) -> Void) {
+    private mutating func updateRules(_ pod: Int, _ change: (inout InterPodRules.RuleSet) -> Void) {
         if slots[pod] < 0 {
-            slots[pod] = kinds.count
-            kinds.append(InterPodRules.RuleSet())
+            slots[pod] = ruleSets.count
+            ruleSets.append(InterPodRules.RuleSet())
         }
-        change(&kinds[slots[pod]])
+        change(&ruleSets[slots[pod]])
     }
 
     /// The unfinished pods by the terms they carry, in the order of the first pod of each.
-    private func carriers(_ terms: (Pod) -> [PodAffinityTerm]) -> [(term: PodAffinityTerm, pods: [Int])] {
+    private func podsByTerm(_ terms: (Pod) -> [PodAffinityTerm]) -> [(term: PodAffinityTerm, pods: [Int])] {
         var numbers: [PodAffinityTerm: Int] = [:]
         var result: [(term: PodAffinityTerm, pods: [Int])] = []
         var row = Int32(-1)
         var own: [Int] = []
-        for index in cluster.places(whereTraits: { !terms($0).isEmpty }) where !cluster.pods[index].isFinished {
-            if rows[index] != row {
-                row = rows[index]
+        for index in cluster.podIndices(whereTemplate: { !terms($0).isEmpty }) where !cluster.pods[index].isFinished {
+            if templateNumbers[index] != row {
+                row = templateNumbers[index]
                 own = []
                 for term in terms(cluster.pods[index]) {
                     let number = numbers[term] ?? result.count
@@ -146,48 +146,50 @@ struct InterPodRulesBuilder {
 
     /// Neither may a carrier stand beside what its term selects, nor that beside the carrier.
     private mutating func addAntiAffinity(_ index: PodSelectorIndex) {
-        for (term, carriers) in carriers(\.podAntiAffinity) {
+        for (term, owners) in podsByTerm(\.podAntiAffinity) {
             let selected = selected(by: term, index)
             let domains = domains(of: term.topologyKey)
-            let targets = tally(over: domains)
-            let holders = selected == carriers ? targets : tally(over: domains)
+            let targets = addCounter(over: domains)
+            let holders = selected == owners ? targets : addCounter(over: domains)
             for pod in selected {
-                change(pod) { kind in
-                    kind.adds.append(targets)
-                    kind.avoids.append(holders)
+                updateRules(pod) { rules in
+                    rules.increments.append(targets)
+                    rules.avoids.append(holders)
                 }
             }
-            if selected == carriers { continue }
-            for pod in carriers {
-                change(pod) { kind in
-                    kind.adds.append(holders)
-                    kind.avoids.append(targets)
+            if selected == owners { continue }
+            for pod in owners {
+                updateRules(pod) { rules in
+                    rules.increments.append(holders)
+                    rules.avoids.append(targets)
                 }
             }
         }
     }
 
     private mutating func addAffinity(_ index: PodSelectorIndex) {
-        let carriers = carriers(\.podAffinity)
+        let owners = podsByTerm(\.podAffinity)
         var missesItself: Set<Int> = []
-        for (term, pods) in carriers {
+        for (term, pods) in owners {
             let selected = selected(by: term, index)
-            let anchors = tally(over: domains(of: term.topologyKey))
-            for pod in selected { change(pod) { $0.anchors.append(anchors) } }
-            for pod in pods { change(pod) { $0.needs.append(anchors) } }
+            let anchors = addCounter(over: domains(of: term.topologyKey))
+            for pod in selected { updateRules(pod) { $0.satisfies.append(anchors) } }
+            for pod in pods { updateRules(pod) { $0.needs.append(anchors) } }
             missesItself.formUnion(Set(pods).subtracting(selected))
         }
-        for pod in Set(carriers.flatMap(\.pods)) {
-            change(pod) { $0.groundsItself = !missesItself.contains(pod) }
+        for pod in Set(owners.flatMap(\.pods)) {
+            updateRules(pod) { $0.matchesOwnAffinity = !missesItself.contains(pod) }
         }
     }
 }
 
 extension PodNodeRequirements {
     /// Whether a topology spread counts the node: a cordon is a taint, too.
-    fileprivate func count(_ node: Node) -> Bool { !(mindTaints && node.unschedulable) && admit(node) }
+    fileprivate func isEligibleForSpread(_ node: Node) -> Bool {
+        !(honorsTaints && node.unschedulable) && areMet(by: node)
+    }
 
-    fileprivate var mindTaints: Bool { tolerations != nil }
+    fileprivate var honorsTaints: Bool { tolerations != nil }
 }
 
 extension InterPodRulesBuilder {
@@ -203,9 +205,10 @@ extension InterPodRulesBuilder {
         var constraints: [(constraint: Constraint, pods: [Int])] = []
         var row = Int32(-1)
         var own: [Int] = []
-        for index in cluster.places(whereTraits: { !$0.topologySpread.isEmpty }) where !cluster.pods[index].isFinished {
-            if rows[index] != row {
-                row = rows[index]
+        for index in cluster.podIndices(whereTemplate: { !$0.topologySpread.isEmpty })
+        where !cluster.pods[index].isFinished {
+            if templateNumbers[index] != row {
+                row = templateNumbers[index]
                 let pod = cluster.pods[index]
                 own = pod.topologySpread.map { spread in
                     let nodes = PodNodeRequirements(of: spread, in: pod)
@@ -229,27 +232,27 @@ extension InterPodRulesBuilder {
             spread.selector.map { selector in
                 index.pods(matching: selector) { $0.id.namespace == constraint.namespace && !$0.terminating }
             } ?? []
-        let tally = tally(
+        let counter = addCounter(
             over: domains(of: spread.topologyKey),
             eligible: nodeSet(constraint.nodes),
-            leavesWithNode: constraint.nodes.mindTaints
+            leavesWithNode: constraint.nodes.honorsTaints
         )
-        for pod in counted { change(pod) { $0.adds.append(tally) } }
+        for pod in counted { updateRules(pod) { $0.increments.append(counter) } }
         let selected = Set(counted)
         for pod in pods {
             let rule = InterPodRules.SpreadRule(
-                tally: tally,
+                counter: counter,
                 maxSkew: spread.maxSkew,
                 minDomains: spread.minDomains ?? 1,
-                isSelf: selected.contains(pod)
+                matchesSelf: selected.contains(pod)
             )
-            change(pod) { $0.spreads.append(rule) }
+            updateRules(pod) { $0.spreads.append(rule) }
         }
     }
 
     private mutating func nodeSet(_ nodes: PodNodeRequirements) -> Int {
         if let known = setNumbers[nodes] { return known }
-        nodeSets.append(cluster.nodes.map(nodes.count))
+        nodeSets.append(cluster.nodes.map(nodes.isEligibleForSpread))
         setNumbers[nodes] = nodeSets.count - 1
         return nodeSets.count - 1
     }
@@ -257,19 +260,19 @@ extension InterPodRulesBuilder {
     /// One tally for each port that somebody binds.
     private mutating func addPorts() {
         var numbers: [HostPort: Int] = [:]
-        let binders = cluster.places { !$0.hostPorts.isEmpty }.filter { !cluster.pods[$0].isFinished }
+        let binders = cluster.podIndices { !$0.hostPorts.isEmpty }.filter { !cluster.pods[$0].isFinished }
         for index in binders {
             for port in cluster.pods[index].hostPorts where numbers[port] == nil {
-                numbers[port] = tally(over: Self.byNode)
+                numbers[port] = addCounter(over: Self.byNode)
             }
         }
         let ports = numbers.sorted { $0.value < $1.value }
         for index in binders {
             let own = Set(cluster.pods[index].hostPorts)
             let taken = ports.filter { port, _ in own.contains { $0.conflicts(with: port) } }.map(\.value)
-            change(index) { kind in
-                kind.adds += own.compactMap { numbers[$0] }.sorted()
-                kind.ports += taken
+            updateRules(index) { rules in
+                rules.increments += own.compactMap { numbers[$0] }.sorted()
+                rules.ports += taken
             }
         }
     }
@@ -277,16 +280,17 @@ extension InterPodRulesBuilder {
     /// Two tallies for each disk that a pod has for itself on its node: one of all its users, and one of those that write.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
-        for index in cluster.places(whereTraits: { !$0.exclusiveDisks.isEmpty }) where !cluster.pods[index].isFinished {
+        for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
+        where !cluster.pods[index].isFinished {
             for disk in cluster.pods[index].exclusiveDisks { users[disk.name, default: []].append(index) }
         }
         for (name, pods) in users.sorted(by: { $0.key < $1.key }) where pods.count > 1 {
-            let (all, writers) = (tally(over: Self.byNode), tally(over: Self.byNode))
+            let (all, writers) = (addCounter(over: Self.byNode), addCounter(over: Self.byNode))
             for pod in pods {
                 let isWriter = cluster.pods[pod].exclusiveDisks.contains { $0.name == name && !$0.isReadOnly }
-                change(pod) { kind in
-                    kind.adds += isWriter ? [all, writers] : [all]
-                    kind.avoids.append(isWriter ? all : writers)
+                updateRules(pod) { rules in
+                    rules.increments += isWriter ? [all, writers] : [all]
+                    rules.avoids.append(isWriter ? all : writers)
                 }
             }
         }
@@ -295,7 +299,7 @@ extension InterPodRulesBuilder {
     /// Pods whose volume attaches to one node stand together.
     private mutating func addSharedClaims() {
         var users: [ClaimID: [Int]] = [:]
-        for index in cluster.places(whereTraits: { !$0.claims.isEmpty }) where !cluster.pods[index].isFinished {
+        for index in cluster.podIndices(whereTemplate: { !$0.claims.isEmpty }) where !cluster.pods[index].isFinished {
             let pod = cluster.pods[index]
             for name in Set(pod.claims) {
                 let claim = ClaimID(namespace: pod.id.namespace, name: name)
@@ -307,11 +311,11 @@ extension InterPodRulesBuilder {
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }
-            let tally = tally(over: Self.byNode)
+            let counter = addCounter(over: Self.byNode)
             for pod in pods {
-                change(pod) { kind in
-                    kind.adds.append(tally)
-                    kind.together.append(tally)
+                updateRules(pod) { rules in
+                    rules.increments.append(counter)
+                    rules.sharedVolumes.append(counter)
                 }
             }
         }

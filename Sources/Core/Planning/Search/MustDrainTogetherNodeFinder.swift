@@ -4,28 +4,29 @@ enum MustDrainTogetherNodeFinder {
     static func groups(of waiting: [Int], in state: SearchState, upTo limit: Int) -> [[Int]] {
         var groups: [[Int]] = []
         for node in waiting {
-            let group = needed(by: node, among: waiting, state)
+            let group = affinityGroup(by: node, among: waiting, state)
             if group.count > 1, group.count <= limit, !groups.contains(group) { groups.append(group) }
         }
-        let related = waiting.filter { node in state.podsOnNode[node].contains { !state.relations.isOrdinary($0) } }
-        for (place, first) in related.enumerated() {
-            for second in related[(place + 1)...] { groups.append([first, second]) }
+        let related = waiting.filter { node in state.podsOnNode[node].contains { !state.relations.hasNoRules($0) } }
+        for (index, first) in related.enumerated() {
+            for second in related[(index + 1)...] { groups.append([first, second]) }
         }
         return groups
     }
 
-    private static func needed(by node: Int, among waiting: [Int], _ state: SearchState) -> [Int] {
+    private static func affinityGroup(by node: Int, among waiting: [Int], _ state: SearchState) -> [Int] {
         var group: Set<Int> = [node]
         var needs: Set<Int> = []
         while true {
             let before = group.count
-            for pod in group.flatMap({ state.podsOnNode[$0] }) where !state.relations.isOrdinary(pod) {
-                needs.formUnion(state.relations.kind(of: pod).needs)
+            for pod in group.flatMap({ state.podsOnNode[$0] }) where !state.relations.hasNoRules(pod) {
+                needs.formUnion(state.relations.ruleSet(of: pod).needs)
             }
             if needs.isEmpty { return [node] }
             for other in waiting where !group.contains(other) {
                 let isNeeded = state.podsOnNode[other].contains { pod in
-                    !state.relations.isOrdinary(pod) && !needs.isDisjoint(with: state.relations.kind(of: pod).anchors)
+                    !state.relations.hasNoRules(pod)
+                        && !needs.isDisjoint(with: state.relations.ruleSet(of: pod).satisfies)
                 }
                 if isNeeded { group.insert(other) }
             }

@@ -5,9 +5,9 @@ struct NodeFilters: Sendable {
     private struct RuleSet: Hashable {
         var requirements: PodNodeRequirements
         /// A claim is missing, not bound, or another pod's alone.
-        var isHopeless: Bool
+        var hasClaimProblem: Bool
 
-        func admit(_ node: Node) -> Bool { !isHopeless && requirements.admit(node) }
+        func admit(_ node: Node) -> Bool { !hasClaimProblem && requirements.areMet(by: node) }
     }
 
     /// By pod: the number of its rules.
@@ -26,7 +26,7 @@ struct NodeFilters: Sendable {
         var distinct: [RuleSet] = []
         let (claims, images) = (VolumeClaimCheck(cluster), ImageRequirementsFinder(cluster))
         var last: (rules: RuleSet, number: Int32)?
-        let rows = cluster.rowNumbers
+        let rows = cluster.templateNumbers
         var known = Int32(-1)
         rules = cluster.pods.indices.map { index in
             if let last, rows[index] == known { return last.number }
@@ -34,8 +34,8 @@ struct NodeFilters: Sendable {
             known = pod.claims.isEmpty && images.isUniform ? rows[index] : -1
             let volumes = pod.claims.isEmpty || pod.isFinished ? [] : cluster.volumes(of: pod)
             let key = RuleSet(
-                requirements: PodNodeRequirements(of: pod, images: images.needs(of: pod), volumes: volumes),
-                isHopeless: !pod.claims.isEmpty && claims.problem(of: pod) != nil
+                requirements: PodNodeRequirements(of: pod, images: images.requirements(of: pod), volumes: volumes),
+                hasClaimProblem: !pod.claims.isEmpty && claims.problem(of: pod) != nil
             )
             if let last, last.rules == key { return last.number }
             let number = numbers[key] ?? Int32(distinct.count)
@@ -62,7 +62,7 @@ struct NodeFilters: Sendable {
 
     private static func misschedulingNode(for rules: RuleSet, among nodes: [Node], _ isOpen: [Bool]) -> Int? {
         let images = rules.requirements.images
-        if images.areNone { return nil }
+        if images.isEmpty { return nil }
         var seen = rules
         seen.requirements.images = ImageRequirements()
         return nodes.indices.first { isOpen[$0] && !images.areMet(by: nodes[$0]) && seen.admit(nodes[$0]) }
@@ -86,7 +86,7 @@ struct NodeFilters: Sendable {
     func admits(_ pod: Int, onReturnOf node: Node, isUncordoned: Bool = false) -> Bool {
         if node.staysCordoned, !isUncordoned { return false }
         let rules = distinct[Int(rules[pod])]
-        return !rules.isHopeless && rules.requirements.mismatch(with: node, isBack: true) == nil
+        return !rules.hasClaimProblem && rules.requirements.mismatch(with: node, isBack: true) == nil
     }
 }
 

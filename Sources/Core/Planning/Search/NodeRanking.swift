@@ -3,18 +3,18 @@ struct NodeRanking {
     /// By limit: evictions still to come, over what may go at once.
     private var pressure: [Double]
     /// By node: what the style leaves to chance.
-    let chance: [Double]
+    let noise: [Double]
 
     init(_ state: SearchState, style: SearchStrategy) {
         pressure = Array(repeating: 0, count: state.ledger.limits.count)
         var generator = SeededGenerator(seed: style.seed)
-        chance = state.phase.map { _ in style.noise * (generator.fraction() - 0.5) }
+        noise = state.phase.map { _ in style.noise * (generator.fraction() - 0.5) }
     }
 
     mutating func order(_ waiting: [Int], in state: SearchState) -> [Int] {
         for limit in pressure.indices { pressure[limit] = 0 }
         for node in waiting {
-            for need in state.demand[node] { pressure[need.limit] += share(need, state) }
+            for need in state.limitUsage[node] { pressure[need.limit] += share(need, state) }
         }
         let most = pressure.max() ?? 0
         let keyed = waiting.map { node in
@@ -23,22 +23,22 @@ struct NodeRanking {
         let order = keyed.sorted { left, right in
             (right.rounds, right.weight, left.node) < (left.rounds, left.weight, right.node)
         }.map(\.node)
-        let late = state.task.late
+        let late = state.task.primaryNodes
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
     /// Rounds that the node's scarcest budget still has to go through.
     func pressure(of node: Int, in state: SearchState) -> Double {
-        state.demand[node].reduce(0) { max($0, pressure[$1.limit]) }
+        state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
     }
 
     private func weight(of node: Int, in state: SearchState, most: Double) -> Double {
         var sum = 0.0
-        for need in state.demand[node] {
+        for need in state.limitUsage[node] {
             let tightness = pressure[need.limit] / most
             sum += share(need, state) * tightness * tightness * tightness
         }
-        return sum * (1 + chance[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, chance[node]) / 10
+        return sum * (1 + noise[node]) + Double(state.podsOnNode[node].count) / 1000 + max(0, noise[node]) / 10
     }
 
     private func share(_ need: SearchState.DisruptionLimitUsage, _ state: SearchState) -> Double {

@@ -6,13 +6,13 @@ struct PlanCostLowerBoundCalculator {
     /// Fewer evictions need more waves.
     private let evictionsInFewestWaves: Int
     /// Pods that may wait.
-    private let waits: Int
+    private let maxWaitingPods: Int
 
     init(indexed: IndexedCluster, ledger: DisruptionBudgetLedger, task: DrainTask, podsWaitingForNode: Set<Int>) {
         let nodes = task.nodes
         let waves = max(
             task.controlPlane.count + Self.workerWaves(indexed, task),
-            Self.roomWaves(indexed, nodes, podsWaitingForNode)
+            Self.capacityWaves(indexed, nodes, podsWaitingForNode)
         )
         bounds = PlanCostLowerBounds(
             waves: waves,
@@ -26,7 +26,7 @@ struct PlanCostLowerBoundCalculator {
             podsWaitingForNode,
             firstWorkers: max(1, task.workers.count - later * task.limits.maxOut)
         )
-        waits = podsWaitingForNode.count + indexed.fate.count { $0 == .mayWaitForNode }
+        maxWaitingPods = podsWaitingForNode.count + indexed.evictionResult.count { $0 == .mayWaitForNode }
     }
 
     /// Every pod moves once. Where there is no spare node, the first nodes that leave have only nodes to give their pods to that
@@ -42,13 +42,15 @@ struct PlanCostLowerBoundCalculator {
     ) -> Int {
         let once = task.nodes.reduce(0) { $0 + indexed.evictablePods[$1].count }
         let planned = Set(task.nodes)
-        let isSpareless = indexed.isOpen.indices.allSatisfy { !indexed.isOpen[$0] || planned.contains($0) }
-        if !isSpareless || !task.returnsNodes { return once }
+        let hasNoSpareNode = indexed.isSchedulable.indices.allSatisfy {
+            !indexed.isSchedulable[$0] || planned.contains($0)
+        }
+        if !hasNoSpareNode || !task.returnsNodes { return once }
         func fewestMovedAgain(by count: Int, of nodes: [Int], besides settled: [Int]) -> Int {
             let counts = nodes.map { node in
                 indexed.evictablePods[node].count { pod in
-                    indexed.fate[pod] == .moves && !podsWaitingForNode.contains(pod)
-                        && !settled.contains { indexed.places.admits(pod, on: $0) }
+                    indexed.evictionResult[pod] == .moves && !podsWaitingForNode.contains(pod)
+                        && !settled.contains { indexed.nodeFilters.admits(pod, on: $0) }
                 }
             }
             return counts.sorted().prefix(count).reduce(0, +)
@@ -58,34 +60,34 @@ struct PlanCostLowerBoundCalculator {
     }
 
     func areMet(by draft: PlanDraft) -> Bool {
-        let (left, waves, rounds, evictions) = (draft.left.count, draft.waves.count, draft.rounds, draft.evictions)
-        return left == 0 && draft.waits <= waits && waves <= bounds.waves && rounds <= bounds.rounds
-            && evictions <= evictionsInFewestWaves && draft.early == 0
+        let (left, waves, rounds, evictions) = (draft.unplanned.count, draft.waves.count, draft.rounds, draft.evictions)
+        return left == 0 && draft.waitingPodCount <= maxWaitingPods && waves <= bounds.waves && rounds <= bounds.rounds
+            && evictions <= evictionsInFewestWaves && draft.earlyPrimaries == 0
     }
 
     /// So near that a big cluster is not searched again for what is left to win.
     func areNearlyMet(by draft: PlanDraft) -> Bool {
-        let (left, waves, rounds, evictions) = (draft.left.count, draft.waves.count, draft.rounds, draft.evictions)
+        let (left, waves, rounds, evictions) = (draft.unplanned.count, draft.waves.count, draft.rounds, draft.evictions)
         return left == 0 && waves <= bounds.waves && rounds <= bounds.rounds + 1 + bounds.rounds / 40
             && evictions <= evictionsInFewestWaves + evictionsInFewestWaves / (evictions > 50_000 ? 50 : 1000)
     }
 
     private static func workerWaves(_ indexed: IndexedCluster, _ task: DrainTask) -> Int {
         func waves(_ count: Int, _ limit: Int) -> Int { count / limit + (count % limit == 0 ? 0 : 1) }
-        var most = waves(task.workers.count, task.limits.maxOut)
+        var bound = waves(task.workers.count, task.limits.maxOut)
         if task.limits.oneZoneAtATime {
             var zones: [Int: Int] = [:]
             for node in task.workers { zones[indexed.zone[node], default: 0] += 1 }
-            most = zones.values.reduce(0) { $0 + waves($1, task.limits.maxOut) }
+            bound = zones.values.reduce(0) { $0 + waves($1, task.limits.maxOut) }
         }
         if let canary = task.canary, !task.workers.isEmpty {
-            most = max(most, 1 + waves(max(0, task.workers.count - max(1, canary)), task.limits.maxOut))
+            bound = max(bound, 1 + waves(max(0, task.workers.count - max(1, canary)), task.limits.maxOut))
         }
         let workers = Set(task.workers)
         for group in task.limits.groups {
-            most = max(most, waves(group.nodes.count { workers.contains($0) }, group.limit))
+            bound = max(bound, waves(group.nodes.count { workers.contains($0) }, group.limit))
         }
-        return most
+        return bound
     }
 
     /// A pod is evicted at least once, and r rounds let go r times what a budget allows.
@@ -115,25 +117,26 @@ struct PlanCostLowerBoundCalculator {
     /// What is out in a wave has to fit into what is free in all.
     ///
     /// Counts the nodes that pods may come to or leave. Holds for resources of which no such node is overdrawn.
-    private static func roomWaves(_ indexed: IndexedCluster, _ nodes: [Int], _ podsWaitingForNode: Set<Int>) -> Int {
+    private static func capacityWaves(_ indexed: IndexedCluster, _ nodes: [Int], _ podsWaitingForNode: Set<Int>) -> Int
+    {
         let planned = Set(nodes)
-        let all = indexed.isOpen.indices.filter { indexed.isOpen[$0] || planned.contains($0) }
-        return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { most, column in
+        let all = indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] || planned.contains($0) }
+        return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { bound, column in
             // Pods that come to share a node may share volumes there.
-            if ResourceFit.driver(ofResource: indexed.resources[column]) != nil { return most }
+            if ResourceFit.driver(ofResource: indexed.resources[column]) != nil { return bound }
             var leaving: Int64 = 0
             var free: Int64 = 0
             for node in all {
-                let offer = max(0, indexed.capacity[node, column] - indexed.fixed[node, column])
+                let offer = max(0, indexed.capacity[node, column] - indexed.nodeBoundLoad[node, column])
                 let moving = indexed.evictablePods[node].reduce(0) { sum, pod in
-                    podsWaitingForNode.contains(pod) || indexed.fate[pod] != .moves
-                        ? sum : sum + min(indexed.requests[pod, column], indexed.held[pod, column])
+                    podsWaitingForNode.contains(pod) || indexed.evictionResult[pod] != .moves
+                        ? sum : sum + min(indexed.requests[pod, column], indexed.currentRequests[pod, column])
                 }
-                if moving > offer { return most }
+                if moving > offer { return bound }
                 free += offer - moving
                 if planned.contains(node) { leaving += offer }
             }
-            return free > 0 ? max(most, Int((leaving + free - 1) / free)) : most
+            return free > 0 ? max(bound, Int((leaving + free - 1) / free)) : bound
         }
     }
 }

@@ -11,36 +11,36 @@ struct DraftWave {
     var rounds: Int
     var moves: [Move]
     /// Evictions by limit, ascending.
-    var spent: [(limit: Int, evictions: Int)]
+    var evictionsByLimit: [(limit: Int, evictions: Int)]
     /// Pods that wait for their own node.
-    var waits = 0
+    var waitingPodCount = 0
     var isControlPlane: Bool
     var isCanary = false
     /// Nodes that had better leave last.
-    var late = 0
+    var primaryNodes = 0
     /// Rounds that it has only because of pods that came to its nodes in earlier waves.
-    var crowding = 0
+    var extraRounds = 0
 }
 
 /// What one run of the search came to.
 struct PlanDraft {
     var waves: [DraftWave] = []
     /// Nodes that found no place for their pods.
-    var left: [Int] = []
+    var unplanned: [Int] = []
     /// Workers wait for control-plane nodes that could not go.
     var workersWait = false
     /// The way of searching that led here.
-    var style: SearchStrategy?
+    var strategy: SearchStrategy?
 
     var rounds: Int { waves.reduce(0) { $0 + $1.rounds } }
     var evictions: Int { waves.reduce(0) { $0 + $1.moves.count } }
 
-    var waits: Int { waves.reduce(0) { $0 + $1.waits } }
+    var waitingPodCount: Int { waves.reduce(0) { $0 + $1.waitingPodCount } }
 
-    var crowding: Int { waves.reduce(0) { $0 + $1.crowding } }
+    var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
     /// Nodes that had better leave last, and leave before others.
-    var early: Int { waves.early }
+    var earlyPrimaries: Int { waves.earlyPrimaries }
 
     /// Canary waves after the first. Each one is watched for the whole soak time.
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
@@ -48,14 +48,17 @@ struct PlanDraft {
     /// Less is better: nodes left out, pods that wait for their node, waves, nodes that leave too early, rounds, evictions. A
     /// round that need not be is worth two waves.
     var cost: (Int, Int, Int, Int, Int, Int) {
-        (left.count, waits, waves.count + 2 * crowding + extraCanaries, early, rounds, evictions)
+        (
+            unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,
+            evictions
+        )
     }
 }
 
 extension [DraftWave] {
     /// Nodes that had better leave last, and leave before others.
-    var early: Int {
-        let last = lastIndex { !$0.isControlPlane && $0.late < $0.nodes.count } ?? 0
-        return prefix(last).reduce(0) { $0 + $1.late }
+    var earlyPrimaries: Int {
+        let last = lastIndex { !$0.isControlPlane && $0.primaryNodes < $0.nodes.count } ?? 0
+        return prefix(last).reduce(0) { $0 + $1.primaryNodes }
     }
 }

@@ -5,16 +5,16 @@ struct PodDrainWarningFlags: OptionSet, Sendable {
     let rawValue: UInt8
     static let bare = PodDrainWarningFlags(rawValue: 1)
     static let job = PodDrainWarningFlags(rawValue: 2)
-    static let veto = PodDrainWarningFlags(rawValue: 4)
+    static let doNotEvict = PodDrainWarningFlags(rawValue: 4)
     /// Nobody here knows whether its controller makes it again.
     static let unknownController = PodDrainWarningFlags(rawValue: 8)
     /// Its successor may come back to a cordoned node; a pod without a controller has none.
     static let toleratesCordon = PodDrainWarningFlags(rawValue: 16)
     /// It states caveats.
-    static let caveats = PodDrainWarningFlags(rawValue: 32)
+    static let evictionRisks = PodDrainWarningFlags(rawValue: 32)
     static let emptyDirectory = PodDrainWarningFlags(rawValue: 64)
     /// Its workload has one replica, which ends before the next one starts.
-    static let single = PodDrainWarningFlags(rawValue: 128)
+    static let singleReplica = PodDrainWarningFlags(rawValue: 128)
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
 
@@ -26,12 +26,12 @@ struct PodDrainWarningFlags: OptionSet, Sendable {
         } else {
             insert(.bare)
         }
-        if pod.veto != nil { insert(.veto) }
+        if pod.doNotEvictAnnotation != nil { insert(.doNotEvict) }
         if pod.toleratesCordon, pod.owner != nil { insert(.toleratesCordon) }
-        if !pod.caveats.isEmpty { insert(.caveats) }
+        if !pod.evictionRisks.isEmpty { insert(.evictionRisks) }
         // Those of a virtual machine hold sockets and the like, and nothing of its own.
         if pod.hasEmptyDir, !pod.isVirtualMachine { insert(.emptyDirectory) }
         let replicas = pod.workload.flatMap { workloads[$0]?.replicas }
-        if replicas == 1, !pod.startsFirst { insert(.single) }
+        if replicas == 1, !pod.startsFirst { insert(.singleReplica) }
     }
 }

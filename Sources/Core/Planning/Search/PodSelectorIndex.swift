@@ -9,25 +9,25 @@ struct PodSelectorIndex {
 
     private let pods: [Pod]
     /// By pod: pods of one row have the same labels.
-    private let rows: [Int32]
+    private let templateNumbers: [Int32]
     private let live: [Int]
     private var numbers: [Label: Int] = [:]
     /// By label.
     private var labelled: [[Int]] = []
 
     /// - Parameter selectors: all that will be asked for.
-    init(_ pods: [Pod], rows: [Int32], for selectors: [LabelSelector]) {
+    init(_ pods: [Pod], templateNumbers: [Int32], for selectors: [LabelSelector]) {
         self.pods = pods
-        self.rows = rows
+        self.templateNumbers = templateNumbers
         let live = pods.indices.filter { !pods[$0].isFinished }
         self.live = live
-        let keys = Set(selectors.compactMap { Self.anchor(of: $0)?.key }).sorted()
+        let keys = Set(selectors.compactMap { Self.indexLabel(of: $0)?.key }).sorted()
         for key in keys {
             var row = Int32(-1)
             var number: Int?
             for pod in live {
-                if rows[pod] != row {
-                    row = rows[pod]
+                if templateNumbers[pod] != row {
+                    row = templateNumbers[pod]
                     number = pods[pod].labels[key].map { self.number(of: Label(key: key, value: $0)) }
                 }
                 if let number { labelled[number].append(pod) }
@@ -42,17 +42,18 @@ struct PodSelectorIndex {
         return labelled.count - 1
     }
 
-    private static func anchor(of selector: LabelSelector) -> Label? {
+    private static func indexLabel(of selector: LabelSelector) -> Label? {
         selector.matchLabels.min { $0.key < $1.key }.map { Label(key: $0.key, value: $0.value) }
     }
 
     /// Ascending.
-    func pods(matching selector: LabelSelector, where isMeant: (Pod) -> Bool) -> [Int] {
-        let candidates = Self.anchor(of: selector).map { label in numbers[label].map { labelled[$0] } ?? [] } ?? live
+    func pods(matching selector: LabelSelector, where isIncluded: (Pod) -> Bool) -> [Int] {
+        let candidates =
+            Self.indexLabel(of: selector).map { label in numbers[label].map { labelled[$0] } ?? [] } ?? live
         var last: (row: Int32, matches: Bool) = (-1, false)
         return candidates.filter { pod in
-            if rows[pod] != last.row { last = (rows[pod], selector.matches(pods[pod].labels)) }
-            return last.matches && isMeant(pods[pod])
+            if templateNumbers[pod] != last.row { last = (templateNumbers[pod], selector.matches(pods[pod].labels)) }
+            return last.matches && isIncluded(pods[pod])
         }
     }
 }

@@ -5,34 +5,34 @@ import ClusterModel
 /// The search counts a volume of several pods once where they must share a node, and else with each of them.
 struct ResourceFit {
     /// By node.
-    let offers: [Resources]
+    let allocatable: [Resources]
     /// By pod: what it asks of a new node.
-    let wanted: [Resources]
+    let requests: [Resources]
     /// By pod: what it holds of its own node now; nil where that is the same for all of them.
-    let held: [Resources]?
+    let currentRequests: [Resources]?
 
     /// - Parameters:
     ///   - cluster: with the pods as they are.
     ///   - renewed: with the pods as their controllers make them anew.
     init(_ cluster: Cluster, renewed: Cluster) {
-        let limited = cluster.scarceDrivers
-        offers = cluster.nodes.map { node in
-            var offer = cluster.offer(of: node)
+        let limited = cluster.limitedDrivers
+        allocatable = cluster.nodes.map { node in
+            var offer = cluster.totalAllocatable(of: node)
             for driver in limited {
                 let limit = cluster.volumeLimits[node.name]?[driver] ?? 0
                 offer.extended[Self.resource(of: driver)] = min(Int64(limit), Self.unlimited)
             }
             return offer
         }
-        let wanted = renewed.pods.map { renewed.demand(of: $0) }
-        let isRenewed = cluster.pods.contains(where: \.isReplacedByAnother)
+        let wanted = renewed.pods.map { renewed.totalRequests(of: $0) }
+        let isRenewed = cluster.pods.contains(where: \.hasDifferentReplacement)
         if limited.isEmpty {
-            self.wanted = wanted
-            held = isRenewed ? cluster.pods.map { cluster.demand(of: $0) } : nil
+            self.requests = wanted
+            currentRequests = isRenewed ? cluster.pods.map { cluster.totalRequests(of: $0) } : nil
         } else {
-            self.wanted = Self.adding(limited, of: renewed, to: wanted) { $0.attachesToOneNode }
-            let held = isRenewed ? cluster.pods.map { cluster.demand(of: $0) } : wanted
-            self.held = Self.adding(limited, of: cluster, to: held) { _ in true }
+            self.requests = Self.adding(limited, of: renewed, to: wanted) { $0.attachesToOneNode }
+            let held = isRenewed ? cluster.pods.map { cluster.totalRequests(of: $0) } : wanted
+            self.currentRequests = Self.adding(limited, of: cluster, to: held) { _ in true }
         }
     }
 
@@ -58,12 +58,12 @@ struct ResourceFit {
     ) -> [Resources] {
         var requests = requests
         var counted: Set<PlacedVolume> = []
-        for index in cluster.places(whereTraits: \.mountsVolumes) where !cluster.pods[index].isFinished {
+        for index in cluster.podIndices(whereTemplate: \.mountsVolumes) where !cluster.pods[index].isFinished {
             let pod = cluster.pods[index]
             for volume in Set(cluster.volumes(of: pod)) {
                 guard let driver = volume.driver, drivers.contains(driver) else { continue }
-                let place = PlacedVolume(volume, on: pod.node)
-                if isOnce(volume), !counted.insert(place).inserted { continue }
+                let key = PlacedVolume(volume, on: pod.node)
+                if isOnce(volume), !counted.insert(key).inserted { continue }
                 requests[index].extended[resource(of: driver), default: 0] += 1
             }
         }
@@ -73,7 +73,7 @@ struct ResourceFit {
 
 extension Cluster {
     /// Drivers that some nodes lack, or that attach no more than so many volumes.
-    fileprivate var scarceDrivers: Set<String> {
+    fileprivate var limitedDrivers: Set<String> {
         var registered: [String: Int] = [:]
         for limits in volumeLimits.values {
             for (driver, limit) in limits { registered[driver, default: 0] += limit == .max ? 1 : 0 }

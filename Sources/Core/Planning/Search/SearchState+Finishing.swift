@@ -1,37 +1,39 @@
 extension SearchState {
     /// Carries the wave out: moved pods sit on their targets, the nodes come back empty.
     mutating func finish(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
-        bringInWaiting()
-        var moves = wave.ending.map { DraftWave.Move(pod: $0, from: at[$0], to: at[$0]) }
+        placeWaitingPods()
+        var moves = wave.notRecreated.map { DraftWave.Move(pod: $0, from: nodeOfPod[$0], to: nodeOfPod[$0]) }
         var waiting: [Int] = []
-        for pod in wave.ending { at[pod] = -1 }
+        for pod in wave.notRecreated { nodeOfPod[pod] = -1 }
         for node in wave.nodes {
             podsOnNode[node] = []
-            demand[node] = []
+            limitUsage[node] = []
         }
         for pod in wave.pods {
             let node = target[pod]
             if node < 0 { continue }
-            moves.append(DraftWave.Move(pod: pod, from: at[pod], to: node))
+            moves.append(DraftWave.Move(pod: pod, from: nodeOfPod[pod], to: node))
             if phase[node] == .out {
-                relations.wait(pod, on: node, by: -1)
+                relations.countWaitingPod(pod, on: node, by: -1)
                 waiting.append(pod)
             } else {
-                landed[node] = []
-                demand[node] = []
+                incomingPods[node] = []
+                limitUsage[node] = []
             }
             target[pod] = -1
-            at[pod] = node
+            nodeOfPod[pod] = node
             podsOnNode[node].append(pod)
         }
-        for node in Set(moves.map(\.to)) where phase[node] == .waiting { demand[node] = countDemand(podsOnNode[node]) }
-        for node in wave.nodes { comeBack(node) }
-        for pod in waiting {
-            free.subtract(indexed.requests, pod, from: at[pod])
-            relations.stand(pod, on: at[pod], by: 1)
+        for node in Set(moves.map(\.to)) where phase[node] == .pending {
+            limitUsage[node] = countLimitUsage(podsOnNode[node])
         }
-        for node in wave.nodes { refreshRoom(node) }
-        return close(moves, isControlPlane: isControlPlane, isCanary: isCanary)
+        for node in wave.nodes { returnNode(node) }
+        for pod in waiting {
+            free.subtract(indexed.requests, pod, from: nodeOfPod[pod])
+            relations.countPod(pod, on: nodeOfPod[pod], by: 1)
+        }
+        for node in wave.nodes { updateCapacityIndex(node) }
+        return makeDraftWave(moves, isControlPlane: isControlPlane, isCanary: isCanary)
     }
 
     /// Carries out a wave that was drafted from here, with each pod where the draft has it.
@@ -39,50 +41,52 @@ extension SearchState {
     /// A new search could put them elsewhere. Then the later waves would start from another state than the one they were tried in.
     ///
     /// - Parameter look: is called while the nodes are out.
-    mutating func replay(_ draft: DraftWave, _ look: (inout SearchState) -> Void = { _ in }) {
+    mutating func replay(_ draft: DraftWave, _ inspect: (inout SearchState) -> Void = { _ in }) {
         begin(waveOf: draft.nodes, rounds: draft.rounds)
-        for move in draft.moves where indexed.fate[move.pod] != .ends { occupy(move.to, with: move.pod) }
-        look(&self)
+        for move in draft.moves where indexed.evictionResult[move.pod] != .notRecreated {
+            assign(move.to, pod: move.pod)
+        }
+        inspect(&self)
         _ = finish(isControlPlane: draft.isControlPlane, isCanary: draft.isCanary)
     }
 
-    private mutating func comeBack(_ node: Int) {
+    private mutating func returnNode(_ node: Int) {
         phase[node] = task.returnsNodes ? .settled : .gone
         if task.returnsNodes { stuck.returned.append(node) }
         for column in 0..<free.width {
-            free[node, column] = indexed.capacity[node, column] - indexed.fixed[node, column]
+            free[node, column] = indexed.capacity[node, column] - indexed.nodeBoundLoad[node, column]
         }
-        for pod in indexed.standing.leavers[node] where at[pod] == node {
-            relations.end(pod, on: node)
-            at[pod] = -1
+        for pod in indexed.initial.terminatingPods[node] where nodeOfPod[pod] == node {
+            relations.removeTerminated(pod, on: node)
+            nodeOfPod[pod] = -1
         }
-        if task.returnsNodes { relations.hide(node, remaining: indexed.standing.fixtures[node], by: 1) }
+        if task.returnsNodes { relations.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1) }
     }
 
-    private mutating func close(_ moves: [DraftWave.Move], isControlPlane: Bool, isCanary: Bool) -> DraftWave {
-        let spending = wave.touchedLimits.sorted().map { (limit: $0, evictions: spent[$0]) }
-        for limit in wave.touchedLimits { spent[limit] = 0 }
+    private mutating func makeDraftWave(_ moves: [DraftWave.Move], isControlPlane: Bool, isCanary: Bool) -> DraftWave {
+        let spending = wave.touchedLimits.sorted().map { (limit: $0, evictions: evictionsByLimit[$0]) }
+        for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
         for group in outOfGroup.indices { outOfGroup[group] = 0 }
         let draft = DraftWave(
             nodes: wave.nodes.sorted(),
             rounds: wave.rounds,
             moves: moves.sorted { ($0.from, $0.pod) < ($1.from, $1.pod) },
-            spent: spending,
-            waits: moves.count { $0.from == $0.to && indexed.fate[$0.pod] != .ends },
+            evictionsByLimit: spending,
+            waitingPodCount: moves.count { $0.from == $0.to && indexed.evictionResult[$0.pod] != .notRecreated },
             isControlPlane: isControlPlane,
             isCanary: isCanary,
-            late: task.late.isEmpty ? 0 : wave.nodes.count(where: task.late.contains),
-            crowding: max(0, wave.rounds - (wave.nodes.map { needed[$0] }.max() ?? 1))
+            primaryNodes: task.primaryNodes.isEmpty ? 0 : wave.nodes.count(where: task.primaryNodes.contains),
+            extraRounds: max(0, wave.rounds - (wave.nodes.map { initialRounds[$0] }.max() ?? 1))
         )
         wave = CurrentWave()
         return draft
     }
 
     /// Gives the wave up: every pod is back where it was.
-    mutating func abandon() {
-        for pod in wave.pods { vacate(pod) }
+    mutating func cancelWave() {
+        for pod in wave.pods { unassign(pod) }
         for node in wave.nodes { putBack(node) }
-        for limit in wave.touchedLimits { spent[limit] = 0 }
+        for limit in wave.touchedLimits { evictionsByLimit[limit] = 0 }
         for group in outOfGroup.indices { outOfGroup[group] = 0 }
         wave = CurrentWave()
     }

@@ -1,15 +1,17 @@
 extension SearchState {
     /// Whether the policy and the budgets let `node` join the wave; the room is not looked at.
     func mayJoin(_ node: Int) -> Bool {
-        for need in demand[node] where ledger.allowed[need.limit] == 0 { return false }
+        for need in limitUsage[node] where ledger.allowed[need.limit] == 0 { return false }
         guard let first = wave.nodes.first else { return true }
         if wave.nodes.count >= task.limits.maxOut { return false }
         if task.limits.oneZoneAtATime && indexed.zone[node] != indexed.zone[first] { return false }
         for group in task.limits.groupsOf[node] where outOfGroup[group] >= task.limits.groups[group].limit {
             return false
         }
-        for need in demand[node]
-        where spent[need.limit] + need.evictions > ledger.ceiling(need.limit, inRounds: wave.rounds) { return false }
+        for need in limitUsage[node]
+        where evictionsByLimit[need.limit] + need.evictions > ledger.maxEvictions(need.limit, inRounds: wave.rounds) {
+            return false
+        }
         return true
     }
 
@@ -27,15 +29,17 @@ extension SearchState {
         var log: [UndoEntry] = []
         var joining: [Int] = []
         for node in nodes {
-            for pod in landed[node] { log.append(UndoEntry(pod: pod, before: node)) }
-            joining += podsOnNode[node].filter { indexed.fate[$0] != .ends }
+            for pod in incomingPods[node] { log.append(UndoEntry(pod: pod, before: node)) }
+            joining += podsOnNode[node].filter { indexed.evictionResult[$0] != .notRecreated }
         }
         let displaced = log.map(\.pod)
-        for pod in displaced { vacate(pod) }
+        for pod in displaced { unassign(pod) }
         for node in nodes { takeOut(node) }
-        if !wave.hasLateRules { wave.hasLateRules = joining.contains { relations.isJudgedLate($0) } }
-        if placeAndJudge(joining + displaced, with: joining, options, &log, &unschedulable) {
-            for node in nodes { note(node) }
+        if !wave.needsWholeWaveCheck {
+            wave.needsWholeWaveCheck = joining.contains { relations.needsWholeWaveCheck($0) }
+        }
+        if placeAndCheck(joining + displaced, with: joining, options, &log, &unschedulable) {
+            for node in nodes { addToWave(node) }
             wave.pods += joining
             return true
         }
@@ -43,7 +47,7 @@ extension SearchState {
         let repacks = wave.repacks
         wave = before
         wave.repacks = repacks
-        if let unschedulable { noteStuck(at[unschedulable], for: unschedulable) }
+        if let unschedulable { recordStuck(nodeOfPod[unschedulable], for: unschedulable) }
         return false
     }
 
@@ -55,14 +59,14 @@ extension SearchState {
         var spending: [Int: Int] = [:]
         for node in nodes {
             for group in task.limits.groupsOf[node] { groups[group, default: 0] += 1 }
-            for need in demand[node] { spending[need.limit, default: 0] += need.evictions }
+            for need in limitUsage[node] { spending[need.limit, default: 0] += need.evictions }
         }
         let rounds = relaxed.contains(.rounds) ? .max / 1_000_000 : nodes.map { self.rounds(of: $0) }.max() ?? 1
         return groups.allSatisfy { $0.value <= task.limits.groups[$0.key].limit }
-            && spending.allSatisfy { $0.value <= ledger.ceiling($0.key, inRounds: rounds) }
+            && spending.allSatisfy { $0.value <= ledger.maxEvictions($0.key, inRounds: rounds) }
     }
 
-    private mutating func placeAndJudge(
+    private mutating func placeAndCheck(
         _ pods: [Int],
         with joining: [Int],
         _ options: PlacementOptions,
@@ -71,7 +75,8 @@ extension SearchState {
     ) -> Bool {
         let mark = log.count
         unschedulable = place(pods, options, log: &log)
-        if unschedulable == nil, holdsTogether(with: joining) || !podsWaitingForNode.isEmpty && bringInOne(of: joining)
+        if unschedulable == nil,
+            passesWholeWaveChecks(with: joining) || !podsWaitingForNode.isEmpty && placeOneWaitingPod(of: joining)
         {
             return true
         }
@@ -86,9 +91,9 @@ extension SearchState {
         let mark = log.count
         for pod in wave.pods where target[pod] >= 0 {
             log.append(UndoEntry(pod: pod, before: target[pod]))
-            vacate(pod)
+            unassign(pod)
         }
-        if place(wave.pods + joining, options, log: &log) == nil, holdsTogether(with: joining) { return true }
+        if place(wave.pods + joining, options, log: &log) == nil, passesWholeWaveChecks(with: joining) { return true }
         rollBack(&log, to: mark)
         return false
     }
@@ -98,36 +103,36 @@ extension SearchState {
         wave.rounds = rounds
         for node in nodes { takeOut(node) }
         for node in nodes {
-            note(node)
-            wave.pods += podsOnNode[node].filter { indexed.fate[$0] != .ends }
+            addToWave(node)
+            wave.pods += podsOnNode[node].filter { indexed.evictionResult[$0] != .notRecreated }
         }
-        wave.hasLateRules = true
+        wave.needsWholeWaveCheck = true
     }
 
     /// The node's pods leave it; the places of others are not touched.
     mutating func takeOut(_ node: Int) {
         phase[node] = .out
-        refreshRoom(node)
-        if indexed.relations.isTrivial { return }
-        for pod in podsOnNode[node] { relations.stand(pod, on: node, by: -1) }
-        relations.hide(node, remaining: indexed.standing.fixtures[node], by: -1)
+        updateCapacityIndex(node)
+        if indexed.relations.isEmpty { return }
+        for pod in podsOnNode[node] { relations.countPod(pod, on: node, by: -1) }
+        relations.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: -1)
     }
 
     mutating func putBack(_ node: Int) {
-        phase[node] = .waiting
-        if !indexed.relations.isTrivial {
-            relations.hide(node, remaining: indexed.standing.fixtures[node], by: 1)
-            for pod in podsOnNode[node] { relations.stand(pod, on: node, by: 1) }
+        phase[node] = .pending
+        if !indexed.relations.isEmpty {
+            relations.countNode(node, remaining: indexed.initial.nodeBoundPods[node], by: 1)
+            for pod in podsOnNode[node] { relations.countPod(pod, on: node, by: 1) }
         }
-        refreshRoom(node)
+        updateCapacityIndex(node)
     }
 
-    mutating func note(_ node: Int) {
+    mutating func addToWave(_ node: Int) {
         wave.nodes.append(node)
-        wave.ending += podsOnNode[node].filter { indexed.fate[$0] == .ends }
+        wave.notRecreated += podsOnNode[node].filter { indexed.evictionResult[$0] == .notRecreated }
         for group in task.limits.groupsOf[node] { outOfGroup[group] += 1 }
-        for need in demand[node] {
-            spent[need.limit] += need.evictions
+        for need in limitUsage[node] {
+            evictionsByLimit[need.limit] += need.evictions
             wave.touchedLimits.insert(need.limit)
         }
     }

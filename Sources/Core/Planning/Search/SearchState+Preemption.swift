@@ -9,39 +9,41 @@ extension SearchState {
         /// How many of them a PDB protects at that moment; the scheduler deletes them all the same if it must.
         var protected: Int
         /// The highest priority among them.
-        var rank: Int
+        var highestPriority: Int
     }
 
     /// How many nodes are compared.
-    private static let choice = 16
+    private static let maxPreemptionCandidates = 16
 
     /// - Parameter pod: waits for its node in the wave in the making.
     mutating func preemption(for pod: Int) -> Preemption? {
-        let waiting = countDemand(wave.pods.filter { target[$0] == at[$0] })
+        let waiting = countLimitUsage(wave.pods.filter { target[$0] == nodeOfPod[$0] })
         let away = Dictionary(uniqueKeysWithValues: waiting.map { ($0.limit, $0.evictions) })
-        vacate(pod)
-        defer { occupy(at[pod], with: pod) }
+        unassign(pod)
+        defer { assign(nodeOfPod[pod], pod: pod) }
         var found: [Preemption] = []
-        for node in indexed.places.nodes(for: pod) where phase[node] == .settled || phase[node] == .waiting {
+        for node in indexed.nodeFilters.nodes(for: pod) where phase[node] == .settled || phase[node] == .pending {
             if let preemption = preemption(for: pod, on: node, away) { found.append(preemption) }
-            if found.count == Self.choice { break }
+            if found.count == Self.maxPreemptionCandidates { break }
         }
-        return found.min { ($0.protected, $0.rank, $0.victims.count) < ($1.protected, $1.rank, $1.victims.count) }
+        return found.min {
+            ($0.protected, $0.highestPriority, $0.victims.count) < ($1.protected, $1.highestPriority, $1.victims.count)
+        }
     }
 
     private mutating func preemption(for pod: Int, on node: Int, _ away: [Int: Int]) -> Preemption? {
         let pods = indexed.cluster.pods
-        let lower = (podsOnNode[node] + landed[node]).filter { pods[$0].priority < pods[pod].priority }
-        if lower.isEmpty || !takes(pod, on: node, without: lower) { return nil }
+        let lower = (podsOnNode[node] + incomingPods[node]).filter { pods[$0].priority < pods[pod].priority }
+        if lower.isEmpty || !fits(pod, on: node, without: lower) { return nil }
         let ranked = lower.map { (isProtected($0, away) ? 0 : 1, -pods[$0].priority, $0) }.sorted(by: <)
         var victims = ranked.map(\.2)
         for (_, _, other) in ranked {
             let rest = victims.filter { $0 != other }
-            if takes(pod, on: node, without: rest) { victims = rest }
+            if fits(pod, on: node, without: rest) { victims = rest }
         }
         guard let rank = victims.map({ pods[$0].priority }).max() else { return nil }
         let protected = victims.count { isProtected($0, away) }
-        return Preemption(node: node, victims: victims, protected: protected, rank: rank)
+        return Preemption(node: node, victims: victims, protected: protected, highestPriority: rank)
     }
 
     /// - Parameter away: by limit, how many pods wait for their nodes.
@@ -55,15 +57,15 @@ extension SearchState {
     }
 
     /// Whether the node would take the pod if those others were gone.
-    private mutating func takes(_ pod: Int, on node: Int, without others: [Int]) -> Bool {
+    private mutating func fits(_ pod: Int, on node: Int, without others: [Int]) -> Bool {
         for column in 0..<free.width where indexed.requests[pod, column] > 0 {
-            let room = others.reduce(free[node, column]) { $0 + indexed.requests[$1, column] }
-            let reserve = indexed.reserve(of: column, on: node, from: pod)
-            if indexed.requests[pod, column] + reserve > room { return false }
+            let available = others.reduce(free[node, column]) { $0 + indexed.requests[$1, column] }
+            let reserve = indexed.reservedAmount(of: column, on: node, from: pod)
+            if indexed.requests[pod, column] + reserve > available { return false }
         }
-        if relations.isOrdinary(pod) { return true }
-        for other in others { relations.stand(other, on: node, by: -1) }
-        defer { for other in others { relations.stand(other, on: node, by: 1) } }
+        if relations.hasNoRules(pod) { return true }
+        for other in others { relations.countPod(other, on: node, by: -1) }
+        defer { for other in others { relations.countPod(other, on: node, by: 1) } }
         return InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: []).allows(node, relations)
     }
 }

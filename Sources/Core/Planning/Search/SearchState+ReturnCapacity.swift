@@ -3,16 +3,16 @@ import ClusterModel
 /// Pods that wait for several nodes of a wave: the first node that is back may take any of them, not only its own.
 extension SearchState {
     /// Whether every pod that waits finds room in the end, in any order in which the nodes come back.
-    func keepsRoomForReturns(of pods: [Int]) -> Bool {
+    func keepsCapacityForReturns(of pods: [Int]) -> Bool {
         // A closure over `self` would copy the whole state for each pod.
-        let (indexed, home, place) = (self.indexed, self.at, self.target)
-        let waiting = pods.filter { place[$0] == home[$0] }
-        let homes = Set(waiting.map { home[$0] })
+        let (indexed, nodeOf, targetOf) = (self.indexed, self.nodeOfPod, self.target)
+        let waiting = pods.filter { targetOf[$0] == nodeOf[$0] }
+        let homes = Set(waiting.map { nodeOf[$0] })
         if homes.count < 2 { return true }
         return homes.allSatisfy { node in
-            let rivals = indexed.pods(among: waiting, takenBackBy: node)
-            return indexed.canEverHold(node, rivals)
-                || indexed.areInterchangeable(rivals, on: Set(rivals.map { home[$0] }))
+            let competitors = indexed.pods(among: waiting, takenBackBy: node)
+            return indexed.fitsWhenEmpty(node, competitors)
+                || indexed.areInterchangeable(competitors, on: Set(competitors.map { nodeOf[$0] }))
         }
     }
 }
@@ -26,8 +26,8 @@ extension IndexedCluster {
 
     /// Asked for many pods and nodes, so the table of places answers for each node whose return changes nothing.
     fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
-        let isAsNow = isOpen[node] && !cluster.nodes[node].taints.contains(where: \.tellsOfState)
-        if isAsNow { return pods.filter { places.admits($0, on: node) } }
-        return pods.filter { places.admits($0, onReturnOf: cluster.nodes[node]) }
+        let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
+        if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }
+        return pods.filter { nodeFilters.admits($0, onReturnOf: cluster.nodes[node]) }
     }
 }

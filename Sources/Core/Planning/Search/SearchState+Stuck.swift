@@ -20,7 +20,7 @@ extension SearchState {
     mutating func isStuck(_ node: Int) -> Bool {
         let pod = stuck.pod[node]
         if pod < 0 || !relaxed.isEmpty || mayWaitForNode(pod) { return false }
-        for other in stuck.returned[stuck.since[node]...] where mayHold(other, pod) {
+        for other in stuck.returned[stuck.since[node]...] where mayFit(other, pod) {
             stuck.pod[node] = -1
             return false
         }
@@ -29,24 +29,24 @@ extension SearchState {
     }
 
     /// Remembers that `pod` found no place, if that was for want of a node with enough room.
-    mutating func noteStuck(_ node: Int, for pod: Int) {
+    mutating func recordStuck(_ node: Int, for pod: Int) {
         guard relaxed.isEmpty, !mayWaitForNode(pod) else { return }
-        for other in indexed.places.nodes(for: pod) where other != node && mayHold(other, pod) { return }
+        for other in indexed.nodeFilters.nodes(for: pod) where other != node && mayFit(other, pod) { return }
         stuck.pod[node] = pod
         stuck.since[node] = stuck.returned.count
     }
 
     /// Whether the node has room for the pod once all that has landed there in this wave goes elsewhere.
-    private func mayHold(_ node: Int, _ pod: Int) -> Bool {
-        guard phase[node] == .settled || phase[node] == .waiting, indexed.places.admits(pod, on: node) else {
+    private func mayFit(_ node: Int, _ pod: Int) -> Bool {
+        guard phase[node] == .settled || phase[node] == .pending, indexed.nodeFilters.admits(pod, on: node) else {
             return false
         }
         if free.covers(indexed.requests, pod, at: node) { return true }
-        if landed[node].isEmpty { return false }
+        if incomingPods[node].isEmpty { return false }
         for column in 0..<free.width where indexed.requests[pod, column] > 0 {
-            var room = free[node, column]
-            for other in landed[node] { room += indexed.requests[other, column] }
-            if indexed.requests[pod, column] > room { return false }
+            var available = free[node, column]
+            for other in incomingPods[node] { available += indexed.requests[other, column] }
+            if indexed.requests[pod, column] > available { return false }
         }
         return true
     }

@@ -4,7 +4,7 @@ import ClusterModel
 struct SearchState {
     enum DrainPhase: UInt8 {
         /// Leaves in a later wave: what lands here moves again.
-        case waiting
+        case pending
         /// Never leaves, or has been serviced.
         case settled
         /// Leaves in the wave in the making.
@@ -29,15 +29,15 @@ struct SearchState {
     /// By node: the pods that its drain evicts.
     var podsOnNode: [[Int]]
     /// By pod: the node it stands on, or -1.
-    var at: [Int]
+    var nodeOfPod: [Int]
     /// By waiting node: evictions by limit, ascending.
-    var demand: [[DisruptionLimitUsage]]
+    var limitUsage: [[DisruptionLimitUsage]]
     /// By waiting node: rounds that it needed when the pass began.
-    private(set) var needed: [Int]
+    private(set) var initialRounds: [Int]
     /// By waiting node: higher leaves later.
-    var lateness: [Int]
-    var settledRoom: FreeCapacityIndex
-    var waitingRoom: FreeCapacityIndex
+    var drainPosition: [Int]
+    var settledCapacity: FreeCapacityIndex
+    var pendingCapacity: FreeCapacityIndex
     var relations: InterPodRuleCounts
     /// Pods that may wait for the node they stand on, as no other one takes them while it is out.
     var podsWaitingForNode: Set<Int> = []
@@ -45,7 +45,7 @@ struct SearchState {
     var relaxed: PlacementRules = []
     var stuck: UndrainableNodeCache
     /// By likeness of pods: the settled node on which the last of them found its place, or -1.
-    var lastPlace: [Int32]
+    var lastTarget: [Int32]
     /// How often it has been tried to take nodes out.
     var tries = 0
 
@@ -53,9 +53,9 @@ struct SearchState {
     /// By pod: where it lands in this wave, or -1.
     var target: [Int]
     /// By node: the pods that land here in this wave.
-    var landed: [[Int]]
+    var incomingPods: [[Int]]
     /// By limit: evictions in this wave.
-    var spent: [Int]
+    var evictionsByLimit: [Int]
     /// By group of nodes with a limit of its own: how many are out.
     var outOfGroup: [Int]
 
@@ -67,19 +67,19 @@ struct SearchState {
         phase = Array(repeating: .settled, count: count)
         free = indexed.capacity
         podsOnNode = indexed.evictablePods
-        at = indexed.home.map { $0 ?? -1 }
-        lateness = Array(repeating: 0, count: count)
-        needed = lateness
-        settledRoom = FreeCapacityIndex(nodes: count, width: indexed.resources.count)
-        waitingRoom = settledRoom
-        relations = InterPodRuleCounts(indexed.relations, indexed.standing, nodes: count)
+        nodeOfPod = indexed.initialNode.map { $0 ?? -1 }
+        drainPosition = Array(repeating: 0, count: count)
+        initialRounds = drainPosition
+        settledCapacity = FreeCapacityIndex(nodes: count, width: indexed.resources.count)
+        pendingCapacity = settledCapacity
+        relations = InterPodRuleCounts(indexed.relations, indexed.initial, nodes: count)
         target = Array(repeating: -1, count: indexed.cluster.pods.count)
-        landed = Array(repeating: [], count: count)
-        spent = Array(repeating: 0, count: ledger.limits.count)
+        incomingPods = Array(repeating: [], count: count)
+        evictionsByLimit = Array(repeating: 0, count: ledger.limits.count)
         outOfGroup = Array(repeating: 0, count: task.limits.groups.count)
-        demand = Array(repeating: [], count: count)
+        limitUsage = Array(repeating: [], count: count)
         stuck = UndrainableNodeCache(count: count)
-        lastPlace = Array(repeating: -1, count: Int(indexed.equivalenceClass.max() ?? -1) + 1)
+        lastTarget = Array(repeating: -1, count: Int(indexed.equivalenceClass.max() ?? -1) + 1)
         for node in 0..<count { free.subtract(indexed.load, node, from: node) }
         begin(task)
     }
@@ -88,27 +88,27 @@ struct SearchState {
     mutating func begin(_ task: DrainTask) {
         self.task = task
         for node in phase.indices where phase[node] != .gone { phase[node] = .settled }
-        for node in task.nodes { phase[node] = .waiting }
+        for node in task.nodes { phase[node] = .pending }
         outOfGroup = Array(repeating: 0, count: task.limits.groups.count)
         stuck = UndrainableNodeCache(count: phase.count)
         for node in phase.indices {
-            demand[node] = phase[node] == .waiting ? countDemand(podsOnNode[node]) : []
-            needed[node] = rounds(of: node)
-            settledRoom.remove(node)
-            waitingRoom.remove(node)
-            refreshRoom(node)
+            limitUsage[node] = phase[node] == .pending ? countLimitUsage(podsOnNode[node]) : []
+            initialRounds[node] = rounds(of: node)
+            settledCapacity.remove(node)
+            pendingCapacity.remove(node)
+            updateCapacityIndex(node)
         }
     }
 
     /// Few entries, so sorting them beats hashing.
-    func countDemand(_ pods: [Int]) -> [DisruptionLimitUsage] {
+    func countLimitUsage(_ pods: [Int]) -> [DisruptionLimitUsage] {
         var limits: [Int] = []
         for pod in pods { ledger.forEachLimit(of: pod) { limits.append($0) } }
         if limits.count > 1 { limits.sort() }
         var result: [DisruptionLimitUsage] = []
         for limit in limits {
             if let last = result.indices.last, result[last].limit == limit {
-                if !ledger.nodewise.contains(limit) { result[last].evictions += 1 }
+                if !ledger.perNodeLimits.contains(limit) { result[last].evictions += 1 }
             } else {
                 result.append(DisruptionLimitUsage(limit: limit, evictions: 1))
             }
@@ -119,7 +119,7 @@ struct SearchState {
     /// Rounds that the node needs by itself.
     func rounds(of node: Int) -> Int {
         var rounds = 1
-        for need in demand[node] {
+        for need in limitUsage[node] {
             let allowed = ledger.allowed[need.limit]
             if allowed > 0 { rounds = max(rounds, (need.evictions + allowed - 1) / allowed) }
         }
@@ -127,40 +127,40 @@ struct SearchState {
     }
 
     /// Writes the room of a node into the index of its phase.
-    mutating func refreshRoom(_ node: Int) {
-        guard settledRoom.isUsed, indexed.isOpen[node] else { return }
+    mutating func updateCapacityIndex(_ node: Int) {
+        guard settledCapacity.isUsed, indexed.isSchedulable[node] else { return }
         switch phase[node] {
-        case .waiting: waitingRoom.set(node, free)
-        case .settled: settledRoom.set(node, free)
-        case .out, .gone: waitingRoom.remove(node)
+        case .pending: pendingCapacity.set(node, free)
+        case .settled: settledCapacity.set(node, free)
+        case .out, .gone: pendingCapacity.remove(node)
         }
     }
 
     /// Puts a pod of the wave somewhere; on its own node, which is out, it waits.
-    mutating func occupy(_ node: Int, with pod: Int) {
+    mutating func assign(_ node: Int, pod: Int) {
         target[pod] = node
         if phase[node] == .out {
-            relations.wait(pod, on: node, by: 1)
+            relations.countWaitingPod(pod, on: node, by: 1)
             return
         }
-        landed[node].append(pod)
+        incomingPods[node].append(pod)
         free.subtract(indexed.requests, pod, from: node)
-        relations.stand(pod, on: node, by: 1)
-        refreshRoom(node)
+        relations.countPod(pod, on: node, by: 1)
+        updateCapacityIndex(node)
     }
 
-    mutating func vacate(_ pod: Int) {
+    mutating func unassign(_ pod: Int) {
         let node = target[pod]
         if node < 0 { return }
         target[pod] = -1
-        if phase[node] == .out && at[pod] == node {
-            relations.wait(pod, on: node, by: -1)
+        if phase[node] == .out && nodeOfPod[pod] == node {
+            relations.countWaitingPod(pod, on: node, by: -1)
             return
         }
-        if let place = landed[node].lastIndex(of: pod) { landed[node].remove(at: place) }
+        if let index = incomingPods[node].lastIndex(of: pod) { incomingPods[node].remove(at: index) }
         free.add(indexed.requests, pod, to: node)
-        relations.stand(pod, on: node, by: -1)
-        refreshRoom(node)
+        relations.countPod(pod, on: node, by: -1)
+        updateCapacityIndex(node)
     }
 }
 
@@ -170,11 +170,11 @@ struct CurrentWave {
     /// Pods that need a place.
     var pods: [Int] = []
     /// Pods that nobody makes again.
-    var ending: [Int] = []
+    var notRecreated: [Int] = []
     var rounds = 1
     /// How often it has been tried to place the whole wave anew.
     var repacks = 0
     var touchedLimits: Set<Int> = []
     /// Some of its pods have rules that only the whole wave can answer.
-    var hasLateRules = false
+    var needsWholeWaveCheck = false
 }

@@ -9,14 +9,14 @@ struct SearchStrategy {
         case allEmpty
     }
 
-    var opening: FirstWaveChoice
+    var firstWave: FirstWaveChoice
     /// Fills waves first with nodes whose pods need to move only once.
-    var isThrifty: Bool
+    var prefersSingleMoves: Bool
     /// Takes nodes whose pods have to move twice only where the waves that are left could not do without.
-    var isPatient: Bool
+    var defersDoubleMoves: Bool
     /// Fills each wave up also with nodes whose pods cost others a further round later: where that cannot be helped, it need not
     /// cost a wave as well.
-    var mayCrowd = false
+    var allowsExtraRounds = false
     /// How much chance there is in the order of nodes.
     var noise: Double
     var seed: UInt64
@@ -27,31 +27,37 @@ struct SearchStrategy {
         let openings: [FirstWaveChoice] = [.emptiest, .allEmpty, .asOrdered]
         let plain = openings.flatMap { opening in
             [true, false].map {
-                SearchStrategy(opening: opening, isThrifty: $0, isPatient: false, noise: 0, seed: 0)
+                SearchStrategy(firstWave: opening, prefersSingleMoves: $0, defersDoubleMoves: false, noise: 0, seed: 0)
             }
         }
-        let podsWaitingForNode = SearchStrategy(opening: .emptiest, isThrifty: true, isPatient: true, noise: 0, seed: 0)
-        let afforded = 500_000 / max(1, pods + 10 * nodes)
-        if afforded <= plain.count { return Array(plain.prefix(max(2, afforded - 1))) + [podsWaitingForNode] }
-        let full = SearchStrategy(
-            opening: .emptiest,
-            isThrifty: true,
-            isPatient: false,
-            mayCrowd: true,
+        let deferring = SearchStrategy(
+            firstWave: .emptiest,
+            prefersSingleMoves: true,
+            defersDoubleMoves: true,
             noise: 0,
             seed: 0
         )
-        let chances = [0.15, 0.4, 1.0]
+        let afforded = 500_000 / max(1, pods + 10 * nodes)
+        if afforded <= plain.count { return Array(plain.prefix(max(2, afforded - 1))) + [deferring] }
+        let full = SearchStrategy(
+            firstWave: .emptiest,
+            prefersSingleMoves: true,
+            defersDoubleMoves: false,
+            allowsExtraRounds: true,
+            noise: 0,
+            seed: 0
+        )
+        let noiseLevels = [0.15, 0.4, 1.0]
         let noisy = (0..<max(0, min(effort / 8, afforded) - plain.count)).map { turn in
             SearchStrategy(
-                opening: openings[turn / 4 % openings.count],
-                isThrifty: !turn.isMultiple(of: 4),
-                isPatient: turn % 4 > 1,
-                mayCrowd: turn % 5 == 4,
-                noise: chances[turn / 12 % chances.count],
+                firstWave: openings[turn / 4 % openings.count],
+                prefersSingleMoves: !turn.isMultiple(of: 4),
+                defersDoubleMoves: turn % 4 > 1,
+                allowsExtraRounds: turn % 5 == 4,
+                noise: noiseLevels[turn / 12 % noiseLevels.count],
                 seed: UInt64(turn + 1)
             )
         }
-        return plain + [podsWaitingForNode, full] + noisy
+        return plain + [deferring, full] + noisy
     }
 }

@@ -6,7 +6,7 @@ struct VolumeClaimCheck {
         case missing(ClaimID)
         case unbound(ClaimID)
         /// Another pod uses a volume that is for one pod only.
-        case taken(ClaimID)
+        case inUse(ClaimID)
     }
 
     private let cluster: Cluster
@@ -18,7 +18,8 @@ struct VolumeClaimCheck {
         self.cluster = cluster
         isKnown = !cluster.missingKinds.contains(.volumes)
         guard cluster.volumes.values.contains(where: \.isForOnePod) else { return }
-        for pod in cluster.places(whereTraits: { !$0.claims.isEmpty }).map({ cluster.pods[$0] }) where !pod.isFinished {
+        for pod in cluster.podIndices(whereTemplate: { !$0.claims.isEmpty }).map({ cluster.pods[$0] })
+        where !pod.isFinished {
             for claim in Self.claims(of: pod) where cluster.volumes[claim]?.isForOnePod == true {
                 users[claim, default: 0] += 1
             }
@@ -33,7 +34,7 @@ struct VolumeClaimCheck {
                 continue
             }
             if volume.binding == .unbound { return .unbound(claim) }
-            if users[claim, default: 0] > 1 { return .taken(claim) }
+            if users[claim, default: 0] > 1 { return .inUse(claim) }
         }
         return nil
     }

@@ -12,13 +12,13 @@ struct WaveAssignment {
     }
 
     /// A small change by chance, and the first wave that it touches; nil where the change makes no sense.
-    mutating func change(_ generator: inout SeededGenerator) -> Int? {
+    mutating func mutate(_ generator: inout SeededGenerator) -> Int? {
         // A cluster may have no workers at all.
         if waves.isEmpty { return nil }
         let count = waves.count
-        let first = generator.below(count)
-        let second = generator.below(count)
-        switch generator.below(10) {
+        let first = generator.randomIndex(count)
+        let second = generator.randomIndex(count)
+        switch generator.randomIndex(10) {
         case 0:
             seeds[first] = generator.next()
             return first
@@ -27,12 +27,12 @@ struct WaveAssignment {
             seeds.swapAt(first, second)
             return min(first, second)
         case 2...5 where first != second && !waves[first].isEmpty && !waves[second].isEmpty:
-            let left = generator.below(waves[first].count)
-            let right = generator.below(waves[second].count)
+            let left = generator.randomIndex(waves[first].count)
+            let right = generator.randomIndex(waves[second].count)
             (waves[first][left], waves[second][right]) = (waves[second][right], waves[first][left])
             return min(first, second)
         case 6...9 where first != second && !waves[first].isEmpty:
-            let node = waves[first].remove(at: generator.below(waves[first].count))
+            let node = waves[first].remove(at: generator.randomIndex(waves[first].count))
             waves[second].append(node)
             return min(first, second)
         default: return nil
@@ -40,23 +40,23 @@ struct WaveAssignment {
     }
 
     /// One wave more, for nodes that have none yet.
-    mutating func lengthen() {
+    mutating func appendWave() {
         waves.append([])
         seeds.append(0)
     }
 
     /// Does without the wave: its nodes go to others.
-    mutating func dissolve(_ wave: Int, _ generator: inout SeededGenerator) {
+    mutating func removeWave(_ wave: Int, _ generator: inout SeededGenerator) {
         let nodes = waves.remove(at: wave)
         seeds.remove(at: wave)
         if waves.isEmpty { return waves = [nodes] }
-        for node in nodes { waves[generator.below(waves.count)].append(node) }
+        for node in nodes { waves[generator.randomIndex(waves.count)].append(node) }
     }
 }
 
 extension SeededGenerator {
     /// From 0 up to `bound`, which is above 0.
-    mutating func below(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
+    mutating func randomIndex(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }
 
 /// A wave assignment carried out, as far as it goes.
@@ -66,13 +66,14 @@ struct WaveAssignmentResult {
     var waves: [DraftWave]
     var end: SearchState
     /// Nodes that found no place in any of the waves meant.
-    var left: [Int]
+    var unplanned: [Int]
 
     /// Less is better; nodes left out weigh more than all that can be won otherwise.
     var cost: Double {
-        var cost = 12 * Double(left.count) + 6 * Double(waves.early)
+        var cost = 12 * Double(unplanned.count) + 6 * Double(waves.earlyPrimaries)
         for wave in waves {
-            cost += Double(wave.moves.count + 3 * wave.waits) + 4 * Double(wave.rounds - 1 + 6 * wave.crowding)
+            cost +=
+                Double(wave.moves.count + 3 * wave.waitingPodCount) + 4 * Double(wave.rounds - 1 + 6 * wave.extraRounds)
         }
         return cost
     }

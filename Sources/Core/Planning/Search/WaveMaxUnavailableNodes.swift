@@ -23,7 +23,7 @@ struct WaveMaxUnavailableNodes: Sendable {
         for service in cluster.nodeBoundServices {
             add(
                 cluster.nodes.indices.filter { service.nodes.contains(cluster.nodes[$0].name) },
-                .count(service.mayMiss)
+                .count(service.maxUnavailable)
             )
         }
     }
@@ -47,7 +47,7 @@ struct DrainTask: Sendable {
     /// These may go only after all other servers of the pass that can.
     var leaders: Set<Int> = []
     /// Workers that go last if that costs no extra wave. The pod that leads there then hands over to one that has moved already.
-    var late: Set<Int> = []
+    var primaryNodes: Set<Int> = []
     /// How many workers are maintained and watched before a wider wave begins.
     var canary: Int?
     /// The nodes come back.

@@ -7,7 +7,7 @@ struct WaveMerger {
     /// Where the pods stand when the workers' turn comes.
     let start: SearchState
     /// As many rounds as a drain has time for.
-    let mostRounds: Int
+    let maxRounds: Int
 
     /// Whether any two waves are few enough nodes to be out together.
     var isWorthTrying: Bool {
@@ -19,7 +19,7 @@ struct WaveMerger {
 
     private func mayMerge(_ parts: some Collection<DraftWave>) -> Bool {
         parts.reduce(0) { $0 + $1.nodes.count } <= start.task.limits.maxOut
-            && parts.reduce(0) { $0 + $1.rounds } <= mostRounds && !parts.contains(where: \.isCanary)
+            && parts.reduce(0) { $0 + $1.rounds } <= maxRounds && !parts.contains(where: \.isCanary)
     }
 
     /// The same nodes in fewer waves; nil where that costs more than one round in twenty, or more evictions than one in a hundred
@@ -36,8 +36,8 @@ struct WaveMerger {
         result.waves = draft.waves.filter(\.isControlPlane)
         var parts = draft.waves.filter { !$0.isControlPlane }
         var state = start
-        for (place, part) in parts.enumerated() {
-            for node in part.nodes { state.lateness[node] = place }
+        for (position, part) in parts.enumerated() {
+            for node in part.nodes { state.drainPosition[node] = position }
         }
         var isAsDrafted = asDrafted
         while !parts.isEmpty {
@@ -46,7 +46,7 @@ struct WaveMerger {
             result.waves.append(wave)
             isAsDrafted = isAsDrafted && wave.nodes == nodes
         }
-        guard result.waves.count < draft.waves.count, result.waits <= draft.waits,
+        guard result.waves.count < draft.waves.count, result.waitingPodCount <= draft.waitingPodCount,
             result.rounds <= draft.rounds + draft.rounds / 20,
             result.evictions <= draft.evictions + max(draft.evictions / 100, draft.waves.count - result.waves.count)
         else { return nil }
@@ -71,7 +71,7 @@ struct WaveMerger {
                 trial.replay(parts[0])
                 best = (parts[0], trial)
                 chosen.append(0)
-            } else if let wave = trial.carryOut(together), !costsMoves(wave, trial, beyond: best, parts[index]) {
+            } else if let wave = trial.simulateMerged(together), !costsMoves(wave, trial, beyond: best, parts[index]) {
                 best = (wave, trial)
                 chosen.append(index)
             }
@@ -93,20 +93,21 @@ struct WaveMerger {
     ) -> Bool {
         guard let others else { return false }
         var after = others.end
-        guard let alone = after.carryOut([part]) else { return false }
-        return end.passing(wave) > after.passing(others.wave) + after.passing(alone)
+        guard let alone = after.simulateMerged([part]) else { return false }
+        return end.doubleMoves(wave) > after.doubleMoves(others.wave) + after.doubleMoves(alone)
     }
 }
 
 extension SearchState {
     /// How many pods of a wave land on nodes that leave later.
-    fileprivate func passing(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .waiting } }
+    fileprivate func doubleMoves(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .pending } }
 
     /// One wave of the nodes of several; nil where they find no room together.
-    fileprivate mutating func carryOut(_ parts: [DraftWave]) -> DraftWave? {
+    fileprivate mutating func simulateMerged(_ parts: [DraftWave]) -> DraftWave? {
         wave.rounds = parts.reduce(0) { $0 + $1.rounds }
         for node in parts.flatMap(\.nodes) {
-            guard mayJoin(node), join(node, PlacementOptions()) || join(node, PlacementOptions(mayCrowd: true)) else {
+            guard mayJoin(node), join(node, PlacementOptions()) || join(node, PlacementOptions(allowsExtraRounds: true))
+            else {
                 return nil
             }
         }

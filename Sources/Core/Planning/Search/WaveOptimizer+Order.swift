@@ -4,51 +4,51 @@
 /// cluster, a full node that leaves last may then find no room for its pods.
 extension WaveOptimizer {
     /// Waves with less than this share of all free room find a place at any time.
-    private static let noticeable = 0.25
+    private static let significantLoad = 0.25
 
     mutating func bringForwardFullNodes() {
-        let free = freeRoom
-        if best.draft.waves.count < 3 || !best.draft.left.isEmpty { return }
-        if (best.draft.waves.map { load(of: $0, free) }.max() ?? 0) < Self.noticeable { return }
+        let free = totalFreeCapacity
+        if best.draft.waves.count < 3 || !best.draft.unplanned.isEmpty { return }
+        if (best.draft.waves.map { load(of: $0, free) }.max() ?? 0) < Self.significantLoad { return }
         var assignment = currentAssignment
-        var current = carryOut(assignment, from: 0, of: nil)
+        var current = simulate(assignment, from: 0, of: nil)
         guard draft(of: current).cost <= best.draft.cost else { return }
         best = (draft(of: current), current.end)
-        var least = burden(of: current, free)
+        var lowest = positionWeightedLoad(of: current, free)
         var idle = 0
-        while idle < Self.patience, steps > 0 {
+        while idle < Self.maxIdleSteps, remainingSteps > 0 {
             idle += 1
             var trial = assignment
-            guard let first = trial.change(&generator) else { continue }
-            let outcome = carryOut(trial, from: first, of: current)
-            let (draft, burden) = (draft(of: outcome), burden(of: outcome, free))
-            if draft.cost > best.draft.cost || draft.cost == best.draft.cost && burden >= least { continue }
-            (assignment, current, least, idle) = (trial, outcome, burden, 0)
+            guard let first = trial.mutate(&generator) else { continue }
+            let outcome = simulate(trial, from: first, of: current)
+            let (draft, score) = (draft(of: outcome), positionWeightedLoad(of: outcome, free))
+            if draft.cost > best.draft.cost || draft.cost == best.draft.cost && score >= lowest { continue }
+            (assignment, current, lowest, idle) = (trial, outcome, score, 0)
             best = (draft, outcome.end)
         }
     }
 
-    private static let patience = 200
+    private static let maxIdleSteps = 200
 
     /// By resource, on all nodes that are open in the end.
-    private var freeRoom: [Double] {
+    private var totalFreeCapacity: [Double] {
         let end = best.end
-        let nodes = end.phase.indices.filter { end.phase[$0] != .gone && start.indexed.isOpen[$0] }
+        let nodes = end.phase.indices.filter { end.phase[$0] != .gone && start.indexed.isSchedulable[$0] }
         return start.indexed.resources.indices.map { column in
             nodes.reduce(0) { $0 + Double(max(0, end.free[$1, column])) }
         }
     }
 
     /// Less is better: the load of each wave by its place in the plan.
-    private func burden(of outcome: WaveAssignmentResult, _ free: [Double]) -> Double {
+    private func positionWeightedLoad(of outcome: WaveAssignmentResult, _ free: [Double]) -> Double {
         outcome.waves.enumerated().reduce(0) { $0 + Double($1.offset) * load(of: $1.element, free) }
     }
 
     /// What all pods of the wave ask for, over what is free: of the scarcest resource.
     private func load(of wave: DraftWave, _ free: [Double]) -> Double {
-        free.indices.reduce(0) { most, column in
+        free.indices.reduce(0) { highest, column in
             let wanted = wave.moves.reduce(0) { $0 + Double(max(0, start.indexed.requests[$1.pod, column])) }
-            return wanted > 0 ? max(most, wanted / max(1, free[column])) : most
+            return wanted > 0 ? max(highest, wanted / max(1, free[column])) : highest
         }
     }
 }

@@ -2,14 +2,14 @@
 struct WaveOptimizer {
     let start: SearchState
     private let controlPlane: [DraftWave]
-    private let leftOfControlPlane: [Int]
+    private let unplannedControlPlane: [Int]
     private let bounds: PlanCostLowerBoundCalculator
     var generator = SeededGenerator(seed: 42)
     /// How many assignments are still carried out.
-    var steps: Int
+    var remainingSteps: Int
     var best: (draft: PlanDraft, end: SearchState)
     /// A better draft is kept only if it passes this check.
-    var isSound: (PlanDraft) -> Bool = { _ in true }
+    var isValid: (PlanDraft) -> Bool = { _ in true }
 
     /// - Parameters:
     ///   - start: where the pods stand when the workers' turn comes.
@@ -19,58 +19,60 @@ struct WaveOptimizer {
         end: SearchState,
         from start: SearchState,
         bounds: PlanCostLowerBoundCalculator,
-        steps: Int
+        remainingSteps: Int
     ) {
         self.start = start
         self.bounds = bounds
-        self.steps = steps
+        self.remainingSteps = remainingSteps
         controlPlane = draft.waves.filter(\.isControlPlane)
         let members = start.task.controlPlane
-        leftOfControlPlane = draft.left.filter { members.contains($0) }
+        unplannedControlPlane = draft.unplanned.filter { members.contains($0) }
         best = (draft, end)
     }
 
     var currentAssignment: WaveAssignment {
-        WaveAssignment(best.draft.waves, left: best.draft.left.filter { !leftOfControlPlane.contains($0) })
+        WaveAssignment(best.draft.waves, left: best.draft.unplanned.filter { !unplannedControlPlane.contains($0) })
     }
 
     mutating func run() {
-        let patience = 60 + 12 * start.task.workers.count
-        if !best.draft.left.isEmpty || best.draft.crowding > 0 { relieve(2 * patience) }
-        while best.draft.waves.count > bounds.bounds.waves, steps > 0 {
-            if !shorten(within: min(steps, 3 * patience)) { break }
+        let maxIdle = 60 + 12 * start.task.workers.count
+        if !best.draft.unplanned.isEmpty || best.draft.extraRounds > 0 { tryExtraWave(2 * maxIdle) }
+        while best.draft.waves.count > bounds.bounds.waves, remainingSteps > 0 {
+            if !tryFewerWaves(within: min(remainingSteps, 3 * maxIdle)) { break }
         }
-        for _ in 0..<5 where steps > 0 && !bounds.areMet(by: best.draft) { settle(patience) }
+        for _ in 0..<5 where remainingSteps > 0 && !bounds.areMet(by: best.draft) { tryFewerEvictions(maxIdle) }
     }
 
     /// Tries to find room for what is left, and to do without rounds that need not be, in one wave more.
-    private mutating func relieve(_ limit: Int) {
+    private mutating func tryExtraWave(_ limit: Int) {
         var assignment = currentAssignment
-        if best.draft.left.isEmpty { assignment.lengthen() }
-        var current = carryOut(assignment, from: 0, of: nil)
-        anneal(&assignment, &current, limit: limit) { $0.left.isEmpty && $0.waves.allSatisfy { $0.crowding == 0 } }
+        if best.draft.unplanned.isEmpty { assignment.appendWave() }
+        var current = simulate(assignment, from: 0, of: nil)
+        anneal(&assignment, &current, limit: limit) {
+            $0.unplanned.isEmpty && $0.waves.allSatisfy { $0.extraRounds == 0 }
+        }
     }
 
     /// Tries to do with one wave less.
-    private mutating func shorten(within limit: Int) -> Bool {
+    private mutating func tryFewerWaves(within limit: Int) -> Bool {
         var assignment = currentAssignment
-        if assignment.waves.count < 2 || !best.draft.left.isEmpty { return false }
+        if assignment.waves.count < 2 || !best.draft.unplanned.isEmpty { return false }
         let sizes = assignment.waves.map(\.count)
         let smallest = sizes.indices.min { (sizes[$0], $0) < (sizes[$1], $1) } ?? 0
-        assignment.dissolve(smallest, &generator)
-        var current = carryOut(assignment, from: 0, of: nil)
-        anneal(&assignment, &current, limit: limit) { $0.left.isEmpty }
+        assignment.removeWave(smallest, &generator)
+        var current = simulate(assignment, from: 0, of: nil)
+        anneal(&assignment, &current, limit: limit) { $0.unplanned.isEmpty }
         let before = best.draft.waves.count
-        keep(current)
+        keepIfBest(current)
         return best.draft.waves.count < before
     }
 
     /// Tries to do with fewer rounds and evictions in as many waves.
-    private mutating func settle(_ patience: Int) {
+    private mutating func tryFewerEvictions(_ maxIdle: Int) {
         var assignment = currentAssignment
-        var current = carryOut(assignment, from: 0, of: nil)
-        keep(current)
-        anneal(&assignment, &current, limit: patience) { _ in false }
+        var current = simulate(assignment, from: 0, of: nil)
+        keepIfBest(current)
+        anneal(&assignment, &current, limit: maxIdle) { _ in false }
     }
 
     /// Changes the assignment, for the better mostly; every outcome that leaves no node is kept if it is the best.
@@ -82,29 +84,33 @@ struct WaveOptimizer {
     ) {
         var idle = 0
         var cost = current.cost
-        var least = cost
-        while idle < limit, steps > 0, !isEnough(current), !bounds.areMet(by: best.draft) {
+        var lowest = cost
+        while idle < limit, remainingSteps > 0, !isEnough(current), !bounds.areMet(by: best.draft) {
             idle += 1
             var trial = assignment
-            guard let first = trial.change(&generator) else { continue }
-            let outcome = carryOut(trial, from: first, of: current)
-            let heat = 0.15 + 1.2 * Double(limit - idle) / Double(limit)
+            guard let first = trial.mutate(&generator) else { continue }
+            let outcome = simulate(trial, from: first, of: current)
+            let temperature = 0.15 + 1.2 * Double(limit - idle) / Double(limit)
             let rise = outcome.cost - cost
-            if rise > 0, generator.fraction() > (rise < 8 * heat ? Self.chance(of: rise / heat) : 0) { continue }
+            if rise > 0,
+                generator.fraction() > (rise < 8 * temperature ? Self.acceptanceProbability(of: rise / temperature) : 0)
+            {
+                continue
+            }
             assignment = trial
             assignment.waves = Self.assigned(outcome, trial)
             current = outcome
             cost = outcome.cost
-            if cost < least {
-                least = cost
+            if cost < lowest {
+                lowest = cost
                 idle = 0
             }
-            keep(outcome)
+            keepIfBest(outcome)
         }
     }
 
     /// About e to the power of -x.
-    private static func chance(of x: Double) -> Double {
+    private static func acceptanceProbability(of x: Double) -> Double {
         let half = 1 + x / 16
         let square = half * half * half * half
         return 1 / (square * square * square * square)
@@ -114,40 +120,40 @@ struct WaveOptimizer {
     private static func assigned(_ outcome: WaveAssignmentResult, _ trial: WaveAssignment) -> [[Int]] {
         var waves = outcome.waves.map(\.nodes)
         while waves.count < trial.waves.count { waves.append([]) }
-        if let last = waves.indices.last { waves[last] += outcome.left }
+        if let last = waves.indices.last { waves[last] += outcome.unplanned }
         return waves
     }
 
-    mutating func keep(_ outcome: WaveAssignmentResult) {
+    mutating func keepIfBest(_ outcome: WaveAssignmentResult) {
         let draft = draft(of: outcome)
-        if draft.cost < best.draft.cost, isSound(draft) { best = (draft, outcome.end) }
+        if draft.cost < best.draft.cost, isValid(draft) { best = (draft, outcome.end) }
     }
 
     /// With the control plane's part.
     func draft(of outcome: WaveAssignmentResult) -> PlanDraft {
         var draft = best.draft
         draft.waves = controlPlane + outcome.waves.filter { !$0.nodes.isEmpty }
-        draft.left = leftOfControlPlane + outcome.left
+        draft.unplanned = unplannedControlPlane + outcome.unplanned
         return draft
     }
 
     /// - Parameter current: the outcome whose waves before `first` stand.
-    mutating func carryOut(
+    mutating func simulate(
         _ assignment: WaveAssignment,
         from first: Int,
         of current: WaveAssignmentResult?
     ) -> WaveAssignmentResult {
-        steps -= 1
+        remainingSteps -= 1
         let first = current == nil ? 0 : min(first, current?.starts.count ?? 0)
         var state = current.map { first < $0.starts.count ? $0.starts[first] : $0.end } ?? start
         for (wave, nodes) in assignment.waves.enumerated() {
-            for node in nodes { state.lateness[node] = wave }
+            for node in nodes { state.drainPosition[node] = wave }
         }
         var outcome = WaveAssignmentResult(
             starts: current.map { Array($0.starts[..<first]) } ?? [],
             waves: current.map { Array($0.waves[..<first]) } ?? [],
             end: state,
-            left: []
+            unplanned: []
         )
         let done = Set(outcome.waves.flatMap(\.nodes))
         var carried: [Int] = []
@@ -156,11 +162,11 @@ struct WaveOptimizer {
             outcome.starts.append(state)
             let nodes = order(carried + assignment.waves[wave], in: state)
             // A change may leave a wave empty, so its place in the assignment does not tell whether it is the canary.
-            let (most, isCanary) = start.task.nextWave(after: outcome.waves)
-            carried = build(nodes, upTo: most, assignment.seeds[wave], &state)
+            let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
+            carried = build(nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.finish(isControlPlane: false, isCanary: isCanary))
         }
-        outcome.left = carried
+        outcome.unplanned = carried
         outcome.end = state
         return outcome
     }
@@ -173,11 +179,11 @@ struct WaveOptimizer {
     }
 
     /// - Returns: the nodes that could not join.
-    private func build(_ nodes: [Int], upTo most: Int, _ seed: UInt64, _ state: inout SearchState) -> [Int] {
+    private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout SearchState) -> [Int] {
         let options = SearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
         var refused: [Int] = []
         for node in nodes {
-            if state.wave.nodes.count >= most || !state.mayJoin(node) || !state.join(node, options) {
+            if state.wave.nodes.count >= maxNodes || !state.mayJoin(node) || !state.join(node, options) {
                 refused.append(node)
             }
         }

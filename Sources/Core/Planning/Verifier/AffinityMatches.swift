@@ -5,7 +5,7 @@ struct AffinityMatches {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
     /// By attraction, for each of its terms: how many fellows stand in each domain.
-    private var fellowsIn: [Int: [[Int: Int]]] = [:]
+    private var matchCounts: [Int: [[Int: Int]]] = [:]
     /// Attractions whose fellows stand somewhere, were it only on their way out.
     private var occupied: Set<Int> = []
 
@@ -13,7 +13,7 @@ struct AffinityMatches {
         self.interPodAffinity = interPodAffinity
         affinityTerms = Set(arrivals.compactMap { interPodAffinity.ownAffinityTerms[$0.pod] })
         for number in affinityTerms {
-            fellowsIn[number] = Array(repeating: [:], count: interPodAffinity.affinityTerms[number].terms.count)
+            matchCounts[number] = Array(repeating: [:], count: interPodAffinity.affinityTerms[number].terms.count)
         }
     }
 
@@ -26,14 +26,14 @@ struct AffinityMatches {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             for place in interPodAffinity.affinityTerms[number].domains.indices {
                 guard let domain = interPodAffinity.affinityTerms[number].domains[place].ofNode[node] else { continue }
-                fellowsIn[number]?[place][domain, default: 0] += 1
+                matchCounts[number]?[place][domain, default: 0] += 1
                 occupied.insert(number)
             }
         }
     }
 
     /// Notes a fellow that nobody can rely on.
-    mutating func occupy(_ matchingPod: Int, on node: Int) {
+    mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
             if domains.contains(where: { $0.ofNode[node] != nil }) { occupied.insert(number) }
@@ -42,35 +42,35 @@ struct AffinityMatches {
 
     /// A domain of one of the terms that an attraction has.
     struct AffinityTermDomain: Hashable {
-        var ownAffinityTerms: Int
+        var termSet: Int
         var term: Int
         var domain: Int
     }
 
     /// Where a fellow is found before and after it changes its node.
-    func places(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
+    func keptDomains(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
             interPodAffinity.affinityTerms[number].domains.enumerated().compactMap {
                 term,
                 domains -> AffinityTermDomain? in
                 guard let domain = domains.ofNode[node], domains.ofNode[origin] == domain else { return nil }
-                return AffinityTermDomain(ownAffinityTerms: number, term: term, domain: domain)
+                return AffinityTermDomain(termSet: number, term: term, domain: domain)
             }
         }
     }
 
     /// Notes that a fellow is there at any time, whichever it is.
     mutating func keepOne(at place: AffinityTermDomain) {
-        fellowsIn[place.ownAffinityTerms]?[place.term][place.domain, default: 0] += 1
-        occupied.insert(place.ownAffinityTerms)
+        matchCounts[place.termSet]?[place.term][place.domain, default: 0] += 1
+        occupied.insert(place.termSet)
     }
 
     func satisfiesAffinity(_ arrival: (pod: Int, node: Int)) -> Bool { unmetTerm(of: arrival) == nil }
 
     /// The first term that finds no fellow in its domain.
     func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: TopologyLabelValueIndex)? {
-        guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], let counts = fellowsIn[number] else {
+        guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], let counts = matchCounts[number] else {
             return nil
         }
         let unmet = counts.indices.first { place in

@@ -4,18 +4,20 @@ import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Required anti-affinity binds both ways: the pod's own terms, and those of pods that stand there. A node without
     /// the label is in no domain.
-    func antiAffinityTerms(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    func antiAffinityViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let interPodAffinity = verifier.interPodAffinity
         if interPodAffinity.antiAffinityTerms.isEmpty { return [] }
-        let (held, matchingAntiAffinity) = (interPodAffinity.held[pod], interPodAffinity.matchingAntiAffinity[pod])
-        var faults: [PlanViolation.DestinationNodeViolation] = []
+        let (held, matchingAntiAffinity) = (
+            interPodAffinity.ownAntiAffinity[pod], interPodAffinity.matchingAntiAffinity[pod]
+        )
+        var violations: [PlanViolation.DestinationNodeViolation] = []
         for number in held {
             guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
             let itself = matchingAntiAffinity.contains(number) ? 1 : 0
             if matchCounts.selected[number][domain, default: 0] <= itself { continue }
             let antiAffinityTerm = interPodAffinity.antiAffinityTerms[number]
-            faults += other(than: pod, in: antiAffinityTerm.selected, domain, antiAffinityTerm.domains).map {
-                .antiAffinity(to: $0, in: place(antiAffinityTerm.term, antiAffinityTerm.domains, domain))
+            violations += other(than: pod, in: antiAffinityTerm.selected, domain, antiAffinityTerm.domains).map {
+                .antiAffinity(to: $0, in: labelledDomain(antiAffinityTerm.term, antiAffinityTerm.domains, domain))
             }
         }
         for number in matchingAntiAffinity {
@@ -23,19 +25,23 @@ extension PlanVerifier.WaveReplay {
             let itself = held.contains(number) ? 1 : 0
             if matchCounts.holders[number][domain, default: 0] <= itself { continue }
             let antiAffinityTerm = interPodAffinity.antiAffinityTerms[number]
-            faults += other(than: pod, in: antiAffinityTerm.holders, domain, antiAffinityTerm.domains).map {
-                .foreignAntiAffinity(of: $0, in: place(antiAffinityTerm.term, antiAffinityTerm.domains, domain))
+            violations += other(than: pod, in: antiAffinityTerm.holders, domain, antiAffinityTerm.domains).map {
+                .existingAntiAffinity(
+                    of: $0,
+                    in: labelledDomain(antiAffinityTerm.term, antiAffinityTerm.domains, domain)
+                )
             }
         }
-        return faults
+        return violations
     }
 
     private func other(than pod: Int, in pods: [Int], _ domain: Int, _ domains: TopologyLabelValueIndex) -> [PodID] {
-        let other = pods.first { other in other != pod && home[other].map { domains.ofNode[$0] == domain } ?? false }
+        let other = pods.first { other in other != pod && nodeOfPod[other].map { domains.ofNode[$0] == domain } ?? false
+        }
         return other.map { [self.pod($0).id] } ?? []
     }
 
-    private func place(
+    private func labelledDomain(
         _ term: PodAffinityTerm,
         _ domains: TopologyLabelValueIndex,
         _ domain: Int
@@ -50,42 +56,42 @@ extension PlanVerifier.WaveReplay {
     ///
     /// - Parameter mayBeFirst: the wave's pods all leave at once, so that a pod which matches its own terms may come to
     ///   a cluster without fellows.
-    func affinityFaults(
-        _ fates: WaveEvictions,
+    func affinityViolations(
+        _ moves: WaveEvictions,
         mayBeFirst: Bool
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
-        let seekers = fates.arrivals.filter { verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil }
-        if seekers.isEmpty { return [] }
-        var company = AffinityMatches(of: seekers, verifier.interPodAffinity)
-        let matchingPods = company.matchingPods
-        settle(matchingPods, in: &company, fates)
-        for place in placesKept(by: matchingPods, company, fates) { company.keepOne(at: place) }
-        var waiting = fates.arrivals.filter {
+        let withAffinity = moves.arrivals.filter { verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil }
+        if withAffinity.isEmpty { return [] }
+        var matches = AffinityMatches(of: withAffinity, verifier.interPodAffinity)
+        let matchingPods = matches.matchingPods
+        countExisting(matchingPods, in: &matches, moves)
+        for place in keptDomains(by: matchingPods, matches, moves) { matches.keepOne(at: place) }
+        var waiting = moves.arrivals.filter {
             matchingPods.contains($0.pod) || verifier.interPodAffinity.ownAffinityTerms[$0.pod] != nil
         }
-        while let next = company.next(of: waiting, mayBeFirst: mayBeFirst) {
+        while let next = matches.next(of: waiting, mayBeFirst: mayBeFirst) {
             let arrival = waiting.remove(at: next)
-            company.add(arrival.pod, on: arrival.node)
+            matches.add(arrival.pod, on: arrival.node)
         }
         return waiting.compactMap { arrival in
-            guard let (term, domains) = company.unmetTerm(of: arrival) else { return nil }
+            guard let (term, domains) = matches.unmetTerm(of: arrival) else { return nil }
             guard let domain = domains.ofNode[arrival.node] else { return (arrival, .affinityKey(term.topologyKey)) }
-            return (arrival, .affinity(in: place(term, domains, domain)))
+            return (arrival, .affinity(in: labelledDomain(term, domains, domain)))
         }
     }
 
     /// Domains in which a fellow stands at any time though all of them move: they stay in the domain, and a budget lets fewer go
     /// at once than there are.
-    private func placesKept(
+    private func keptDomains(
         by matchingPods: Set<Int>,
-        _ company: AffinityMatches,
-        _ fates: WaveEvictions
+        _ matches: AffinityMatches,
+        _ moves: WaveEvictions
     ) -> [AffinityMatches.AffinityTermDomain] {
         var moving: [Int: [AffinityMatches.AffinityTermDomain: Int]] = [:]
-        for (arrival, origin) in zip(fates.arrivals, fates.origins) where matchingPods.contains(arrival.pod) {
-            let places = company.places(keptBy: arrival.pod, from: origin, to: arrival.node)
+        for (arrival, origin) in zip(moves.arrivals, moves.origins) where matchingPods.contains(arrival.pod) {
+            let places = matches.keptDomains(keptBy: arrival.pod, from: origin, to: arrival.node)
             if places.isEmpty { continue }
-            for limit in counted(arrival.pod) where !verifier.disruptionsAllowed.limits[limit].isNodewise {
+            for limit in limitIndices(arrival.pod) where !verifier.disruptionsAllowed.limits[limit].isPerNode {
                 for place in places { moving[limit, default: [:]][place, default: 0] += 1 }
             }
         }
@@ -95,13 +101,13 @@ extension PlanVerifier.WaveReplay {
     /// Fellows that stand before anybody comes.
     ///
     /// Who is on its way out attracts nobody, but is no reason to begin elsewhere.
-    private func settle(_ matchingPods: Set<Int>, in company: inout AffinityMatches, _ fates: WaveEvictions) {
-        let moved = Set(fates.arrivals.map(\.pod)).union(fates.waiting)
+    private func countExisting(_ matchingPods: Set<Int>, in matches: inout AffinityMatches, _ moves: WaveEvictions) {
+        let moved = Set(moves.arrivals.map(\.pod)).union(moves.waiting)
         for matchingPod in matchingPods.subtracting(moved) {
-            guard let node = home[matchingPod] else { continue }
+            guard let node = nodeOfPod[matchingPod] else { continue }
             let isTerminating = verifier.cluster.pods[matchingPod].terminating
-            let leaves = isTerminating || fates.members.contains(node) && !verifier.isLeftAlone[matchingPod]
-            if leaves { company.occupy(matchingPod, on: node) } else { company.add(matchingPod, on: node) }
+            let leaves = isTerminating || moves.members.contains(node) && !verifier.needsNoTarget[matchingPod]
+            if leaves { matches.addLeaving(matchingPod, on: node) } else { matches.add(matchingPod, on: node) }
         }
     }
 }

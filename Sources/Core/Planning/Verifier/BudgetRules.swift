@@ -1,20 +1,20 @@
 extension PlanVerifier.WaveReplay {
     /// In r rounds a wave evicts at most r times what a budget allows, and r is at least what its neediest node needs by
     /// itself.
-    func budgetFaults(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
+    func budgetViolations(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
         let perNode = evicted.map(countedEvictions)
         let needed = neededRounds(perNode)
-        var claims: [PlanViolation] = []
+        var violations: [PlanViolation] = []
         if wave.rounds < needed {
-            claims.append(.rounds(claimed: wave.rounds, needed: needed, wave: wave.number))
+            violations.append(.rounds(claimed: wave.rounds, needed: needed, wave: wave.number))
         }
         let total = Self.sum(perNode)
         for (limit, evictions) in total.sorted(by: { $0.key < $1.key }) {
             let allowance = verifier.disruptionsAllowed.limits[limit]
             // Further rounds help where pods are counted, not where nodes are.
-            let most = allowance.isNodewise ? 1 : wave.rounds
-            if let least = leastRounds(for: evictions, limit), least <= most { continue }
-            claims.append(
+            let availableRounds = allowance.isPerNode ? 1 : wave.rounds
+            if let fewest = minRounds(for: evictions, limit), fewest <= availableRounds { continue }
+            violations.append(
                 .budget(
                     allowance.name,
                     evictions: evictions,
@@ -25,11 +25,11 @@ extension PlanVerifier.WaveReplay {
                 )
             )
         }
-        return claims
+        return violations
     }
 
     /// What draining the wave's nodes costs each allowance.
-    func spending(of wave: Wave) -> [Int: Int] { Self.sum(evictions(of: wave).map(countedEvictions)) }
+    func evictionsByLimit(of wave: Wave) -> [Int: Int] { Self.sum(evictions(of: wave).map(countedEvictions)) }
 
     private static func sum(_ perNode: [[Int: Int]]) -> [Int: Int] {
         perNode.reduce(into: [:]) { sum, counts in sum.merge(counts, uniquingKeysWith: +) }
@@ -39,7 +39,7 @@ extension PlanVerifier.WaveReplay {
     private func countedEvictions(_ pods: [Int]) -> [Int: Int] {
         let counts = countedPods(pods)
         return counts.reduce(into: [:]) {
-            $0[$1.key] = verifier.disruptionsAllowed.limits[$1.key].isNodewise ? 1 : $1.value
+            $0[$1.key] = verifier.disruptionsAllowed.limits[$1.key].isPerNode ? 1 : $1.value
         }
     }
 
@@ -56,11 +56,11 @@ extension PlanVerifier.WaveReplay {
 
     /// An allowance of none has no number of rounds; it is refused whatever the rounds.
     private func neededRounds(_ perNode: [[Int: Int]]) -> Int {
-        perNode.joined().reduce(1) { needed, count in max(needed, leastRounds(for: count.value, count.key) ?? 1) }
+        perNode.joined().reduce(1) { needed, count in max(needed, minRounds(for: count.value, count.key) ?? 1) }
     }
 
     /// The fewest rounds for that many evictions; nil where none is allowed.
-    private func leastRounds(for evictions: Int, _ limit: Int) -> Int? {
+    private func minRounds(for evictions: Int, _ limit: Int) -> Int? {
         allowed[limit] > 0 ? (evictions + allowed[limit] - 1) / allowed[limit] : nil
     }
 }

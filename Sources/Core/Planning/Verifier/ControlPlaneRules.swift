@@ -3,33 +3,33 @@ package import ClusterModel
 extension PlanVerifier.WaveReplay {
     /// Control-plane nodes leave alone, in an upgrade before all workers, and never so that etcd loses its majority or
     /// nobody serves the API.
-    func controlPlaneFaults(_ wave: Wave) -> [PlanViolation] {
+    func controlPlaneViolations(_ wave: Wave) -> [PlanViolation] {
         let members = members(of: wave)
         let leaving = members.filter(isControlPlane)
         guard let first = leaving.first.map({ node($0).name }) else { return [] }
-        var faults: [PlanViolation.ControlPlaneViolation] = []
-        if leaving.count > 1 { faults.append(.several(leaving.map { node($0).name })) }
-        if leaving.count < members.count { faults.append(.withWorkers(first)) }
-        if followsWorkers(wave), leaving.contains(where: servesAPI) { faults.append(.afterWorkers(first)) }
-        faults += lack(without: leaving)
-        return faults.map { .controlPlane($0, wave: wave.number) }
+        var violations: [PlanViolation.ControlPlaneViolation] = []
+        if leaving.count > 1 { violations.append(.several(leaving.map { node($0).name })) }
+        if leaving.count < members.count { violations.append(.withWorkers(first)) }
+        if followsWorkers(wave), leaving.contains(where: servesAPI) { violations.append(.afterWorkers(first)) }
+        violations += availabilityViolations(without: leaving)
+        return violations.map { .controlPlane($0, wave: wave.number) }
     }
 
-    fileprivate func lack(without leaving: [Int]) -> [PlanViolation.ControlPlaneViolation] {
+    fileprivate func availabilityViolations(without leaving: [Int]) -> [PlanViolation.ControlPlaneViolation] {
         if leaving.contains(where: { waives(.controlPlaneQuorum, node: node($0).name) }) { return [] }
-        return [majorityFault(leaving), outageFault(leaving)].compactMap(\.self)
+        return [majorityViolation(leaving), outageViolation(leaving)].compactMap(\.self)
     }
 
-    private func majorityFault(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
+    private func majorityViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let plane = verifier.controlPlane
-        return majorityFault(leaving, of: plane.members, voters: plane.voters)
-            ?? majorityFault(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
+        return majorityViolation(leaving, of: plane.members, voters: plane.voters)
+            ?? majorityViolation(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
     }
 
     /// A machine that is down already takes nothing from the majority when it leaves.
     ///
     /// With one or two members any loss loses the majority; they may still go one at a time.
-    private func majorityFault(
+    private func majorityViolation(
         _ leaving: [Int],
         of members: [String: ControlPlane.Health],
         voters: Int
@@ -37,24 +37,24 @@ extension PlanVerifier.WaveReplay {
         guard members.count >= 3, leaving.contains(where: { members[node($0).name] != nil && node($0).ready }) else {
             return nil
         }
-        let present = presence(in: members, without: leaving)
+        let present = inServiceCount(in: members, without: leaving)
         let majority = voters / 2 + 1
         return present < majority ? .quorum(ready: present, needed: majority, members: members.count) : nil
     }
 
     /// A single API server may go; two may not both be out.
-    private func outageFault(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
+    private func outageViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let servers = verifier.controlPlane.servers
         guard servers.count > 1, let last = leaving.first(where: { servesAPI($0) && node($0).ready }) else {
             return nil
         }
-        return presence(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
+        return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
     }
 
     /// How many of these nodes are in service while others leave; one that the picture lacks is as its pod is.
-    private func presence(in nodes: [String: ControlPlane.Health], without leaving: [Int]) -> Int {
+    private func inServiceCount(in nodes: [String: ControlPlane.Health], without leaving: [Int]) -> Int {
         nodes.count { name, health in
-            guard health == .sound else { return false }
+            guard health == .healthy else { return false }
             guard let index = verifier.nodeIndices[name] else { return true }
             return !leaving.contains(index) && node(index).ready && !isTakenOutByOthers(node(index))
         }
@@ -63,15 +63,15 @@ extension PlanVerifier.WaveReplay {
     /// A worker has been brought to the minor that this wave brings control-plane nodes to.
     private func followsWorkers(_ wave: Wave) -> Bool {
         guard let version = version(of: wave) else { return false }
-        return serviced.contains { name in
+        return maintained.contains { name in
             guard let index = verifier.nodeIndices[name], !isControlPlane(index) else { return false }
             guard let reached = versions[index] else { return false }
-            return !version.isOfLaterMinor(than: reached)
+            return !version.hasLaterMinor(than: reached)
         }
     }
 
     /// On the live cluster: a leader leaves after the other servers that are still to be brought there.
-    func leaderFaults(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
+    func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in
             guard verifier.isFollower(name), let index = verifier.nodeIndices[name] else { return false }
@@ -93,10 +93,10 @@ extension PlanVerifier {
     /// down already.
     ///
     /// - Parameter moment: when waivers must hold.
-    package func quorumFault(without nodes: [String], at moment: Instant) -> String? {
+    package func quorumViolation(without nodes: [String], at moment: Instant) -> String? {
         let replay = WaveReplay(of: self, at: moment)
         let leaving = nodes.compactMap { nodeIndices[$0] }.filter(replay.isControlPlane)
-        return replay.lack(without: leaving).first.map { "\($0)" }
+        return replay.availabilityViolations(without: leaving).first.map { "\($0)" }
     }
 
     /// The leaders of the control plane hand their leases over once if they leave last.

@@ -13,15 +13,15 @@ extension PlanVerifier {
             var allowed: Int
             var isDefault: Bool
             /// A running pod that is not ready may go without being counted.
-            var freesUnready: Bool
+            var allowsEvictingUnready: Bool
             /// Its rule lets nothing go, however healthy its pods are.
-            var neverOpens = false
+            var isImpossible = false
             /// Kept by an operator that lets one node go at a time, with all of its pods.
-            var isNodewise = false
+            var isPerNode = false
             /// How many pods of one node may be away together.
             var allowedOnNode = 0
             /// All pods that it counts on a node may be away as long as the node.
-            var mayMissNode = false
+            var toleratesNodeOutage = false
         }
 
         enum EvictionCost: Sendable {
@@ -40,39 +40,39 @@ extension PlanVerifier {
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
-            let budgetsOfPod = cluster.mapByTraits { memo.selecting($0, selection.budgets) }
-            var tallies = Array(repeating: VerifierDisruptionPodCounts(), count: cluster.budgets.count)
+            let budgetsOfPod = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
+            var allCounts = Array(repeating: VerifierDisruptionPodCounts(), count: cluster.budgets.count)
             var unprotected: Set<WorkloadID> = []
-            for row in cluster.podRows {
+            for row in cluster.templateRanges {
                 let counts = TemplatePodCounts(row, in: cluster)
                 let budgets = budgetsOfPod[row.lowerBound]
                 if counts.pods < row.count, counts.first.owner?.isCountable == false {
-                    for budget in budgets { tallies[budget].isUncountable = true }
+                    for budget in budgets { allCounts[budget].isUncountable = true }
                 }
                 if counts.pods == 0 { continue }
-                for budget in budgets { tallies[budget].add(counts, in: cluster) }
+                for budget in budgets { allCounts[budget].add(counts, in: cluster) }
                 if budgets.isEmpty, counts.first.mayBeReplica, let workload = counts.first.workload {
                     unprotected.insert(workload)
                 }
             }
-            let absent = cluster.absentPrograms
-            limits = zip(cluster.budgets, tallies).map { budget, tally in
-                var limit = BudgetAllowance(budget, tally)
+            let absent = cluster.unavailableComponents
+            limits = zip(cluster.budgets, allCounts).map { budget, limitCounts in
+                var limit = BudgetAllowance(budget, limitCounts)
                 limit.allowedOnNode = limit.allowed
-                limit.allowed = tally.spared(limit.allowed, in: cluster)
-                let isStuck = budget.keeper?.movesWhileRunning == true && tally.hasVolumeForOneNode
-                if !isStuck { limit.yieldToKeeper(of: budget, in: cluster, without: absent) }
+                limit.allowed = limitCounts.cappedForQuorum(limit.allowed, in: cluster)
+                let isStuck = budget.managingOperator?.migratesLive == true && limitCounts.hasVolumeForOneNode
+                if !isStuck { limit.delegateToOperator(of: budget, in: cluster, without: absent) }
                 return limit
             }
             var defaults: [WorkloadID: Int] = [:]
             if let defaultBudget {
-                for (id, tally) in Self.unlimited(unprotected, in: cluster) {
+                for (id, limitCounts) in Self.defaultBudgetCounts(unprotected, in: cluster) {
                     defaults[id] = limits.count
-                    limits.append(BudgetAllowance(id, tally, defaultBudget, in: cluster))
+                    limits.append(BudgetAllowance(id, limitCounts, defaultBudget, in: cluster))
                 }
             }
             evictions = Array(repeating: .free, count: cluster.pods.count)
-            for row in cluster.podRows {
+            for row in cluster.templateRanges {
                 let pod = cluster.pods[row.lowerBound]
                 if letsJobsEnd, pod.owner?.kind == "Job" { continue }
                 let own = pod.mayBeReplica ? pod.workload.flatMap { defaults[cluster.defaultBudgetOwner(of: $0)] } : nil
@@ -92,29 +92,29 @@ extension PlanVerifier {
         }
 
         /// The workloads that the policy's default stands for, in order; of partners, the one that stands for all.
-        private static func unlimited(
+        private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
         ) -> [(WorkloadID, VerifierDisruptionPodCounts)] {
             let ids = Set(ids.map { cluster.defaultBudgetOwner(of: $0) })
-            var tallies: [WorkloadID: VerifierDisruptionPodCounts] = [:]
-            for row in cluster.podRows {
+            var allCounts: [WorkloadID: VerifierDisruptionPodCounts] = [:]
+            for row in cluster.templateRanges {
                 guard cluster.pods[row.lowerBound].mayBeReplica, let workload = cluster.pods[row.lowerBound].workload
                 else { continue }
                 let (id, counts) = (cluster.defaultBudgetOwner(of: workload), TemplatePodCounts(row, in: cluster))
                 if counts.pods > 0, ids.contains(id) {
-                    tallies[id, default: VerifierDisruptionPodCounts()].add(counts, in: cluster)
+                    allCounts[id, default: VerifierDisruptionPodCounts()].add(counts, in: cluster)
                 }
             }
             for id in ids {
-                for partner in cluster.partners[id] ?? [] { tallies[id]?.expect(partner, in: cluster) }
+                for member in cluster.serviceGroups[id] ?? [] { allCounts[id]?.expect(member, in: cluster) }
             }
-            return tallies.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+            return allCounts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         }
 
         /// - Parameter own: the default that counts the pod.
         private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> EvictionCost {
-            func counts(_ limit: Int) -> Bool { isReady || !limits[limit].freesUnready }
+            func counts(_ limit: Int) -> Bool { isReady || !limits[limit].allowsEvictingUnready }
             if budgets.count > 1 {
                 return .several(budgets.map { all[$0].id }, limits: budgets.filter(counts))
             }
@@ -134,17 +134,17 @@ private struct TemplatePodCounts {
     var pods = 0
     var healthy = 0
     /// Those that nobody has asked to leave, healthy or not.
-    var staying = 0
+    var nonTerminating = 0
     /// All of them stand on the node of the first.
-    private(set) var isTogether = true
+    private(set) var isOnOneNode = true
 
     init(_ row: Range<Int>, in cluster: Cluster) {
         first = cluster.pods[row.first { !cluster.pods[$0].isFinished } ?? row.lowerBound]
         for index in row where !cluster.pods[index].isFinished {
             pods += 1
-            if isTogether, cluster.pods[index].node != first.node { isTogether = false }
+            if isOnOneNode, cluster.pods[index].node != first.node { isOnOneNode = false }
             if cluster.pods[index].isHealthy { healthy += 1 }
-            if !cluster.pods[index].terminating { staying += 1 }
+            if !cluster.pods[index].terminating { nonTerminating += 1 }
         }
     }
 }
@@ -153,7 +153,7 @@ private struct TemplatePodCounts {
 private struct VerifierDisruptionPodCounts {
     var healthy = 0
     var pods = 0
-    var staying = 0
+    var nonTerminating = 0
     /// The replicas of every workload among the pods; a pod whose workload has no such number stands for itself, and one
     /// without a controller for nothing.
     var expected = 0
@@ -162,28 +162,28 @@ private struct VerifierDisruptionPodCounts {
     /// The work of such a pod cannot go on elsewhere before it has ended here.
     var hasVolumeForOneNode = false
     /// The only node that has any of them; nil where there are several.
-    private var home: String?
+    private var onlyNode: String?
     private var known: Set<WorkloadID> = []
     /// The first of them.
     private var example: Pod?
 
     /// What may leave at once of pods that may need a majority, or must not all be away.
-    func spared(_ allowed: Int, in cluster: Cluster) -> Int {
+    func cappedForQuorum(_ allowed: Int, in cluster: Cluster) -> Int {
         guard known.count == 1, let example else { return allowed }
-        return cluster.leavingAtOnce(allowed, of: healthy, like: example)
+        return cluster.maxConcurrentEvictions(allowed, of: healthy, like: example)
     }
 
     /// Whether they stand on one node.
-    var isTogether: Bool { pods == 0 || home != nil }
+    var isOnOneNode: Bool { pods == 0 || onlyNode != nil }
 
     mutating func add(_ counts: TemplatePodCounts, in cluster: Cluster) {
         let pod = counts.first
         example = example ?? pod
-        let isAtHome = counts.isTogether && (pods == 0 || home == pod.node)
-        home = isAtHome ? pod.node : nil
+        let isAtHome = counts.isOnOneNode && (pods == 0 || onlyNode == pod.node)
+        onlyNode = isAtHome ? pod.node : nil
         pods += counts.pods
         healthy += counts.healthy
-        staying += counts.staying
+        nonTerminating += counts.nonTerminating
         if !hasVolumeForOneNode, !pod.claims.isEmpty {
             hasVolumeForOneNode = cluster.volumes(of: pod).contains { !$0.isForManyNodes }
         }
@@ -207,60 +207,60 @@ private struct VerifierDisruptionPodCounts {
 }
 
 extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
-    fileprivate init(_ budget: DisruptionBudget, _ tally: VerifierDisruptionPodCounts) {
-        let expected = budget.rule.asksControllers ? tally.expected : tally.pods
+    fileprivate init(_ budget: DisruptionBudget, _ limitCounts: VerifierDisruptionPodCounts) {
+        let expected = budget.rule.usesControllerScale ? limitCounts.expected : limitCounts.pods
         let desired = budget.rule.desiredHealthy(of: expected)
-        let isCurrent = budget.status?.isCurrent ?? !(budget.rule.asksControllers && tally.isUncountable)
+        let isCurrent = budget.status?.isCurrent ?? !(budget.rule.usesControllerScale && limitCounts.isUncountable)
         let ceiling = isCurrent ? budget.status?.disruptionsAllowed ?? .max : 0
         name = "\(budget.id)"
         subject = name
-        allowed = expected > 0 ? max(0, min(tally.healthy - desired, ceiling)) : 0
-        neverOpens = desired >= expected
+        allowed = expected > 0 ? max(0, min(limitCounts.healthy - desired, ceiling)) : 0
+        isImpossible = desired >= expected
         isDefault = false
         switch budget.unhealthyPodEviction {
-        case .alwaysAllow: freesUnready = true
-        case .ifHealthyBudget: freesUnready = isCurrent && tally.healthy >= desired && desired > 0
+        case .alwaysAllow: allowsEvictingUnready = true
+        case .ifHealthyBudget: allowsEvictingUnready = isCurrent && limitCounts.healthy >= desired && desired > 0
         }
     }
 
     /// A budget that its operator lifts for a node, unless the work has nowhere to go.
-    fileprivate mutating func yieldToKeeper(
+    fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
         without absent: [UnavailableComponent]
     ) {
-        guard let keeper = budget.keeper, keeper.condition == nil else { return }
-        guard neverOpens || keeper.letsNodesGo && allowed == 1 else { return }
-        let peers = keeper.peers.map { peers in
+        guard let manager = budget.managingOperator, manager.condition == nil else { return }
+        guard isImpossible || manager.releasesWholeNodes && allowed == 1 else { return }
+        let peers = manager.peers.map { peers in
             cluster.pods.count { $0.id.namespace == budget.id.namespace && !$0.isFinished && peers.matches($0.labels) }
         }
         if let peers, peers < 2 { return }
-        if cluster.holdup(of: budget, without: absent) != nil { return }
+        if cluster.operatorBlocker(of: budget, without: absent) != nil { return }
         allowed = 1
-        isNodewise = true
+        isPerNode = true
     }
 
     fileprivate init(
         _ workload: WorkloadID,
-        _ tally: VerifierDisruptionPodCounts,
+        _ limitCounts: VerifierDisruptionPodCounts,
         _ budget: CountOrPercent,
         in cluster: Cluster
     ) {
         let groups = cluster.groups(ledBy: workload)
-        let (expected, healthy) = groups.map { ($0.wanted, $0.healthy) } ?? (tally.expected, tally.healthy)
-        name = cluster.defaultName(of: workload)
+        let (expected, healthy) = groups.map { ($0.desired, $0.healthy) } ?? (limitCounts.expected, limitCounts.healthy)
+        name = cluster.defaultBudgetName(of: workload)
         subject = "\(PodID(namespace: workload.namespace, name: workload.name))"
-        let most = budget.roundedUp(of: expected)
-        let isShared = groups == nil && cluster.partners[workload] != nil
+        let maxUnavailable = budget.roundedUp(of: expected)
+        let isShared = groups == nil && cluster.serviceGroups[workload] != nil
         // It holds where nobody asked for it, and is not to keep a node in service whose pods serve nowhere else.
-        mayMissNode = isShared || workload.hasEqualPods || tally.isTogether
+        toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
         // All pods are there, but up to half are broken: the default then keeps one healthy pod of a Deployment beside the one
         // that moves.
-        let hasEnough = healthy >= max(2, (expected + 1) / 2) && tally.staying >= expected
-        let keepsOne = !isShared && workload.hasEqualPods && hasEnough
-        allowedOnNode = max(keepsOne ? min(1, most) : 0, most - max(0, expected - healthy))
-        allowed = isShared ? allowedOnNode : tally.spared(allowedOnNode, in: cluster)
+        let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
+        let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
+        allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))
+        allowed = isShared ? allowedOnNode : limitCounts.cappedForQuorum(allowedOnNode, in: cluster)
         isDefault = true
-        freesUnready = true
+        allowsEvictingUnready = true
     }
 }

@@ -6,7 +6,7 @@ struct InterPodAffinity: Sendable {
     struct AntiAffinityTerm: Sendable {
         var term: PodAffinityTerm
         var domains: TopologyLabelValueIndex
-        fileprivate var question: Int
+        fileprivate var query: Int
         /// The unfinished pods that it selects, and those that have it.
         fileprivate(set) var selected: [Int] = []
         fileprivate(set) var holders: [Int] = []
@@ -17,7 +17,7 @@ struct InterPodAffinity: Sendable {
         var terms: [PodAffinityTerm]
         /// By term.
         var domains: [TopologyLabelValueIndex]
-        fileprivate var questions: [Int]
+        fileprivate var queries: [Int]
         /// The unfinished pods that all of the terms select.
         fileprivate(set) var selected: [Int] = []
     }
@@ -25,7 +25,7 @@ struct InterPodAffinity: Sendable {
     private(set) var antiAffinityTerms: [AntiAffinityTerm] = []
     private(set) var affinityTerms: [AffinityTerms] = []
     /// By pod: the repulsions that it has.
-    private(set) var held: [[Int]]
+    private(set) var ownAntiAffinity: [[Int]]
     /// By pod: the repulsions that select it, ascending.
     private(set) var matchingAntiAffinity: [[Int]]
     /// By pod: the attraction that it has.
@@ -34,33 +34,33 @@ struct InterPodAffinity: Sendable {
     private(set) var selectingAffinityTerms: [Int: Set<Int>] = [:]
 
     init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
-        held = Array(repeating: [], count: cluster.pods.count)
-        matchingAntiAffinity = held
-        var repulsionNumbers: [PodAffinityTerm: Int] = [:]
-        var attractionNumbers: [[PodAffinityTerm]: Int] = [:]
-        let places = cluster.places { !$0.podAntiAffinity.isEmpty || !$0.podAffinity.isEmpty }
-        for index in places where !cluster.pods[index].isFinished {
+        ownAntiAffinity = Array(repeating: [], count: cluster.pods.count)
+        matchingAntiAffinity = ownAntiAffinity
+        var antiAffinityNumbers: [PodAffinityTerm: Int] = [:]
+        var affinityNumbers: [[PodAffinityTerm]: Int] = [:]
+        let podIndices = cluster.podIndices { !$0.podAntiAffinity.isEmpty || !$0.podAffinity.isEmpty }
+        for index in podIndices where !cluster.pods[index].isFinished {
             for term in cluster.pods[index].podAntiAffinity {
-                let number = repulsionNumbers[term] ?? antiAffinityTerms.count
+                let number = antiAffinityNumbers[term] ?? antiAffinityTerms.count
                 if number == antiAffinityTerms.count {
-                    repulsionNumbers[term] = number
+                    antiAffinityNumbers[term] = number
                     let domains = selections.domains(term.topologyKey, of: cluster.nodes)
                     antiAffinityTerms.append(
-                        AntiAffinityTerm(term: term, domains: domains, question: selections.ask(term))
+                        AntiAffinityTerm(term: term, domains: domains, query: selections.register(term))
                     )
                 }
                 if antiAffinityTerms[number].holders.last == index { continue }
                 antiAffinityTerms[number].holders.append(index)
-                held[index].append(number)
+                ownAntiAffinity[index].append(number)
             }
             let terms = cluster.pods[index].podAffinity
             if terms.isEmpty { continue }
-            let number = attractionNumbers[terms] ?? affinityTerms.count
+            let number = affinityNumbers[terms] ?? affinityTerms.count
             if number == affinityTerms.count {
-                attractionNumbers[terms] = number
+                affinityNumbers[terms] = number
                 let domains = terms.map { selections.domains($0.topologyKey, of: cluster.nodes) }
                 affinityTerms.append(
-                    AffinityTerms(terms: terms, domains: domains, questions: terms.map { selections.ask($0) })
+                    AffinityTerms(terms: terms, domains: domains, queries: terms.map { selections.register($0) })
                 )
             }
             ownAffinityTerms[index] = number
@@ -70,11 +70,11 @@ struct InterPodAffinity: Sendable {
     /// Takes the answers over, once the selections are filled.
     mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
-            antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].question]
+            antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].query]
             for pod in antiAffinityTerms[number].selected { matchingAntiAffinity[pod].append(number) }
         }
         for (number, ownAffinityTerms) in affinityTerms.enumerated() {
-            let smallest = ownAffinityTerms.questions.map { selections.pods[$0] }.min { $0.count < $1.count } ?? []
+            let smallest = ownAffinityTerms.queries.map { selections.pods[$0] }.min { $0.count < $1.count } ?? []
             let selected =
                 ownAffinityTerms.terms.count == 1
                 ? smallest
@@ -105,7 +105,7 @@ extension InterPodAffinity {
                 guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
                 selected[number][domain, default: 0] += count
             }
-            for number in interPodAffinity.held[pod] {
+            for number in interPodAffinity.ownAntiAffinity[pod] {
                 guard let domain = interPodAffinity.antiAffinityTerms[number].domains.ofNode[node] else { continue }
                 holders[number][domain, default: 0] += count
             }

@@ -4,33 +4,34 @@ import ClusterModel
 ///
 /// Only what a moved pod has part in is judged: a rule that pods at rest break already is not the plan's fault.
 extension PlanVerifier.WaveReplay {
-    mutating func placementFaults(_ wave: Wave, _ fates: WaveEvictions) -> [PlanViolation] {
+    mutating func placementViolations(_ wave: Wave, _ moves: WaveEvictions) -> [PlanViolation] {
         func claim(_ arrival: (pod: Int, node: Int), _ fault: PlanViolation.DestinationNodeViolation) -> PlanViolation {
             .target(pod(arrival.pod).id, to: node(arrival.node).name, fault, wave: wave.number)
         }
-        var claims: [PlanViolation] = []
-        for arrival in fates.arrivals {
-            let faults =
-                antiAffinityTerms(of: arrival.pod, on: arrival.node) + portFaults(of: arrival.pod, on: arrival.node)
-                + volumeFaults(of: arrival.pod, on: arrival.node)
-            claims += faults.map { claim(arrival, $0) }
+        var violations: [PlanViolation] = []
+        for arrival in moves.arrivals {
+            let problems =
+                antiAffinityViolations(of: arrival.pod, on: arrival.node)
+                + portViolations(of: arrival.pod, on: arrival.node)
+                + volumeViolations(of: arrival.pod, on: arrival.node)
+            violations += problems.map { claim(arrival, $0) }
         }
-        claims += affinityFaults(fates, mayBeFirst: wave.rounds == 1).map { claim($0.arrival, $0.fault) }
-        claims += spreadFaults(fates).map { claim($0.arrival, $0.fault) }
+        violations += affinityViolations(moves, mayBeFirst: wave.rounds == 1).map { claim($0.arrival, $0.fault) }
+        violations += spreadViolations(moves).map { claim($0.arrival, $0.fault) }
         // Those that wait come last, when all nodes are back.
         let returns = WaveEvictions(
-            arrivals: fates.waiting.sorted().compactMap { pod in home[pod].map { (pod, $0) } },
+            arrivals: moves.waiting.sorted().compactMap { pod in nodeOfPod[pod].map { (pod, $0) } },
             members: [],
             moved: []
         )
-        if returns.arrivals.isEmpty { return claims }
-        return claims + affinityFaults(returns, mayBeFirst: true).map { claim($0.arrival, $0.fault) }
-            + spreadFaults(returns).map { claim($0.arrival, $0.fault) }
+        if returns.arrivals.isEmpty { return violations }
+        return violations + affinityViolations(returns, mayBeFirst: true).map { claim($0.arrival, $0.fault) }
+            + spreadViolations(returns).map { claim($0.arrival, $0.fault) }
     }
 
     /// The plugin NodePorts: no two pods of a node bind the same port; addresses tell ports apart unless one of them is
     /// every address.
-    private func portFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    private func portViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let wanted = verifier.cluster.pods[pod].hostPorts
         if wanted.isEmpty { return [] }
         for other in podsOnNode[node] where other != pod {

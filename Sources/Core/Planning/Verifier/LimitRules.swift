@@ -16,31 +16,32 @@ extension PlanVerifier {
 
 extension PlanVerifier.WaveReplay {
     /// Not too many nodes in all, of a zone or of a pool, and one zone where the policy says so.
-    func limitFaults(_ wave: Wave) -> [PlanViolation] {
-        var faults: [PlanViolation.WaveViolation] = []
-        if wave.nodes.isEmpty { faults.append(.empty) }
-        if wave.number <= previousWave { faults.append(.number(after: previousWave)) }
+    func limitViolations(_ wave: Wave) -> [PlanViolation] {
+        var violations: [PlanViolation.WaveViolation] = []
+        if wave.nodes.isEmpty { violations.append(.empty) }
+        if wave.number <= previousWave { violations.append(.number(after: previousWave)) }
         let limit = verifier.policy.nodesOut(of: verifier.cluster.nodes.count)
-        if wave.nodes.count > limit { faults.append(.tooManyNodes(wave.nodes.count, limit: limit)) }
-        faults += zoneFaults(wave) + poolFaults(wave) + anchorFaults(wave) + versionFaults(wave)
-        return faults.map { .wave($0, wave: wave.number) }
+        if wave.nodes.count > limit { violations.append(.tooManyNodes(wave.nodes.count, limit: limit)) }
+        violations +=
+            zoneViolations(wave) + poolViolations(wave) + nodeBoundServiceViolations(wave) + versionViolations(wave)
+        return violations.map { .wave($0, wave: wave.number) }
     }
 
-    private func zoneFaults(_ wave: Wave) -> [PlanViolation.WaveViolation] {
+    private func zoneViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
         let out = members(of: wave).reduce(into: [:]) { $0[node($1).zone ?? "", default: 0] += 1 }
-        var faults: [PlanViolation.WaveViolation] = []
-        if verifier.policy.oneZoneAtATime, out.count > 1 { faults.append(.severalZones(out.keys.sorted())) }
-        guard let perZone = verifier.policy.perZone else { return faults }
+        var violations: [PlanViolation.WaveViolation] = []
+        if verifier.policy.oneZoneAtATime, out.count > 1 { violations.append(.severalZones(out.keys.sorted())) }
+        guard let perZone = verifier.policy.perZone else { return violations }
         for (zone, count) in out.sorted(by: { $0.key < $1.key }) {
             // A node without a zone is in none.
             guard let size = verifier.groups.zones[zone] else { continue }
             let limit = MaintenancePolicy.limit(perZone, of: size)
-            if count > limit { faults.append(.tooManyInZone(zone, count, limit: limit)) }
+            if count > limit { violations.append(.tooManyInZone(zone, count, limit: limit)) }
         }
-        return faults
+        return violations
     }
 
-    private func poolFaults(_ wave: Wave) -> [PlanViolation.WaveViolation] {
+    private func poolViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
         let members = members(of: wave)
         return zip(verifier.policy.pools, verifier.groups.pools).compactMap { pool, size in
             let count = members.count { pool.selector.matches(node($0).labels) }
@@ -50,25 +51,28 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// Of a service that goes down with its nodes, some must stay.
-    private func anchorFaults(_ wave: Wave) -> [PlanViolation.WaveViolation] {
-        if verifier.anchored.isEmpty { return [] }
+    private func nodeBoundServiceViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
+        if verifier.nodeBoundServices.isEmpty { return [] }
         let names = Set(members(of: wave).map { node($0).name })
-        return verifier.anchored.compactMap { service in
+        return verifier.nodeBoundServices.compactMap { service in
             let count = service.nodes.intersection(names).count
-            return count > service.mayMiss ? .tooManyOfService(service.name, count, limit: service.mayMiss) : nil
+            return count > service.maxUnavailable
+                ? .tooManyOfService(service.name, count, limit: service.maxUnavailable) : nil
         }
     }
 
     /// The waves of an upgrade name a minor on the way (`1.35`, or the patch of it that the campaign names) or the wanted
     /// version; other waves name none.
-    private func versionFaults(_ wave: Wave) -> [PlanViolation.WaveViolation] {
-        guard let wanted = verifier.campaign.targetVersion else {
+    private func versionViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
+        guard let wanted = verifier.request.targetVersion else {
             return wave.version.map { [.needlessVersion($0)] } ?? []
         }
         guard let version = wave.version else { return [.noVersion(wanted: wanted)] }
-        let named = verifier.campaign.stops.filter { ($0.major, $0.minor) == (version.major, version.minor) }
+        let named = verifier.request.intermediateVersions.filter {
+            ($0.major, $0.minor) == (version.major, version.minor)
+        }
         let isAsNamed = named.isEmpty ? version.patch == nil : named == [version]
-        let isOnTheWay = isAsNamed && (version.major, version.minor) < (wanted.major, wanted.minor)
-        return version == wanted || isOnTheWay ? [] : [.notOnTheWay(version, wanted: wanted)]
+        let isOnPath = isAsNamed && (version.major, version.minor) < (wanted.major, wanted.minor)
+        return version == wanted || isOnPath ? [] : [.notOnUpgradePath(version, wanted: wanted)]
     }
 }

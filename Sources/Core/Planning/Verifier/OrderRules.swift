@@ -3,8 +3,8 @@ import ClusterModel
 /// Rules of the plan as a whole.
 extension PlanVerifier {
     /// What is wrong with the order of the waves, by wave.
-    func orderFaults(_ waves: [Wave]) -> [[PlanViolation]] {
-        let canary = canaryPlace(waves)
+    func orderViolations(_ waves: [Wave]) -> [[PlanViolation]] {
+        let canary = canaryIndex(waves)
         var workers = 0
         let last = Dictionary(
             waves.indices.flatMap { index in waves[index].nodes.map { ($0, index) } },
@@ -13,15 +13,15 @@ extension PlanVerifier {
         return waves.indices.map { index in
             let wave = waves[index]
             let ending = wave.nodes.filter { last[$0] == index }
-            let faults = canaryFaults(wave, isFirst: index == canary, after: workers)
+            let violations = canaryViolations(wave, isFirst: index == canary, after: workers)
             if wave.nodes.contains(where: { !controlPlane.contains($0) }) { workers += wave.nodes.count }
-            return leaderFaults(waves, at: index) + faults.map { .wave($0, wave: wave.number) }
+            return leaderViolations(waves, at: index) + violations.map { .wave($0, wave: wave.number) }
                 + leftBehind(ending, in: wave)
         }
     }
 
     /// The first wave with a worker is the canary, if the policy wants one.
-    private func canaryPlace(_ waves: [Wave]) -> Int? {
+    private func canaryIndex(_ waves: [Wave]) -> Int? {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
@@ -29,7 +29,7 @@ extension PlanVerifier {
     /// releases have one canary wave, however small.
     ///
     /// - Parameter workers: how many have left in the waves before.
-    private func canaryFaults(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
+    private func canaryViolations(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
         guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
         guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
             return [.needlessCanary]
@@ -39,7 +39,7 @@ extension PlanVerifier {
     }
 
     /// A leader leaves after the other control-plane nodes that the plan brings to the same version.
-    private func leaderFaults(_ waves: [Wave], at index: Int) -> [PlanViolation] {
+    private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }
         let follower = later.compactMap { $0.nodes.first(where: isFollower) }.first
@@ -48,7 +48,7 @@ extension PlanVerifier {
 
     /// The last wave of a node in an upgrade brings it to the wanted version.
     private func leftBehind(_ nodes: [String], in wave: Wave) -> [PlanViolation] {
-        guard let wanted = campaign.targetVersion, let version = wave.version, version != wanted else { return [] }
+        guard let wanted = request.targetVersion, let version = wave.version, version != wanted else { return [] }
         return nodes.map { .node($0, .leftBehind(at: version, wanted: wanted), wave: wave.number) }
     }
 }

@@ -19,17 +19,17 @@ extension PlanVerifier {
         at moment: Instant
     ) -> [String] {
         let replay = WaveReplay(of: self, at: moment)
-        let version = version ?? campaign.targetVersion
+        let version = version ?? request.targetVersion
         func wave(_ nodes: [String]) -> Wave { Wave(number: 1, rounds: 1, nodes: nodes, moves: [], version: version) }
-        var spent = replay.spending(of: wave(draining))
+        var spent = replay.evictionsByLimit(of: wave(draining))
         var chosen: [String] = []
-        let places = policy.nodesOut(of: cluster.nodes.count) - out.count
-        for node in candidates where chosen.count < places {
+        let freeSlots = policy.nodesOut(of: cluster.nodes.count) - out.count
+        for node in candidates where chosen.count < freeSlots {
             let together = wave(out + chosen + [node])
-            guard replay.limitFaults(together).isEmpty, replay.controlPlaneFaults(together).isEmpty,
-                replay.ownFaults(wave([node])).isEmpty
+            guard replay.limitViolations(together).isEmpty, replay.controlPlaneViolations(together).isEmpty,
+                replay.ownViolations(wave([node])).isEmpty
             else { continue }
-            let cost = replay.spending(of: wave([node]))
+            let cost = replay.evictionsByLimit(of: wave([node]))
             guard cost.allSatisfy({ replay.allows($0.value, of: $0.key, beside: spent[$0.key]) }) else { continue }
             chosen.append(node)
             spent.merge(cost, uniquingKeysWith: +)
@@ -40,16 +40,16 @@ extension PlanVerifier {
 
 extension PlanVerifier.WaveReplay {
     /// What keeps nodes from leaving, whoever else is out.
-    fileprivate func ownFaults(_ wave: Wave) -> [PlanViolation] {
+    fileprivate func ownViolations(_ wave: Wave) -> [PlanViolation] {
         let evicted = evictions(of: wave)
-        return nodeFaults(wave) + skewFaults(wave) + evictionFaults(evicted, wave: wave.number)
-            + lossFaults(evicted, wave: wave.number)
+        return nodeViolations(wave) + skewViolations(wave) + evictionViolations(evicted, wave: wave.number)
+            + jobViolations(evicted, wave: wave.number)
     }
 
     /// - Parameter spent: what others still need of the limit; nil where nobody does.
     fileprivate func allows(_ evictions: Int, of limit: Int, beside spent: Int?) -> Bool {
         guard allowed[limit] > 0 else { return false }
         guard let spent else { return true }
-        return !verifier.disruptionsAllowed.limits[limit].isNodewise && spent + evictions <= allowed[limit]
+        return !verifier.disruptionsAllowed.limits[limit].isPerNode && spent + evictions <= allowed[limit]
     }
 }

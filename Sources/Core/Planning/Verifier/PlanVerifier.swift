@@ -8,9 +8,9 @@ package struct PlanVerifier: Sendable {
     /// Its pods are what the controllers make in place of those that are evicted.
     private(set) var cluster: Cluster
     /// The pods as they stand.
-    let standing: [Pod]
+    let currentPods: [Pod]
     private(set) var policy: MaintenancePolicy
-    let campaign: PlanRequest
+    let request: PlanRequest
     /// The run whose own cordons are no obstacle; nil lets every run of ours pass, and no other.
     let run: String?
     /// See ``Policy/ownCordons(in:)``.
@@ -19,48 +19,48 @@ package struct PlanVerifier: Sendable {
     /// By the label of the host: its nodes, ascending.
     let hosts: [String: [Int]]
     /// By pod: a drain leaves it alone, it ends anyway, or it comes back to this node only.
-    let isLeftAlone: [Bool]
+    let needsNoTarget: [Bool]
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
     /// By node: who else is at work there.
-    let foreignWork: [String: ExternalMaintenance]
+    let externalMaintenance: [String: ExternalMaintenance]
     let groups: NodeGroupSizes
-    let anchored: [NodeBoundService]
+    let nodeBoundServices: [NodeBoundService]
     let interPodAffinity: InterPodAffinity
     let topologySpreads: PodTopologySpread
     let claimUsers: [ClaimID: [Int]]
     /// Drivers of volumes that have registered on some node.
     let volumeDrivers: Set<String>
     /// By node: pods to which the scheduler has promised a place there, and that do not run yet.
-    let promised: [Int: [Int]]
+    let nominatedPods: [Int: [Int]]
     let soleNodeWebhookPods: Set<PodID>
-    let caveats: EvictionRiskFinder
+    let riskFinder: EvictionRiskFinder
     let images: ImageRequirementsFinder
     /// Of Jobs that count evictions as failures, and would end by another one.
     let jobFailures: [WorkloadID: JobFailureCount]
 
-    package init(cluster present: Cluster, policy: MaintenancePolicy, campaign: PlanRequest, run: String? = nil) {
-        let foreseen = campaign.foreseen(in: present)
-        let cluster = foreseen.renewed
+    package init(cluster present: Cluster, policy: MaintenancePolicy, request: PlanRequest, run: String? = nil) {
+        let expected = request.expectedCluster(from: present)
+        let cluster = expected.withReplacementPods
         self.cluster = cluster
-        standing = foreseen.pods
+        currentPods = expected.pods
         self.policy = policy
-        self.campaign = campaign
+        self.request = request
         self.run = run
         ownCordons = policy.ownCordons(in: present)
         nodeIndices = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
         hosts = Self.hosts(among: cluster.nodes)
-        let staysWithNode = cluster.mapByTraits { !$0.role.needsAnotherNode }
-        isLeftAlone = cluster.pods.indices.map { staysWithNode[$0] || cluster.pods[$0].terminating }
+        let staysWithNode = cluster.mapByTemplate { !$0.drainBehavior.needsAnotherNode }
+        needsNoTarget = cluster.pods.indices.map { staysWithNode[$0] || cluster.pods[$0].terminating }
         disruptionsAllowed = DisruptionsAllowed(
             cluster: cluster,
             defaultBudget: policy.defaultBudget,
-            letsJobsEnd: policy.jobs.letsJobsEnd
+            letsJobsEnd: policy.jobs.waitsForJobs
         )
         controlPlane = cluster.controlPlane
-        foreignWork = cluster.foreignWork
+        externalMaintenance = cluster.externalMaintenance
         groups = NodeGroupSizes(cluster.nodes, pools: policy.pools)
-        anchored = cluster.nodeBoundServices
+        nodeBoundServices = cluster.nodeBoundServices
         var selections = PodSelectorQueries()
         var interPodAffinity = InterPodAffinity(cluster, &selections)
         var topologySpreads = PodTopologySpread(cluster, &selections)
@@ -71,18 +71,22 @@ package struct PlanVerifier: Sendable {
         self.topologySpreads = topologySpreads
         claimUsers = Self.claimUsers(in: cluster)
         volumeDrivers = Set(cluster.volumeLimits.values.flatMap(\.keys))
-        promised = Self.promises(in: cluster, nodeIndices)
+        nominatedPods = Self.findNominatedPods(in: cluster, nodeIndices)
         soleNodeWebhookPods = cluster.soleNodeWebhookPods
-        caveats = EvictionRiskFinder(cluster)
+        riskFinder = EvictionRiskFinder(cluster)
         images = ImageRequirementsFinder(cluster)
-        let failures = policy.jobs.letsJobsEnd ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
+        let failures = policy.jobs.waitsForJobs ? [:] : cluster.workloads.compactMapValues(\.jobFailures)
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
 
     /// For a plan that no run has begun: every cordon is foreign, except those that the policy accepts.
-    package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, campaign: PlanRequest) {
+    package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, request: PlanRequest) {
         let accepted = policy.ownCordons(in: cluster)
-        self.init(cluster: cluster.namingCordons(except: nil, accepting: accepted), policy: policy, campaign: campaign)
+        self.init(
+            cluster: cluster.markingCordonsAsExternal(except: nil, accepting: accepted),
+            policy: policy,
+            request: request
+        )
         ownCordons = accepted
     }
 
@@ -100,21 +104,21 @@ package struct PlanVerifier: Sendable {
     /// The policy and the campaign are the verifier's, whatever the plan says of its own.
     ///
     /// - Parameter moment: when waivers must hold; nil means when the plan was made.
-    package func brokenClaims(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
+    package func violations(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
-        let order = orderFaults(plan.waves)
-        return zip(plan.waves, order).flatMap { wave, orderFaults in
+        let order = orderViolations(plan.waves)
+        return zip(plan.waves, order).flatMap { wave, orderProblems in
             // A copy costs something, and most waves let nobody wait.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
-            let claims = replay.perform(wave) + orderFaults
-            return claims.isEmpty ? before?.needlessWaits(in: wave) ?? [] : claims
+            let found = replay.perform(wave) + orderProblems
+            return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
         }
     }
 
     /// Checks one wave on the cluster as it is, after `settled` nodes have been serviced.
     ///
     /// - Parameter moment: when waivers must hold; nil lets none count.
-    package func brokenClaims(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
+    package func violations(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment, settled: settled)
         return replay.perform(wave)
     }
@@ -128,7 +132,7 @@ package struct PlanVerifier: Sendable {
     ///   - version: what an upgrade brings the nodes to in this wave; nil means the wanted version.
     ///   - remaining: nodes whose waves are still to come, among which a leader of the control plane is to be the last.
     ///   - moment: when waivers must hold; nil lets none count.
-    package func refutation(
+    package func liveViolations(
         of nodes: [String],
         rounds: Int,
         placements: [PlannedMove]?,
@@ -139,9 +143,9 @@ package struct PlanVerifier: Sendable {
         at moment: Instant? = nil
     ) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment, settled: settled)
-        let version = version ?? campaign.targetVersion
+        let version = version ?? request.targetVersion
         let wave = Wave(number: number, rounds: rounds, nodes: nodes, moves: placements ?? [], version: version)
-        let order = replay.leaderFaults(wave, remaining: remaining)
-        return replay.perform(wave, hasWitness: placements != nil) + order
+        let order = replay.leaderViolations(wave, remaining: remaining)
+        return replay.perform(wave, hasPlacements: placements != nil) + order
     }
 }

@@ -1,19 +1,19 @@
 import ClusterModel
 
 extension PlanViolation: CustomStringConvertible {
-    package var description: String { "wave \(waveNumber): \(fault)" }
+    package var description: String { "wave \(waveNumber): \(text)" }
 
     /// What does not hold, without its wave.
-    package var fault: String {
+    package var text: String {
         switch self {
-        case .node(let node, let fault, _): "node \(node) \(fault)"
-        case .wave(let fault, _): "\(fault)"
-        case .controlPlane(let fault, _): "\(fault)"
-        case .skew(let node, let fault, _): "node \(node) \(fault)"
-        case .move(let pod, let fault, _): "pod \(pod) \(fault)"
-        case .target(let pod, let node, let fault, _): "pod \(pod) cannot go to node \(node), \(fault)"
-        case .room(let node, let shortage, _):
-            "node \(node) has \(shortage.free) \(shortage.resource) free, the pods moved there request \(shortage.wanted)"
+        case .node(let node, let violation, _): "node \(node) \(violation)"
+        case .wave(let violation, _): "\(violation)"
+        case .controlPlane(let violation, _): "\(violation)"
+        case .skew(let node, let violation, _): "node \(node) \(violation)"
+        case .move(let pod, let violation, _): "pod \(pod) \(violation)"
+        case .target(let pod, let node, let violation, _): "pod \(pod) cannot go to node \(node), \(violation)"
+        case .capacity(let node, let shortage, _):
+            "node \(node) has \(shortage.free) \(shortage.resource) free, the pods moved there request \(shortage.requested)"
         case .budget(let budget, let evictions, let allowed, let rounds, let isDefault, _):
             "\(isDefault ? "the policy's default budget of" : "budget") \(budget) allows \(allowed) at once, "
                 + "the wave evicts \(evictions) in \(rounds.counted("round"))"
@@ -30,14 +30,14 @@ extension PlanViolation.NodeViolation: CustomStringConvertible {
         case .notChosen: "is not chosen by the campaign"
         case .repeated: "has been serviced before"
         case .notReady: "is not Ready"
-        case .foreignCordon(nil): "was cordoned by somebody else"
-        case .foreignCordon(let run?): "was cordoned by \(run)"
-        case .foreignWork(let work): "is not free: \(work.description(on: "it"))"
-        case .keepsPod(let pod): "would not get empty: \(pod) should have ended long ago"
+        case .externalCordon(nil): "was cordoned by somebody else"
+        case .externalCordon(let run?): "was cordoned by \(run)"
+        case .externalMaintenance(let work): "is not free: \(work.description(on: "it"))"
+        case .stuckPod(let pod): "would not get empty: \(pod) should have ended long ago"
         case .noReplacement: "is to take the replaced node's place and is not in the cluster beside it"
         case .replacementNotReady: "is to take the replaced node's place and is not Ready"
         case .replacementCordoned: "is to take the replaced node's place and is cordoned"
-        case .replacementDrivesOff(let pod): "is to take the replaced node's taints, which would drive off \(pod)"
+        case .replacementTaintEvicts(let pod): "is to take the replaced node's taints, which would drive off \(pod)"
         case .leftBehind(let version, let wanted): "is left at \(version), the campaign wants \(wanted)"
         }
     }
@@ -63,7 +63,7 @@ extension PlanViolation.WaveViolation: CustomStringConvertible {
         case .canaryTooBig(let count, let limit): "a canary of \(count.counted("node")), the policy allows \(limit)"
         case .noVersion(let wanted): "no version named on the way to \(wanted)"
         case .needlessVersion(let version): "version \(version) named, but the campaign upgrades nothing"
-        case .notOnTheWay(let version, let wanted): "version \(version) is no minor on the way to \(wanted)"
+        case .notOnUpgradePath(let version, let wanted): "version \(version) is no minor on the way to \(wanted)"
         }
     }
 }
@@ -111,12 +111,13 @@ extension PlanViolation.MoveViolation: CustomStringConvertible {
         case .twoBudgets(let budgets):
             "is under the budgets \(budgets.map(\.description).joined(separator: ", ")): "
                 + "the API server refuses to evict it"
-        case .notMadeAgain(let node): "has no controller and would not come up on node \(node)"
-        case .vetoed: "is not to be evicted, by its annotation"
+        case .notRecreated(let node): "has no controller and would not come up on node \(node)"
+        case .doNotEvict: "is not to be evicted, by its annotation"
         case .losesVolume(let claim): "must stay: the volume of its claim \(claim) is being deleted"
-        case .jobStays: "is the work of a Job or the like, which is never to be evicted"
+        case .batchPod: "is the work of a Job or the like, which is never to be evicted"
         case .endsJob(let limit): "would end its Job for good, as one failure more than its backoffLimit of \(limit)"
-        case .waitsBeside(let other): "is to wait for its node, and \(other) under the same budget leaves meanwhile"
+        case .waitsDuringEviction(let other):
+            "is to wait for its node, and \(other) under the same budget leaves meanwhile"
         case .waitsNeedlessly(let node): "is to wait for its node, and could run on \(node)"
         case .unproven(.unknownField(let field)): "uses the field \(field), of which nobody here knows what it asks for"
         case .unproven(.gate(let gate)): "would be made anew with the scheduling gate \(gate), and stay Pending"
@@ -142,7 +143,7 @@ extension PlanViolation.DestinationNodeViolation: CustomStringConvertible {
         case .nodeAffinity: "which its node affinity excludes"
         case .replaced: "which has been replaced"
         case .antiAffinity(to: let other, in: let domain): "its anti-affinity keeps it from pod \(other) in \(domain)"
-        case .foreignAntiAffinity(of: let other, in: let domain):
+        case .existingAntiAffinity(of: let other, in: let domain):
             "the anti-affinity of pod \(other) keeps it out of \(domain)"
         case .affinityKey(let key): "which lacks the label \(key) of its pod affinity"
         case .affinity(let domain): "no pod that its affinity demands stands in \(domain) before it"

@@ -15,7 +15,7 @@ package enum PlanViolation: Hashable, Sendable {
     /// A pod cannot run where its witness says.
     case target(PodID, to: String, DestinationNodeViolation, wave: Int)
     /// A node lacks room for all that the wave sends there.
-    case room(String, Resources.Shortage, wave: Int)
+    case capacity(String, Resources.Shortage, wave: Int)
     /// The wave evicts more than a budget (or the policy's default for a workload) lets go.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
     /// The neediest node needs more rounds than the wave claims.
@@ -27,16 +27,16 @@ package enum PlanViolation: Hashable, Sendable {
         case repeated
         case notReady
         /// Somebody else has cordoned it; the run that did, where one says so.
-        case foreignCordon(by: String?)
-        case foreignWork(ExternalMaintenance)
+        case externalCordon(by: String?)
+        case externalMaintenance(ExternalMaintenance)
         /// It has a pod that should have ended long ago, so it would never be empty.
-        case keepsPod(PodID)
+        case stuckPod(PodID)
         /// The node that is to take a replaced one's place is not there, or is the replaced one itself.
         case noReplacement
         case replacementNotReady
         case replacementCordoned
         /// A taint that it takes over would end a pod that it runs, past every budget.
-        case replacementDrivesOff(PodID)
+        case replacementTaintEvicts(PodID)
         /// Its last wave does not bring it to the wanted version.
         case leftBehind(at: Version, wanted: Version)
     }
@@ -59,7 +59,7 @@ package enum PlanViolation: Hashable, Sendable {
         /// Names a version though nothing is upgraded.
         case needlessVersion(Version)
         /// Neither the wanted version nor a minor below it.
-        case notOnTheWay(Version, wanted: Version)
+        case notOnUpgradePath(Version, wanted: Version)
     }
 
     package enum ControlPlaneViolation: Hashable, Sendable {
@@ -95,17 +95,17 @@ package enum PlanViolation: Hashable, Sendable {
         case bare(node: String)
         case twoBudgets([BudgetID])
         /// A bare pod that a waiver lets go does not come up elsewhere: its move ends where it began.
-        case notMadeAgain(to: String)
+        case notRecreated(to: String)
         /// An annotation forbids to evict it.
-        case vetoed
+        case doNotEvict
         /// Somebody has deleted this claim of it, or its volume: what it holds is out of reach once the pod has left.
         case losesVolume(ClaimID)
         /// A pod of a Job, which the policy never lets evict.
-        case jobStays
+        case batchPod
         /// Its Job takes evicted pods for failed ones, and bears no more than this limit in all.
         case endsJob(limit: Int)
         /// It waits for its own node, and this pod leaves meanwhile though the same budget counts both.
-        case waitsBeside(PodID)
+        case waitsDuringEviction(PodID)
         /// It waits for its own node, and this one could have taken it.
         case waitsNeedlessly(couldRunOn: String)
         /// Nobody can tell where, or whether, what replaces it runs.
@@ -125,7 +125,7 @@ package enum PlanViolation: Hashable, Sendable {
         /// The pod's own anti-affinity, to a pod in the domain.
         case antiAffinity(to: PodID, in: TopologyDomain)
         /// The anti-affinity of a pod in the domain.
-        case foreignAntiAffinity(of: PodID, in: TopologyDomain)
+        case existingAntiAffinity(of: PodID, in: TopologyDomain)
         case affinityKey(String)
         /// Nobody whom the pod must run beside stands in the domain before it.
         case affinity(in: TopologyDomain)
@@ -156,7 +156,7 @@ package enum PlanViolation: Hashable, Sendable {
     package var waveNumber: Int {
         switch self {
         case .node(_, _, let wave), .wave(_, let wave), .controlPlane(_, let wave), .skew(_, _, let wave),
-            .move(_, _, let wave), .target(_, _, _, let wave), .room(_, _, let wave), .rounds(_, _, let wave),
+            .move(_, _, let wave), .target(_, _, _, let wave), .capacity(_, _, let wave), .rounds(_, _, let wave),
             .budget(_, _, _, _, _, let wave):
             wave
         }

@@ -8,7 +8,7 @@ struct PodSelectorQueries {
     }
 
     private var numbers: [PodAffinityTerm: Int] = [:]
-    private var questions: [PodAffinityTerm] = []
+    private var queries: [PodAffinityTerm] = []
     /// By question: the unfinished pods that it selects.
     private(set) var pods: [[Int]] = []
     private var domainsOfKey: [String: TopologyLabelValueIndex] = [:]
@@ -22,31 +22,31 @@ struct PodSelectorQueries {
     }
 
     /// The number of a question; `pods` answers it once the selections are filled.
-    mutating func ask(_ term: PodAffinityTerm) -> Int {
-        var question = term
-        question.topologyKey = ""
-        if let number = numbers[question] { return number }
-        numbers[question] = questions.count
-        questions.append(question)
-        return questions.count - 1
+    mutating func register(_ term: PodAffinityTerm) -> Int {
+        var query = term
+        query.topologyKey = ""
+        if let number = numbers[query] { return number }
+        numbers[query] = queries.count
+        queries.append(query)
+        return queries.count - 1
     }
 
     mutating func fill(from cluster: Cluster) {
-        pods = Array(repeating: [], count: questions.count)
-        if questions.isEmpty { return }
+        pods = Array(repeating: [], count: queries.count)
+        if queries.isEmpty { return }
         let (byPair, general) = index()
         var memo = SelectorMatchCache()
-        let selecting = cluster.mapByTraits { pod in
+        let selecting = cluster.mapByTemplate { pod in
             memo.selecting(pod) { pod in
                 var candidates = general
                 for (label, value) in pod.labels {
                     if let more = byPair[Pair(label: label, value: value)] { candidates += more }
                 }
-                return candidates.filter { questions[$0].selects(pod, namespaces: cluster.namespaces) }
+                return candidates.filter { queries[$0].selects(pod, namespaces: cluster.namespaces) }
             }
         }
         for (index, questions) in selecting.enumerated() where !questions.isEmpty && !cluster.pods[index].isFinished {
-            for question in questions { pods[question].append(index) }
+            for query in questions { pods[query].append(index) }
         }
     }
 
@@ -54,8 +54,8 @@ struct PodSelectorQueries {
     private func index() -> (byPair: [Pair: [Int]], general: [Int]) {
         var byPair: [Pair: [Int]] = [:]
         var general: [Int] = []
-        for (number, question) in questions.enumerated() {
-            let selector = question.selector
+        for (number, query) in queries.enumerated() {
+            let selector = query.selector
             if let label = selector?.matchLabels.min(by: { $0.key < $1.key }) {
                 byPair[Pair(label: label.key, value: label.value), default: []].append(number)
             } else if let choice = selector?.matchExpressions.first(where: { $0.operator == .in }) {

@@ -26,27 +26,27 @@ struct PodTopologySpread: Sendable {
     struct Rule: Hashable, Sendable {
         var spread: TopologySpread
         var namespace: String
-        var ground: Int
+        var inclusion: Int
     }
 
-    private(set) var grounds: [NodeInclusionPolicies] = []
+    private(set) var inclusionPolicies: [NodeInclusionPolicies] = []
     private(set) var rules: [Rule] = []
     /// By pod: the rules of its constraints.
     private(set) var ofPod: [[Int]]
     /// By rule: the pods that it counts, none of which is finished or about to end.
     private(set) var selected: [[Int]] = []
     /// By rule.
-    private var questions: [Int] = []
+    private var queries: [Int] = []
     /// By topology key.
     private(set) var domains: [String: TopologyLabelValueIndex] = [:]
 
     init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
         ofPod = Array(repeating: [], count: cluster.pods.count)
-        var groundNumbers: [NodeInclusionPolicies: Int] = [:]
+        var policyNumbers: [NodeInclusionPolicies: Int] = [:]
         var ruleNumbers: [Rule: Int] = [:]
-        let rows = cluster.rowNumbers
+        let rows = cluster.templateNumbers
         var last: Int?
-        for index in cluster.places(whereTraits: { !$0.topologySpread.isEmpty }) {
+        for index in cluster.podIndices(whereTemplate: { !$0.topologySpread.isEmpty }) {
             let pod = cluster.pods[index]
             if pod.isFinished { continue }
             defer { last = index }
@@ -55,20 +55,20 @@ struct PodTopologySpread: Sendable {
                 continue
             }
             for spread in pod.topologySpread {
-                let ground = NodeInclusionPolicies(spread, of: pod)
-                let place = groundNumbers[ground] ?? grounds.count
-                if place == grounds.count {
-                    groundNumbers[ground] = place
-                    grounds.append(ground)
-                    domains[ground.topologyKey] = selections.domains(ground.topologyKey, of: cluster.nodes)
+                let policies = NodeInclusionPolicies(spread, of: pod)
+                let policyIndex = policyNumbers[policies] ?? inclusionPolicies.count
+                if policyIndex == inclusionPolicies.count {
+                    policyNumbers[policies] = policyIndex
+                    inclusionPolicies.append(policies)
+                    domains[policies.topologyKey] = selections.domains(policies.topologyKey, of: cluster.nodes)
                 }
-                let rule = Rule(spread: spread, namespace: pod.id.namespace, ground: place)
+                let rule = Rule(spread: spread, namespace: pod.id.namespace, inclusion: policyIndex)
                 let number = ruleNumbers[rule] ?? rules.count
                 if number == rules.count {
                     ruleNumbers[rule] = number
                     rules.append(rule)
                     let term = PodAffinityTerm(selector: spread.selector, namespaces: [rule.namespace], topologyKey: "")
-                    questions.append(selections.ask(term))
+                    queries.append(selections.register(term))
                 }
                 ofPod[index].append(number)
             }
@@ -77,7 +77,7 @@ struct PodTopologySpread: Sendable {
 
     /// Takes the answers over, once the selections are filled.
     mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
-        selected = questions.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
+        selected = queries.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
 }
 
@@ -91,26 +91,26 @@ extension PodTopologySpread {
         /// By domain: how many nodes count.
         private(set) var sizes: [Int: Int] = [:]
         /// Whether a cordon takes a node out of the field.
-        let mindsCordon: Bool
+        let excludesCordoned: Bool
 
         /// A cordoned node has a taint by which taints are honored; pods that tolerate it do not mind.
-        init(_ ground: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyLabelValueIndex]) {
+        init(_ policies: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyLabelValueIndex]) {
             let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
-            let mindsCordon = ground.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false
-            self.mindsCordon = mindsCordon
+            let mindsCordon = policies.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false
+            self.excludesCordoned = mindsCordon
             let pod = Pod(
                 id: PodID(namespace: "", name: ""),
-                nodeSelector: ground.nodeSelector,
-                nodeAffinity: ground.nodeAffinity,
-                tolerations: ground.tolerations ?? []
+                nodeSelector: policies.nodeSelector,
+                nodeAffinity: policies.nodeAffinity,
+                tolerations: policies.tolerations ?? []
             )
-            domain = domains[ground.topologyKey]?.ofNode ?? []
-            width = domains[ground.topologyKey]?.values.count ?? 0
-            let others = Set(ground.keys).subtracting([ground.topologyKey]).compactMap { domains[$0] }
+            domain = domains[policies.topologyKey]?.ofNode ?? []
+            width = domains[policies.topologyKey]?.values.count ?? 0
+            let others = Set(policies.keys).subtracting([policies.topologyKey]).compactMap { domains[$0] }
             for index in nodes.indices {
                 func counts(_ node: Node) -> Bool {
                     if mindsCordon && node.unschedulable { return false }
-                    return pod.isLetIn(by: node, mindingTaints: ground.tolerations != nil)
+                    return pod.matchesNode(node, honoringTaints: policies.tolerations != nil)
                 }
                 if others.contains(where: { $0.ofNode[index] == nil }) || !counts(nodes[index]) { domain[index] = nil }
                 if let number = domain[index] { sizes[number, default: 0] += 1 }

@@ -4,24 +4,24 @@ import ClusterModel
 ///
 /// An API server is taken to be at the version of the kubelet beside it where its own pod tells of no other.
 extension PlanVerifier.WaveReplay {
-    func skewFaults(_ wave: Wave) -> [PlanViolation] {
+    func skewViolations(_ wave: Wave) -> [PlanViolation] {
         guard let target = version(of: wave) else { return [] }
         let members = members(of: wave)
-        var claims = members.compactMap { downgrade(of: $0, to: target, wave: wave.number) }
-        claims += members.compactMap { otherDistribution(of: $0, than: target, wave: wave.number) }
-        claims += emulationFaults(members, target, wave: wave.number)
-        claims += members.compactMap { serverDowngrade(of: $0, wave: wave.number) }
+        var violations = members.compactMap { downgrade(of: $0, to: target, wave: wave.number) }
+        violations += members.compactMap { otherDistribution(of: $0, than: target, wave: wave.number) }
+        violations += emulationViolations(members, target, wave: wave.number)
+        violations += members.compactMap { serverDowngrade(of: $0, wave: wave.number) }
         if members.contains(where: servesAPI) {
-            claims += controlPlaneSkew(to: target, wave: wave.number)
+            violations += controlPlaneSkew(to: target, wave: wave.number)
             // Who is too old for the present minor already may stay so: a patch changes nothing.
             let raisesMinor = members.contains { index in
-                servesAPI(index) && servers[index].map(target.isOfLaterMinor) ?? true
+                servesAPI(index) && servers[index].map(target.hasLaterMinor) ?? true
             }
-            if raisesMinor { claims += lagging(behind: target, wave: wave.number) }
+            if raisesMinor { violations += laggingKubelets(behind: target, wave: wave.number) }
         }
         let workers = members.filter { !servesAPI($0) }
-        claims += workers.compactMap { workerSkew(of: $0, to: target, wave: wave.number) }
-        return claims
+        violations += workers.compactMap { workerSkew(of: $0, to: target, wave: wave.number) }
+        return violations
     }
 
     private func downgrade(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
@@ -38,9 +38,9 @@ extension PlanVerifier.WaveReplay {
 
     /// An API server may be newer than the kubelet beside it, and the campaign's own version older.
     private func serverDowngrade(of index: Int, wave: Int) -> PlanViolation? {
-        let stated = verifier.cluster.serverBehaviours[node(index).name] ?? verifier.cluster.serverVersion
-        guard let wanted = verifier.campaign.targetVersion, let stated, servesAPI(index),
-            stated.isOfLaterMinor(than: wanted)
+        let stated = verifier.cluster.effectiveServerVersions[node(index).name] ?? verifier.cluster.serverVersion
+        guard let wanted = verifier.request.targetVersion, let stated, servesAPI(index),
+            stated.hasLaterMinor(than: wanted)
         else { return nil }
         return .skew(node(index).name, .downgrade(from: stated, to: wanted), wave: wave)
     }
@@ -58,24 +58,24 @@ extension PlanVerifier.WaveReplay {
     /// Kubelets that an API server at `target` leaves too far behind; servers from 1.28 on allow three minors, and k0s one.
     ///
     /// Machines that are down run none, and virtual nodes have none.
-    private func lagging(behind target: Version, wave: Int) -> [PlanViolation] {
+    private func laggingKubelets(behind target: Version, wave: Int) -> [PlanViolation] {
         let newest = (apiServers + [target]).max() ?? target
         let usual = (newest.major, newest.minor) >= (1, 28) ? 3 : 2
         let kubelets = versions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
         return kubelets.compactMap { index in
             guard let version = versions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
             // The versions that a plan names need not have the vendor's part.
-            let limit = node(index).kubeletVersion?.isOfK0s == true ? 1 : usual
+            let limit = node(index).kubeletVersion?.isK0s == true ? 1 : usual
             if let behind = newest.minorsAhead(of: version), behind <= limit { return nil }
             return .skew(node(index).name, .tooOld(kubelet: version, server: newest, limit: limit), wave: wave)
         }
     }
 
     /// An API server that behaves as an older version (`--emulated-version`) is of that version to its kubelets.
-    private func emulationFaults(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
+    private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
         // To end that is what such a campaign is for; the workers come once every server is raised, as in any upgrade.
-        if verifier.campaign.step?.kind == .confirm { return [] }
-        guard let emulated = verifier.cluster.emulatedVersion, target.isOfLaterMinor(than: emulated) else { return [] }
+        if verifier.request.trialPhase?.kind == .confirm { return [] }
+        guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
         return members.map {
             .skew(node($0).name, .newerThanEmulated(target: target, emulated: emulated), wave: wave)
         }
@@ -85,10 +85,10 @@ extension PlanVerifier.WaveReplay {
         guard let oldest = apiServers.min() else {
             // It is at least as new as every kubelet that it had before the campaign.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()
-            if let newest, !target.isOfLaterMinor(than: newest) { return nil }
+            if let newest, !target.hasLaterMinor(than: newest) { return nil }
             return .skew(node(index).name, .unknownServerVersion, wave: wave)
         }
-        guard target.isOfLaterMinor(than: oldest) else { return nil }
+        guard target.hasLaterMinor(than: oldest) else { return nil }
         return .skew(node(index).name, .newerThanServer(target: target, server: oldest), wave: wave)
     }
 
@@ -96,7 +96,7 @@ extension PlanVerifier.WaveReplay {
 
     /// The versions of the API servers; what the snapshot's own one stated holds until a wave has raised one.
     private var apiServers: [Version] {
-        let stated = raisedControlPlane ? nil : verifier.cluster.serverVersion
+        let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
         return controlPlane.compactMap { servers[$0] } + (stated.map { [$0] } ?? [])
     }
 }

@@ -4,7 +4,7 @@ import ClusterModel
 /// labels) and VolumeRestrictions (`ReadWriteOncePod`); that a `ReadWriteOnce` volume attaches to one node is the
 /// attach-detach controller's rule.
 extension PlanVerifier.WaveReplay {
-    func volumeFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    func volumeViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let id = self.pod(pod).id
         return verifier.cluster.pods[pod].claims.flatMap { name -> [PlanViolation.DestinationNodeViolation] in
             let claim = ClaimID(namespace: id.namespace, name: name)
@@ -12,14 +12,14 @@ extension PlanVerifier.WaveReplay {
                 return verifier.cluster.missingKinds.contains(.volumes) ? [] : [.unknownVolume(claim)]
             }
             if volume.binding == .unbound { return [.unboundVolume(claim)] }
-            let faults: [PlanViolation.DestinationNodeViolation] =
+            let violations: [PlanViolation.DestinationNodeViolation] =
                 volume.allows(self.node(node)) ? [] : [.unreachableVolume(claim)]
-            return faults + sharingFaults(of: volume, pod: pod, node: node)
-        } + volumeLimitFaults(of: pod, on: node) + diskFaults(of: pod, on: node)
+            return violations + sharingViolations(of: volume, pod: pod, node: node)
+        } + volumeLimitViolations(of: pod, on: node) + diskViolations(of: pod, on: node)
     }
 
     /// Disks that pods name themselves (VolumeRestrictions).
-    private func diskFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    private func diskViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         verifier.cluster.pods[pod].exclusiveDisks.compactMap { disk in
             let other = podsOnNode[node].first { other in
                 other != pod && verifier.cluster.pods[other].exclusiveDisks.contains(where: disk.conflicts)
@@ -37,7 +37,7 @@ extension PlanVerifier.WaveReplay {
 
     /// The plugin NodeVolumeLimits: a volume counts once, however many pods of the node use it. Where its driver has not
     /// registered, nobody attaches it.
-    private func volumeLimitFaults(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    private func volumeLimitViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let drivers = verifier.volumeDrivers
         let own = attached(by: pod).filter { drivers.contains($0.driver) }
         if own.isEmpty { return [] }
@@ -61,19 +61,19 @@ extension PlanVerifier.WaveReplay {
         return pod.mountsVolumes ? Set(verifier.cluster.volumes(of: pod).compactMap(AttachedVolume.init)) : []
     }
 
-    private func sharingFaults(of volume: Volume, pod: Int, node: Int) -> [PlanViolation.DestinationNodeViolation] {
+    private func sharingViolations(of volume: Volume, pod: Int, node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let others = verifier.claimUsers[volume.claim, default: []].filter { $0 != pod }
-        if volume.isForOnePod, let other = others.first(where: { home[$0] != nil || self.pod($0).node == nil }) {
+        if volume.isForOnePod, let other = others.first(where: { nodeOfPod[$0] != nil || self.pod($0).node == nil }) {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
         }
         guard volume.attachesToOneNode else { return [] }
         // A pod on another node than one that ends there has never got the volume: it waits for it, wherever it is.
         let away = others.first { other in
             let isLeaving = self.pod(other).terminating && self.pod(other).node != self.pod(pod).node
-            return !isLeaving && home[other] != nil && home[other] != node
+            return !isLeaving && nodeOfPod[other] != nil && nodeOfPod[other] != node
         }
-        guard let away, let place = homeName(away) else { return [] }
-        return [.attachedVolume(volume.claim, by: self.pod(away).id, node: place)]
+        guard let away, let otherNode = nodeName(away) else { return [] }
+        return [.attachedVolume(volume.claim, by: self.pod(away).id, node: otherNode)]
     }
 }
 
@@ -91,27 +91,26 @@ private struct AttachedVolume: Hashable {
 
 extension PlanVerifier.WaveReplay {
     /// A volume for one node stays attached as long as one of its pods is left there, so they can only leave at once.
-    func detachmentFaults(_ fates: PlanVerifier.WaveReplay.WaveEvictions, wave: Int) -> [PlanViolation] {
+    func detachmentViolations(_ moves: PlanVerifier.WaveReplay.WaveEvictions, wave: Int) -> [PlanViolation] {
         var users: [ClaimID: [(pod: Int, node: Int)]] = [:]
-        for arrival in fates.arrivals {
+        for arrival in moves.arrivals {
             for volume in verifier.cluster.volumes(of: pod(arrival.pod)) where volume.attachesToOneNode {
                 users[volume.claim, default: []].append(arrival)
             }
         }
         return users.sorted { $0.key < $1.key }.flatMap { claim, arrivals in
-            Set(arrivals.flatMap { counted($0.pod) }).sorted().compactMap { limit -> PlanViolation? in
-                let matchingPods = arrivals.filter { counted($0.pod).contains(limit) }
-                if matchingPods.count <= max(1, allowed[limit]) || verifier.disruptionsAllowed.limits[limit].isNodewise
-                {
+            Set(arrivals.flatMap { limitIndices($0.pod) }).sorted().compactMap { limit -> PlanViolation? in
+                let matchingPods = arrivals.filter { limitIndices($0.pod).contains(limit) }
+                if matchingPods.count <= max(1, allowed[limit]) || verifier.disruptionsAllowed.limits[limit].isPerNode {
                     return nil
                 }
                 let (first, next) = (matchingPods[0], matchingPods[1])
-                let fault = PlanViolation.DestinationNodeViolation.attachedVolume(
+                let violation = PlanViolation.DestinationNodeViolation.attachedVolume(
                     claim,
                     by: pod(next.pod).id,
-                    node: homeName(next.pod) ?? ""
+                    node: nodeName(next.pod) ?? ""
                 )
-                return .target(pod(first.pod).id, to: node(first.node).name, fault, wave: wave)
+                return .target(pod(first.pod).id, to: node(first.node).name, violation, wave: wave)
             }
         }
     }
@@ -121,7 +120,7 @@ extension PlanVerifier {
     /// The unfinished pods that use each claim.
     static func claimUsers(in cluster: Cluster) -> [ClaimID: [Int]] {
         var users: [ClaimID: [Int]] = [:]
-        for index in cluster.places(whereTraits: { !$0.claims.isEmpty }) {
+        for index in cluster.podIndices(whereTemplate: { !$0.claims.isEmpty }) {
             let pod = cluster.pods[index]
             if pod.isFinished { continue }
             for name in Set(pod.claims) {

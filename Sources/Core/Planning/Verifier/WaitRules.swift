@@ -4,93 +4,93 @@ import ClusterModel
 /// bear it, and nobody else could have taken them.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
-        verifier.campaign.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
+        verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id) && !mayBeMisscheduled(pod)
     }
 
     /// The scheduler may put it on a node that cannot run its images: it would stay there for good in place of waiting.
     private func mayBeMisscheduled(_ index: Int) -> Bool {
         let pod = self.pod(index)
-        let needs = verifier.images.needs(of: pod)
-        if needs.areNone { return false }
+        let needs = verifier.images.requirements(of: pod)
+        if needs.isEmpty { return false }
         return verifier.cluster.nodes.contains { node in
-            !needs.areMet(by: node) && node.ready && !node.unschedulable && pod.isLetIn(by: node)
+            !needs.areMet(by: node) && node.ready && !node.unschedulable && pod.matchesNode(node)
                 && node.features.isSuperset(of: pod.features)
                 && verifier.cluster.volumes(of: pod).allSatisfy { $0.allows(node) }
         }
     }
 
-    func waitFaults(_ wave: Wave, _ fates: WaveEvictions, evicted: [[Int]]) -> [PlanViolation] {
-        if fates.waiting.isEmpty { return [] }
-        let ended = Set(fates.ended)
+    func waitViolations(_ wave: Wave, _ moves: WaveEvictions, evicted: [[Int]]) -> [PlanViolation] {
+        if moves.waiting.isEmpty { return [] }
+        let ended = Set(moves.ended)
         let leaving = evicted.joined().filter { !ended.contains($0) }
         let (accepted, waiting) = (
-            fates.waiting.filter(waivesPlace).sorted(), fates.waiting.filter { !waivesPlace($0) }.sorted()
+            moves.waiting.filter(waivesPlacement).sorted(), moves.waiting.filter { !waivesPlacement($0) }.sorted()
         )
         let others: [(Int, Int?)] =
-            accepted.map { ($0, neighbour(keptBy: $0, among: leaving, fates.waiting)) }
-            + waiting.map { ($0, companion(of: $0, among: leaving, fates.waiting)) }
-        return crowdedReturns(fates, wave: wave.number)
+            accepted.map { ($0, blockedPod(keptBy: $0, among: leaving, moves.waiting)) }
+            + waiting.map { ($0, conflictingEviction(with: $0, among: leaving, moves.waiting)) }
+        return returnCapacityViolations(moves, wave: wave.number)
             + others.flatMap { pod, other -> [PlanViolation] in
-                let company = other.map {
-                    PlanViolation.move(self.pod(pod).id, .waitsBeside(self.pod($0).id), wave: wave.number)
+                let conflict = other.map {
+                    PlanViolation.move(self.pod(pod).id, .waitsDuringEviction(self.pod($0).id), wave: wave.number)
                 }
-                return [lostReturn(of: pod, wave: wave.number), company].compactMap(\.self)
+                return [lostReturn(of: pod, wave: wave.number), conflict].compactMap(\.self)
             }
     }
 
     /// A waiver lets a pod be away as long as its node, and not for ever.
     private func lostReturn(of pod: Int, wave: Int) -> PlanViolation? {
-        guard let node = home[pod].map(node) else { return nil }
-        return returnFault(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
+        guard let node = nodeOfPod[pod].map(node) else { return nil }
+        return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
     /// Nodes without room for all pods that wait for them. A recreated pod may be larger than before, and a pod that waits for
     /// another node may come first.
-    private func crowdedReturns(_ fates: WaveEvictions, wave: Int) -> [PlanViolation] {
-        fates.members.sorted().compactMap { index in
-            let own = podsOnNode[index].filter(fates.waiting.contains)
+    private func returnCapacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
+        moves.members.sorted().compactMap { index in
+            let own = podsOnNode[index].filter(moves.waiting.contains)
             if own.isEmpty { return nil }
-            let staying = podsOnNode[index].filter { verifier.isLeftAlone[$0] && !self.pod($0).terminating }
-            let free = staying.reduce(verifier.cluster.offer(of: node(index))) { $0 - demand(of: $1) }
+            let staying = podsOnNode[index].filter { verifier.needsNoTarget[$0] && !self.pod($0).terminating }
+            let free = staying.reduce(verifier.cluster.totalAllocatable(of: node(index))) { $0 - requests(of: $1) }
             func shortage(for pods: [Int]) -> Resources.Shortage? {
-                free.firstShortage(of: pods.reduce(Resources.zero) { $0 + demand(of: $1) })
+                free.firstShortage(of: pods.reduce(Resources.zero) { $0 + requests(of: $1) })
             }
-            if let lack = shortage(for: own) { return .room(node(index).name, lack, wave: wave) }
-            let strangers = fates.waiting.filter { home[$0] != index && mayComeBack($0, to: node(index)) }
-            let rivals = own + strangers
-            guard let lack = shortage(for: rivals), !areInterchangeable(rivals) else { return nil }
-            return .room(node(index).name, lack, wave: wave)
+            if let lack = shortage(for: own) { return .capacity(node(index).name, lack, wave: wave) }
+            let otherWaiting = moves.waiting.filter { nodeOfPod[$0] != index && mayComeBack($0, to: node(index)) }
+            let competitors = own + otherWaiting
+            guard let lack = shortage(for: competitors), !areInterchangeable(competitors) else { return nil }
+            return .capacity(node(index).name, lack, wave: wave)
         }
     }
 
     /// Whether the scheduler may put a pod on the node once that is back, be it the pod's own or another one of the wave.
     private func mayComeBack(_ pod: Int, to node: Node) -> Bool {
-        returnFault(of: pod, to: node) == nil && node.features.isSuperset(of: self.pod(pod).features)
-            && verifier.images.needs(of: self.pod(pod)).areMet(by: node)
+        returnViolation(of: pod, to: node) == nil && node.features.isSuperset(of: self.pod(pod).features)
+            && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)
     }
 
     /// Whether the waiting pods can swap places: then each finds one, in any order.
     private func areInterchangeable(_ pods: [Int]) -> Bool {
-        let request = demand(of: pods[0])
+        let request = requests(of: pods[0])
         let isOneSize = pods.allSatisfy { pod in
-            let other = demand(of: pod)
+            let other = requests(of: pod)
             return request.covers(other) && other.covers(request)
         }
         return isOneSize
-            && Set(pods.compactMap { home[$0] }).allSatisfy { index in
+            && Set(pods.compactMap { nodeOfPod[$0] }).allSatisfy { index in
                 pods.allSatisfy { mayComeBack($0, to: node(index)) }
             }
     }
 
     /// What would keep a pod from the node on which it ran; taints that tell of the node's state go when it is back, and somebody
     /// else's cordon stays.
-    private func returnFault(of pod: Int, to node: Node) -> PlanViolation.DestinationNodeViolation? {
+    private func returnViolation(of pod: Int, to node: Node) -> PlanViolation.DestinationNodeViolation? {
         if node.unschedulable, !isOwnCordon(node) { return .unschedulable }
         var back = node
         back.taints.removeAll { $0.key.hasPrefix("node.kubernetes.io/") }
         let pod = self.pod(pod)
-        if let taint = pod.repellingTaint(of: back) { return .taint(taint) }
+        if let taint = pod.untoleratedTaint(of: back) { return .taint(taint) }
         if !pod.selectsByLabels(back) { return .nodeSelector }
         if !pod.selectsByAffinity(back) { return .nodeAffinity }
         if let rule = pod.topologySpread.first(where: { back.labels[$0.topologyKey] == nil }) {
@@ -106,9 +106,9 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// A pod of the same node that can never leave it while `pod` waits by a waiver, as a budget counts both.
-    private func neighbour(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
-        for limit in counted(pod) where !mayBeAwayTogether(limit) {
-            let matchingPods = leaving.filter { home[$0] == home[pod] && counted($0).contains(limit) }
+    private func blockedPod(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
+        for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
+            let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
             if matchingPods.count <= allowedOnNode(limit) || isLastEviction(pod, after: matchingPods, waiting) {
                 continue
             }
@@ -119,18 +119,18 @@ extension PlanVerifier.WaveReplay {
 
     /// A pod that must not leave while `pod` waits: one of the same workload or budget that stands on another node, or one that is
     /// one too many on this one.
-    private func companion(of pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
+    private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
-                home[$0] != home[pod] && verifier.cluster.pods[$0].workload == workload
+                nodeOfPod[$0] != nodeOfPod[pod] && verifier.cluster.pods[$0].workload == workload
             })
         {
             return away
         }
-        for limit in Set(counted(pod)) {
-            let matchingPods = leaving.filter { counted($0).contains(limit) }
-            if let away = matchingPods.first(where: { home[$0] != home[pod] }) { return away }
-            if matchingPods.count <= allowedOnNode(limit) || mayBeAwayTogether(limit) { continue }
+        for limit in Set(limitIndices(pod)) {
+            let matchingPods = leaving.filter { limitIndices($0).contains(limit) }
+            if let away = matchingPods.first(where: { nodeOfPod[$0] != nodeOfPod[pod] }) { return away }
+            if matchingPods.count <= allowedOnNode(limit) || toleratesNodeOutage(limit) { continue }
             if isLastEviction(pod, after: matchingPods, waiting) { continue }
             if let other = matchingPods.first(where: { $0 != pod }) { return other }
         }
@@ -142,23 +142,25 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// Whether all pods of one node that the limit counts may be away as long as the node.
-    private func mayBeAwayTogether(_ limit: Int) -> Bool {
-        verifier.disruptionsAllowed.limits[limit].isNodewise || verifier.disruptionsAllowed.limits[limit].mayMissNode
+    private func toleratesNodeOutage(_ limit: Int) -> Bool {
+        verifier.disruptionsAllowed.limits[limit].isPerNode
+            || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
     /// A budget that lets one pod go at a time leaves the one that waits for the end: its fellows, which are made from the same
     /// template, have found their places by then.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
-        let limits = counted(pod)
+        let limits = limitIndices(pod)
         guard limits.count == 1, allowed[limits[0]] == 1 else { return false }
         return matchingPods.allSatisfy { other in
             other == pod
-                || !waiting.contains(other) && self.pod(other).owner == self.pod(pod).owner && mayTrade(pod, other)
+                || !waiting.contains(other) && self.pod(other).owner == self.pod(pod).owner
+                    && haveEquivalentVolumes(pod, other)
         }
     }
 
     /// Whether the volumes of two pods let each stand where the other one does: whichever is evicted first takes the only place.
-    private func mayTrade(_ one: Int, _ other: Int) -> Bool {
+    private func haveEquivalentVolumes(_ one: Int, _ other: Int) -> Bool {
         let (volumes, others) = (verifier.cluster.volumes(of: pod(one)), verifier.cluster.volumes(of: pod(other)))
         if volumes.isEmpty, others.isEmpty { return true }
         let users = verifier.claimUsers
@@ -168,7 +170,7 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// The limits that count its eviction.
-    func counted(_ pod: Int) -> [Int] {
+    func limitIndices(_ pod: Int) -> [Int] {
         switch verifier.disruptionsAllowed.eviction(of: pod) {
         case .free: []
         case .counted(let limit): [limit]
@@ -187,7 +189,7 @@ private struct VolumeNodeConstraints: Hashable {
 
 extension PlanVerifier.WaveReplay {
     /// How many nodes are tried for each pod that waits.
-    private static let tries = 4
+    private static let maxCandidates = 4
 
     /// Pods that wait though another node could take them, the rest of the wave being as it is.
     ///
@@ -195,8 +197,8 @@ extension PlanVerifier.WaveReplay {
     func needlessWaits(in wave: Wave) -> [PlanViolation] {
         wave.moves.indices.compactMap { index in
             let move = wave.moves[index]
-            guard move.to == move.from, let pod = verifier.cluster.place(of: move.pod), mayWaitForNode(pod),
-                !waivesPlace(pod)
+            guard move.to == move.from, let pod = verifier.cluster.podIndex(of: move.pod), mayWaitForNode(pod),
+                !waivesPlacement(pod)
             else {
                 return nil
             }
@@ -204,7 +206,7 @@ extension PlanVerifier.WaveReplay {
                 var other = wave
                 other.moves[index].to = self.node(node).name
                 var trial = self
-                if trial.perform(other).allSatisfy({ isLonelyReturn($0, in: other) }) {
+                if trial.perform(other).allSatisfy({ isUnmetReturnAffinity($0, in: other) }) {
                     return .move(move.pod, .waitsNeedlessly(couldRunOn: self.node(node).name), wave: wave.number)
                 }
             }
@@ -213,7 +215,7 @@ extension PlanVerifier.WaveReplay {
     }
 
     /// A pod that waits misses one that it needs on its return. The scheduler places the needed one all the same.
-    private func isLonelyReturn(_ claim: PlanViolation, in wave: Wave) -> Bool {
+    private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
     }
@@ -221,16 +223,16 @@ extension PlanVerifier.WaveReplay {
     /// The first nodes that might take the pod.
     private func candidates(for pod: Int, in wave: Wave) -> [Int] {
         let value = self.pod(pod)
-        let (request, needs) = (self.demand(of: pod), verifier.images.needs(of: value))
+        let (request, needs) = (self.requests(of: pod), verifier.images.requirements(of: value))
         var found: [Int] = []
         for index in verifier.nodes(namedBy: value) {
             // Most pods that wait are let in by few nodes, so that is asked first.
-            if value.isLetIn(by: verifier.cluster.nodes[index]), needs.areMet(by: verifier.cluster.nodes[index]),
+            if value.matchesNode(verifier.cluster.nodes[index]), needs.areMet(by: verifier.cluster.nodes[index]),
                 mightTake(index, pod, asking: request, in: wave)
             {
                 found.append(index)
             }
-            if found.count == Self.tries { break }
+            if found.count == Self.maxCandidates { break }
         }
         return found
     }
@@ -239,9 +241,9 @@ extension PlanVerifier.WaveReplay {
         let node = self.node(index)
         // Nobody is blamed for leaving a place to whom it is promised.
         return node.ready && !node.unschedulable && !wave.nodes.contains(node.name) && !gone.contains(index)
-            && verifier.promised[index] == nil
-            && (verifier.cluster.offer(of: node) - used[index]).firstShortage(of: request) == nil
-            && antiAffinityTerms(of: pod, on: index).isEmpty
+            && verifier.nominatedPods[index] == nil
+            && (verifier.cluster.totalAllocatable(of: node) - used[index]).firstShortage(of: request) == nil
+            && antiAffinityViolations(of: pod, on: index).isEmpty
     }
 
     /// Spares the trial of a wave that is refused for a volume in any case.

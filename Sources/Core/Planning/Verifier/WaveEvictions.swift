@@ -19,8 +19,8 @@ extension PlanVerifier.WaveReplay {
 
     /// A move back to where the pod stands is a claim of its own, that of a wait is judged by itself; what may not stay is left
     /// out here, and refused with the moves.
-    func fates(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
-        var isOpen = marks(evicted.joined())
+    func classifyMoves(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
+        var isUnclassified = membership(evicted.joined())
         // Most moves are those of the evicted pods, and looking through all pods of a big cluster takes longer.
         let names = Dictionary(
             evicted.joined().map { (self.pod($0).id.name, $0) },
@@ -28,32 +28,32 @@ extension PlanVerifier.WaveReplay {
         )
         func pod(named id: PodID) -> Int? {
             if let pod = names[id.name], self.pod(pod).id.namespace == id.namespace { return pod }
-            return verifier.cluster.place(of: id)
+            return verifier.cluster.podIndex(of: id)
         }
-        var fates = WaveEvictions(
+        var result = WaveEvictions(
             members: Set(members(of: wave)),
             moved: wave.moves.map { pod(named: $0.pod) }
         )
-        for (move, pod) in zip(wave.moves, fates.moved) {
+        for (move, pod) in zip(wave.moves, result.moved) {
             guard let pod, let to = verifier.nodeIndices[move.to] else { continue }
-            guard isOpen[pod] else { continue }
-            isOpen[pod] = false
-            if let from = home[pod], to != from {
-                fates.arrivals.append((pod, to))
-                fates.origins.append(from)
+            guard isUnclassified[pod] else { continue }
+            isUnclassified[pod] = false
+            if let from = nodeOfPod[pod], to != from {
+                result.arrivals.append((pod, to))
+                result.origins.append(from)
             } else if self.pod(pod).owner == nil {
-                if waivesBare(pod) { fates.ended.append(pod) }
-            } else if waivesPlace(pod) || mayWaitForNode(pod) {
-                fates.waiting.insert(pod)
+                if waivesBare(pod) { result.ended.append(pod) }
+            } else if waivesPlacement(pod) || mayWaitForNode(pod) {
+                result.waiting.insert(pod)
             }
         }
-        return fates
+        return result
     }
 
     /// By pod: whether it is among these. A set would take longer, as a wave may move thousands.
-    func marks(_ pods: some Sequence<Int>) -> [Bool] {
-        var marks = Array(repeating: false, count: verifier.cluster.pods.count)
-        for pod in pods { marks[pod] = true }
-        return marks
+    func membership(_ pods: some Sequence<Int>) -> [Bool] {
+        var flags = Array(repeating: false, count: verifier.cluster.pods.count)
+        for pod in pods { flags[pod] = true }
+        return flags
     }
 }

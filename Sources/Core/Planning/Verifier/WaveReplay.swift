@@ -9,7 +9,7 @@ extension PlanVerifier {
         /// By limit: how many pods may be down at once, waivers included.
         let allowed: [Int]
         /// By pod: the node it stands on.
-        private(set) var home: [Int?]
+        private(set) var nodeOfPod: [Int?]
         /// By node: the unfinished pods there.
         private(set) var podsOnNode: [[Int]]
         /// By node: what those pods request in all.
@@ -18,14 +18,14 @@ extension PlanVerifier {
         private(set) var versions: [Version?]
         /// By node: the version of its API server; that of its kubelet where nothing tells of another.
         private(set) var servers: [Version?]
-        private(set) var serviced: Set<String>
+        private(set) var maintained: Set<String>
         /// Nodes that have left for good.
         private(set) var gone: Set<Int> = []
-        private(set) var raisedControlPlane = false
+        private(set) var hasUpgradedControlPlane = false
         private(set) var previousWave = 0
         private(set) var matchCounts: InterPodAffinity.MatchCounts
         /// By ground: what has been found out of the spreads met so far.
-        var spreadFields: [Int: PodTopologySpread.EligibleDomains] = [:]
+        var eligibleDomainsCache: [Int: PodTopologySpread.EligibleDomains] = [:]
 
         init(of verifier: PlanVerifier, at moment: Instant?, settled: Set<String> = []) {
             self.verifier = verifier
@@ -34,46 +34,49 @@ extension PlanVerifier {
             let waivers = VerifierWaivers(verifier.policy, ownCordons: verifier.ownCordons, at: moment)
             self.waivers = waivers
             allowed = verifier.disruptionsAllowed.limits.map(waivers.allowed)
-            home = Array(repeating: nil, count: cluster.pods.count)
+            nodeOfPod = Array(repeating: nil, count: cluster.pods.count)
             podsOnNode = Array(repeating: [], count: cluster.nodes.count)
             used = Array(repeating: .zero, count: cluster.nodes.count)
             versions = cluster.nodes.map(\.kubeletVersion)
             servers = cluster.nodes.map(cluster.apiVersion)
-            serviced = settled
+            maintained = settled
             matchCounts = InterPodAffinity.MatchCounts(verifier.interPodAffinity)
             for pod in cluster.pods.indices where !cluster.pods[pod].isFinished {
                 guard let name = cluster.pods[pod].node, let node = verifier.nodeIndices[name] else { continue }
-                place(pod, on: node, asking: cluster.demand(of: verifier.standing[pod]))
+                place(pod, on: node, asking: cluster.totalRequests(of: verifier.currentPods[pod]))
             }
         }
 
         /// Checks the wave, then carries it out.
-        mutating func perform(_ wave: Wave, hasWitness: Bool = true) -> [PlanViolation] {
-            var claims = nodeFaults(wave) + limitFaults(wave) + controlPlaneFaults(wave) + skewFaults(wave)
+        mutating func perform(_ wave: Wave, hasPlacements: Bool = true) -> [PlanViolation] {
+            var found =
+                nodeViolations(wave) + limitViolations(wave) + controlPlaneViolations(wave) + skewViolations(wave)
             let evicted = evictions(of: wave)
-            let fates = fates(of: wave, evicted: evicted)
-            claims += evictionFaults(evicted, wave: wave.number) + lossFaults(evicted, wave: wave.number)
-            if hasWitness { claims += moveFaults(wave, evicted: evicted, fates) + roomFaults(fates, wave: wave.number) }
-            claims += budgetFaults(evicted, wave: wave)
-            if hasWitness {
-                claims += waitFaults(wave, fates, evicted: evicted) + detachmentFaults(fates, wave: wave.number)
+            let moves = classifyMoves(of: wave, evicted: evicted)
+            found += evictionViolations(evicted, wave: wave.number) + jobViolations(evicted, wave: wave.number)
+            if hasPlacements {
+                found += moveViolations(wave, evicted: evicted, moves) + capacityViolations(moves, wave: wave.number)
             }
-            carryOut(fates)
-            if hasWitness { claims += placementFaults(wave, fates) }
+            found += budgetViolations(evicted, wave: wave)
+            if hasPlacements {
+                found += waitViolations(wave, moves, evicted: evicted) + detachmentViolations(moves, wave: wave.number)
+            }
+            apply(moves)
+            if hasPlacements { found += placementViolations(wave, moves) }
             finish(wave)
-            return claims
+            return found
         }
 
         /// Who else has the node at this moment.
-        func worker(on node: Node) -> ExternalMaintenance? {
-            verifier.foreignWork[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
+        func externalMaintenance(on node: Node) -> ExternalMaintenance? {
+            verifier.externalMaintenance[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
         }
 
         /// The pod is long past its grace, and nobody has answered for that.
         func isStuck(_ pod: Int) -> Bool {
             guard verifier.cluster.pods[pod].terminating, let moment else { return false }
-            return verifier.cluster.delay(of: self.pod(pod), at: moment) != nil
-                && !waivers.cover([.slowShutdown], self.pod(pod).waiverSubjects)
+            return verifier.cluster.terminationDelay(of: self.pod(pod), at: moment) != nil
+                && !waivers.covers([.slowShutdown], self.pod(pod).waiverSubjects)
         }
 
         func node(_ index: Int) -> Node { verifier.cluster.nodes[index] }
@@ -88,48 +91,48 @@ extension PlanVerifier {
         /// What a drain evicts, by node of the wave; it leaves alone what a DaemonSet or a file on the node keeps there,
         /// and what ends anyway.
         func evictions(of wave: Wave) -> [[Int]] {
-            members(of: wave).map { node in podsOnNode[node].filter { !verifier.isLeftAlone[$0] } }
+            members(of: wave).map { node in podsOnNode[node].filter { !verifier.needsNoTarget[$0] } }
         }
 
         /// What an upgrade brings the nodes of the wave to.
         func version(of wave: Wave) -> Version? {
-            verifier.campaign.targetVersion.map { wave.version ?? $0 }
+            verifier.request.targetVersion.map { wave.version ?? $0 }
         }
 
         /// What the pod asks for once it has been made anew.
-        func demand(of pod: Int) -> Resources { verifier.cluster.demand(of: verifier.cluster.pods[pod]) }
+        func requests(of pod: Int) -> Resources { verifier.cluster.totalRequests(of: verifier.cluster.pods[pod]) }
 
         private mutating func place(_ pod: Int, on node: Int, asking demand: Resources) {
-            home[pod] = node
+            nodeOfPod[pod] = node
             podsOnNode[node].append(pod)
             used[node] += demand
             matchCounts.add(1, pod, on: node, of: verifier.interPodAffinity)
         }
 
         /// Brings every moved pod to its target and takes away those that nobody makes again.
-        private mutating func carryOut(_ fates: WaveEvictions) {
-            for pod in fates.arrivals.map(\.pod) + fates.ended {
-                if let from = home[pod] { matchCounts.add(-1, pod, on: from, of: verifier.interPodAffinity) }
-                home[pod] = nil
+        private mutating func apply(_ moves: WaveEvictions) {
+            for pod in moves.arrivals.map(\.pod) + moves.ended {
+                if let from = nodeOfPod[pod] { matchCounts.add(-1, pod, on: from, of: verifier.interPodAffinity) }
+                nodeOfPod[pod] = nil
             }
-            for arrival in fates.arrivals { place(arrival.pod, on: arrival.node, asking: demand(of: arrival.pod)) }
+            for arrival in moves.arrivals { place(arrival.pod, on: arrival.node, asking: requests(of: arrival.pod)) }
         }
 
         /// Lets terminating pods of the wave's nodes end, and raises the versions.
         private mutating func finish(_ wave: Wave) {
             for node in members(of: wave) {
-                for pod in podsOnNode[node] where home[pod] == node && verifier.cluster.pods[pod].terminating {
+                for pod in podsOnNode[node] where nodeOfPod[pod] == node && verifier.cluster.pods[pod].terminating {
                     matchCounts.add(-1, pod, on: node, of: verifier.interPodAffinity)
-                    home[pod] = nil
+                    nodeOfPod[pod] = nil
                 }
-                podsOnNode[node] = podsOnNode[node].filter { home[$0] == node }
-                used[node] = podsOnNode[node].reduce(.zero) { $0 + demand(of: $1) }
+                podsOnNode[node] = podsOnNode[node].filter { nodeOfPod[$0] == node }
+                used[node] = podsOnNode[node].reduce(.zero) { $0 + requests(of: $1) }
                 versions[node] = version(of: wave) ?? versions[node]
                 servers[node] = version(of: wave) ?? servers[node]
-                raisedControlPlane = raisedControlPlane || servesAPI(node)
-                if !verifier.campaign.returnsNodes { gone.insert(node) }
+                hasUpgradedControlPlane = hasUpgradedControlPlane || servesAPI(node)
+                if !verifier.request.returnsNodes { gone.insert(node) }
             }
-            serviced.formUnion(wave.nodes)
+            maintained.formUnion(wave.nodes)
             previousWave = wave.number
         }
     }

@@ -6,33 +6,33 @@ package import ClusterModel
 package protocol RunJournal: Sendable {
     func begin(_ run: RunRecord) async throws
     /// Writes the intent before its effect.
-    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws
+    func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws
     /// Writes an outcome.
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws
     /// Writes what was seen of the workloads' health.
-    func observe(_ samples: [RunHealthSample], run: String) async throws
+    func recordSamples(_ samples: [RunHealthSample], run: String) async throws
 
     /// The runs there are, the one that was begun here last first; those of other machines follow, the newest first.
     func runs() async throws -> [RunRecord]
     /// A run's events in the order they were written, as the one who writes here goes on from them.
     func events(of run: String) async throws -> [RecordedEvent]
     /// The same as all machines tell that had the run, one after another.
-    func story(of run: String) async throws -> [RecordedEvent]
+    func fullHistory(of run: String) async throws -> [RecordedEvent]
     /// What this record's part in the run is called where others speak of it; nil where it has no name.
-    func term(of run: String) async throws -> String?
+    func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
     /// The run's intents to evict or delete a pod, the earliest first; empty if the journal keeps no intents.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
     /// Whether there is only room left to finish what has begun: the outcomes of a few steps, and the run's end.
-    var isShortOfRoom: Bool { get async }
+    var isLowOnSpace: Bool { get async }
 }
 
 extension RunJournal {
-    package func story(of run: String) async throws -> [RecordedEvent] { try await events(of: run) }
-    package func term(of run: String) async throws -> String? { nil }
+    package func fullHistory(of run: String) async throws -> [RecordedEvent] { try await events(of: run) }
+    package func ownershipID(of run: String) async throws -> String? { nil }
     package func evictionRequests(of run: String) async throws -> [EvictionRequest] { [] }
-    package var isShortOfRoom: Bool { get async { false } }
+    package var isLowOnSpace: Bool { get async { false } }
 }
 
 /// When a run asked for a pod to leave. The event with the answer can be much later, or missing.

@@ -7,10 +7,15 @@ package protocol TransferableRunJournal: RunJournal {
     /// - Parameters:
     ///   - term: the part of another record that the story tells of; nil where the machine before did not say.
     ///   - instant: up to when it tells.
-    func adopt(_ run: RunRecord, story: [RecordedEvent], from term: String?, until instant: Instant) async throws
+    func takeOver(_ run: RunRecord, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
     /// Writes down how another machine has ended a run that this record had.
-    func note(_ run: RunRecord, story: [RecordedEvent], of term: String, until instant: Instant) async throws
+    func recordRemoteEnd(
+        _ run: RunRecord,
+        events: [RecordedEvent],
+        of term: String,
+        until instant: Instant
+    ) async throws
 
     /// The run that was begun or taken over here last, whatever the clock said then; nil where there is none.
     ///

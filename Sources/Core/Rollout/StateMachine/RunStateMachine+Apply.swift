@@ -4,8 +4,8 @@ import Planning
 extension RunStateMachine {
     /// The fold: what an event means for the state. Replaying a journal is calling this for each of its events.
     package mutating func apply(_ event: RunEvent, at instant: Instant) {
-        inFlight.remove(answeredBy: event)
-        if !event.isAboutPod { forgetCount() }
+        inFlight.remove(completedBy: event)
+        if !event.isEvictionEvent { invalidateCounts() }
         defer { podChecks.apply(event, to: nodes, at: instant) }
         switch event {
         case .waveAdmitted(_, let healthy): admit(healthy, at: instant)
@@ -19,33 +19,33 @@ extension RunStateMachine {
             isHurried = true
         case .aborting(let who): beginAbort(by: who, at: instant)
         case .aborted: conclusion = .aborted
-        case .takenUp(let hand): take(hand)
-        case .held(let reason): holding = reason
+        case .takenUp(let session): applySession(session)
+        case .held(let reason): pauseReason = reason
         case .nodeNotReady, .nodeReadyAgain: break
         case .gateOpened(let gate, let place): open(gate, at: place)
         case .gateClosed(let gate, let place, let reason): close(gate, at: place, because: reason)
-        case .drifted(let reason): stopping = stopping ?? reason
+        case .drifted(let reason): stopReason = stopReason ?? reason
         case .halted(let reason, let code):
             conclusion = .halted(reason: reason)
             haltCode = code ?? HaltCode(legacyReason: reason)
         case .finished: conclusion = .finished
         case .resumed: resume(at: instant)
         case .steering(let nodes):
-            marks = Set(nodes)
-            marksAreCertain = false
+            taintedNodes = Set(nodes)
+            areTaintsConfirmed = false
         case .steered(let nodes, _):
-            marks = Set(nodes)
-            marksAreCertain = true
+            taintedNodes = Set(nodes)
+            areTaintsConfirmed = true
         case .nodeFailed(let node, let phase, let reason):
             if phase == .verifying { failVerification(of: node) }
             nodes[node]?.failure = NodeProgress.Failure(phase: phase, reason: reason)
             nodes[node]?.enter(.failed, at: instant)
-            lostSince[node] = nil
-            if hasFailedTooOften { stopping = stopping ?? "\(node): \(reason)" }
-        case .relocating, .relocated, .rebalanced: balancing.apply(event, at: instant)
+            notReadySince[node] = nil
+            if hasFailedTooOften { stopReason = stopReason ?? "\(node): \(reason)" }
+        case .relocating, .relocated, .rebalanced: rebalanceProgress.apply(event, at: instant)
         case .evictionAdmitted(_, _, let uid), .evictionRefused(_, _, let uid, _, _), .podGone(_, _, let uid):
-            if balancing.relocation?.uid == uid {
-                balancing.apply(event, at: instant)
+            if rebalanceProgress.relocation?.uid == uid {
+                rebalanceProgress.apply(event, at: instant)
             } else {
                 applyToNode(event, at: instant)
             }
@@ -57,72 +57,74 @@ extension RunStateMachine {
     /// of them have a cause in common.
     private var hasFailedTooOften: Bool {
         let failures = nodes.values.filter { $0.phase == .failed && $0.skippedBy == nil }.compactMap(\.failure)
-        if let leader = outline.leader, nodes[leader]?.phase == .failed { return true }
-        let undrained = failures.count { [.waiting, .admitted, .draining].contains($0.phase) }
+        if let leader = spec.leader, nodes[leader]?.phase == .failed { return true }
+        let undrained = failures.count { [.pending, .admitted, .draining].contains($0.phase) }
         // A mirror that is away for a night must not make an unattended run wait for a person.
-        let unprepared = outline.isUnattended ? failures.count { $0.phase == .waiting } : 0
-        return failures.count - undrained >= outline.maxFailures
-            || undrained - unprepared >= max(outline.maxFailures, Self.mostUndrained)
+        let unprepared = spec.isUnattended ? failures.count { $0.phase == .pending } : 0
+        return failures.count - undrained >= spec.maxFailures
+            || undrained - unprepared >= max(spec.maxFailures, Self.maxFailedDrains)
     }
 
-    private static let mostUndrained = 3
+    private static let maxFailedDrains = 3
 
     private mutating func applyToNode(_ event: RunEvent, at instant: Instant) {
-        workedAt = instant
-        noteDeparture(event, at: instant)
+        lastNodeEventAt = instant
+        trackEviction(event, at: instant)
         switch event {
         case .prepared(let node, _): prepared.insert(node)
         case .cordoned(let node):
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
-            closed.remove(node)
+            confirmedCordons.remove(node)
             // Between two steps somebody may have given it back, and pods have come.
-            if [.admitted, .servicing].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
-            carried[node] = view.map { Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload)) }
+            if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
+            workloadsToRecover[node] = cluster.map {
+                Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
+            }
             rememberWaitingPods(on: node)
-            arrivals[node] = nil
-            watchArrivals(on: node)
+            returnedPods[node] = nil
+            trackReturnedPods(on: node)
         case .drained(let node), .evacuated(let node):
-            nodes[node]?.enter(.servicing, at: instant)
-            hastenInvitations()
+            nodes[node]?.enter(.inMaintenance, at: instant)
+            resetEarlyStartDelay()
         case .stepFinished(let node, let step, let report):
             finish(step, on: node, report, at: instant)
         case .uncordoned(let node):
-            giveBack(node, at: instant)
-        case .skipWanted(let node, let who): wantSkip(of: node, by: who)
+            applyUncordon(of: node, at: instant)
+        case .skipWanted(let node, let who): requestSkip(of: node, by: who)
         case .undoing(let node, let step): beginUndo(of: step, on: node)
         case .undone(let node, let step, let report):
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .left(let node, let reason):
             // What somebody else had cordoned before is through all the same; what could not be taken back is not.
-            let isHalfServed =
-                nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podProof == .probeIsDue) } ?? false
-            if !isAborting, !isHalfServed { giveBack(node, at: instant) }
+            let isHalfMaintained =
+                nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
+            if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
             nodes[node]?.remark = reason
         case .skipped(let node, let reason, let stored):
             let code = stored ?? SkipCode(legacyReason: reason)
-            taken[node] = nil
+            pendingSkips[node] = nil
             nodes[node] = NodeProgress()
             nodes[node]?.remark = reason
             nodes[node]?.skipCode = code
             nodes[node]?.enter(.skipped, at: instant)
-            if !code.leavesNothingToDo { stopping = stopping ?? loss(of: node, because: reason) }
+            if !code.leavesNothingToDo { stopReason = stopReason ?? stopReason(forSkipped: node, because: reason) }
         default:
             if let node = event.node { nodes[node]?.apply(event, at: instant) }
         }
     }
 
-    private mutating func take(_ hand: RunSession) {
-        for list in hand.steps {
-            for node in list.nodes { outline.steps[node] = list.steps }
+    private mutating func applySession(_ session: RunSession) {
+        for list in session.steps {
+            for node in list.nodes { spec.steps[node] = list.steps }
         }
     }
 
     private mutating func admit(_ healthy: [WorkloadHealth], at instant: Instant) {
         isAdmitted = true
-        putOff = 0
-        holding = nil
+        postponements = 0
+        pauseReason = nil
         waitingSince = nil
         soakEnd = nil
         baseline = Dictionary(healthy.map { ($0.workload, $0.healthy) }, uniquingKeysWith: { _, last in last })
@@ -132,7 +134,7 @@ extension RunStateMachine {
         )
         for node in wave?.nodes ?? [] {
             nodes[node]?.needsProof = false
-            if nodes[node]?.phase == .waiting { nodes[node]?.enter(.admitted, at: instant) }
+            if nodes[node]?.phase == .pending { nodes[node]?.enter(.admitted, at: instant) }
         }
     }
 
@@ -141,12 +143,12 @@ extension RunStateMachine {
     /// Nodes of it that an interrupted run has begun with go on beside those that come first now.
     private mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
-        let done = outline.waves.prefix(waveIndex)
+        let done = spec.waves.prefix(waveIndex)
         let number = wave?.number ?? waveIndex + 1
         let coming = Set(waves.flatMap(\.nodes))
-        let begun = (wave?.nodes ?? []).filter { nodes[$0]?.phase != .waiting && !coming.contains($0) }
+        let begun = (wave?.nodes ?? []).filter { nodes[$0]?.phase != .pending && !coming.contains($0) }
         if !waves.isEmpty { waves[0].nodes = begun + waves[0].nodes }
-        outline.waves =
+        spec.waves =
             done
             + waves.enumerated().map { index, wave in
                 Wave(
@@ -158,16 +160,18 @@ extension RunStateMachine {
                     isCanary: wave.isCanary ?? false
                 )
             }
-        beginNewVisits(except: begun)
+        resetNodesForNextVersion(except: begun)
         // Whatever comes first now has its own time, where that of the wave before was over.
-        if let since = waitingSince, now > gaps.end(of: outline.deadlines.recover, since: since) { waitingSince = nil }
-        putOff += 1
+        if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
+            waitingSince = nil
+        }
+        postponements += 1
     }
 
     /// A node that comes again, for a further version, starts from the beginning.
     ///
     /// - Parameter settled: nodes that are in the wave since before, and may be done.
-    private mutating func beginNewVisits(except settled: [String] = []) {
+    private mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in wave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
         }
@@ -177,12 +181,12 @@ extension RunStateMachine {
         for node in wave?.nodes ?? [] where [.returned, .recovered].contains(nodes[node]?.phase) {
             nodes[node]?.enter(.recovered, at: instant)
         }
-        if let wave, wave.isCanary, !maintainedNodes(of: wave).isEmpty, outline.soak > .zero {
-            soakEnd = instant + outline.soak
+        if let wave, wave.isCanary, !maintainedNodes(of: wave).isEmpty, spec.soak > .zero {
+            soakEnd = instant + spec.soak
         }
         waveIndex += 1
-        beginNewVisits()
-        workedAt = nil
+        resetNodesForNextVersion()
+        lastNodeEventAt = nil
         isAdmitted = false
         waitingSince = nil
     }
@@ -195,7 +199,7 @@ extension RunStateMachine {
         if report.outcome != .failed || isUndone { nodes[node]?.rebootedFrom = nil }
         if let id = report.machineID { nodes[node]?.machineID = id }
         if let id = report.bootID {
-            let (heartbeat, orderedAt) = (view?.node(node)?.heartbeat, nodes[node]?.rebootOrderedAt)
+            let (heartbeat, orderedAt) = (cluster?.node(node)?.heartbeat, nodes[node]?.rebootOrderedAt)
             nodes[node]?.boot = NodeProgress.RebootRecord(
                 id: id,
                 at: instant,
@@ -205,22 +209,22 @@ extension RunStateMachine {
             nodes[node]?.rebootOrderedAt = nil
         }
         if report.outcome == .failed { return }
-        if report.outcome == .done { nodes[node]?.changed.append(step) }
+        if report.outcome == .done { nodes[node]?.changedSteps.append(step) }
         nodes[node]?.stepsDone = step + 1
-        if step + 1 >= outline.steps[node, default: []].count { nodes[node]?.enter(.verifying, at: instant) }
+        if step + 1 >= spec.steps[node, default: []].count { nodes[node]?.enter(.verifying, at: instant) }
     }
 
     private mutating func endStep(on node: String, hasChangedNode: Bool, at instant: Instant) {
-        let end = NodeProgress.StepEnd(at: instant, heartbeat: view?.node(node)?.heartbeat)
+        let end = NodeProgress.StepEnd(at: instant, heartbeat: cluster?.node(node)?.heartbeat)
         nodes[node]?.lastStep = end
-        nodes[node]?.podProof = .probeIsDue
+        nodes[node]?.podStartCheck = .probeIsDue
         if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
     }
 
     /// A node that was serviced is returned; one that never was waits for its turn again.
-    private mutating func giveBack(_ node: String, at instant: Instant) {
+    private mutating func applyUncordon(of node: String, at instant: Instant) {
         openGates = openGates.filter { $0.place != .node(node) }
-        hastenInvitations()
+        resetEarlyStartDelay()
         nodes[node]?.isCordoned = false
         nodes[node]?.mayBeCordoned = false
         nodes[node]?.leaving = [:]
@@ -235,41 +239,41 @@ extension RunStateMachine {
         case .verifying, .returning: nodes[node]?.enter(.returned, at: instant)
         default:
             var fresh = NodeProgress()
-            fresh.isOff = nodes[node]?.isOff ?? false
-            fresh.enter(.waiting, at: instant)
+            fresh.isPoweredOff = nodes[node]?.isPoweredOff ?? false
+            fresh.enter(.pending, at: instant)
             let who = nodes[node]?.skippedBy
             nodes[node] = fresh
-            if let who { return wantSkip(of: node, by: who) }
+            if let who { return requestSkip(of: node, by: who) }
             // Whoever waits again needs another proof.
-            if stopping == nil, wave?.nodes.contains(node) == true { isAdmitted = false }
+            if stopReason == nil, wave?.nodes.contains(node) == true { isAdmitted = false }
         }
     }
 
     /// An earlier cause, such as a failure, stays the reason of the halt.
     private mutating func stopOnRequest() {
-        if stopping == nil { (stopping, stopsOnRequest) = ("interrupted", true) }
+        if stopReason == nil { (stopReason, stopsOnRequest) = ("interrupted", true) }
     }
 
     /// Takes up a halted run: what failed is tried again from where it stood, and what was given back waits anew.
     private mutating func resume(at instant: Instant) {
         let settled = nodesBetweenSteps
-        stopping = nil
+        stopReason = nil
         stopsOnRequest = false
         isHurried = false
         isAborting = false
         openGates = []
-        brokenGate = nil
+        failedGate = nil
         conclusion = nil
-        holding = nil
+        pauseReason = nil
         inFlight = InFlightEffects()
         waitingSince = nil
-        balancing.since = instant
-        marksAreCertain = marks.isEmpty
-        putOff = 0
-        callBackFailed()
+        rebalanceProgress.since = instant
+        areTaintsConfirmed = taintedNodes.isEmpty
+        postponements = 0
+        appendRetryWave()
         for (name, progress) in nodes {
             if progress.phase == .skipped {
-                if comesAgain(name) { nodes[name] = NodeProgress() }
+                if needsRetry(name) { nodes[name] = NodeProgress() }
                 continue
             }
             nodes[name]?.remark = nil
@@ -283,55 +287,56 @@ extension RunStateMachine {
                 nodes[name]?.enter(phase, at: instant)
                 continue
             }
-            if failure.phase == .returning, progress.isCordoned, isUnserved(name, progress) {
+            if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
                 // It was to go back before its turn. Somebody else may have it by now, so it is cordoned once more.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue
             }
-            let phase = progress.isCordoned || progress.hasFailedInService ? place(of: name, after: failure) : .waiting
+            let phase =
+                progress.isCordoned || progress.hasFailedInService ? resumePhase(of: name, after: failure) : .pending
             nodes[name]?.failure = nil
             nodes[name]?.enter(phase, at: instant)
         }
-        rememberBegunSteps(but: settled)
+        assumeStepsStarted(except: settled)
         // While no process was at work, no deadline ran.
-        for (name, progress) in nodes where progress.phase != .waiting && progress.phase != .recovered {
+        for (name, progress) in nodes where progress.phase != .pending && progress.phase != .recovered {
             nodes[name]?.since = instant
             nodes[name]?.leavingSince = progress.leavingSince.mapValues { _ in instant }
         }
-        unclaimed = Set(nodes.filter(\.value.isCordoned).map(\.key))
+        uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for (name, progress) in nodes where [.admitted, .draining].contains(progress.phase) {
             // A process that died may have cordoned it without a word.
             if !progress.isCordoned { nodes[name]?.mayBeCordoned = true }
-            if progress.isUntouched, !progress.isOff { nodes[name]?.needsProof = true }
+            if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsProof = true }
         }
         if waveToProve?.nodes.isEmpty == false { isAdmitted = false }
     }
 
     /// Where a cordoned node goes on: steps that were taken back since it failed are done again first.
-    private func place(of node: String, after failure: NodeProgress.Failure) -> NodePhase {
-        let isServed = nodes[node].map { $0.stepsDone >= outline.steps[node, default: []].count } ?? true
-        return failure.phase == .verifying && !isServed ? .servicing : failure.phase
+    private func resumePhase(of node: String, after failure: NodeProgress.Failure) -> NodePhase {
+        let isMaintained = nodes[node].map { $0.stepsDone >= spec.steps[node, default: []].count } ?? true
+        return failure.phase == .verifying && !isMaintained ? .inMaintenance : failure.phase
     }
 
-    private func isUnserved(_ node: String, _ progress: NodeProgress) -> Bool {
-        progress.isUntouched && progress.stepsDone < outline.steps[node, default: []].count
+    private func isUnmaintained(_ node: String, _ progress: NodeProgress) -> Bool {
+        progress.isUntouched && progress.stepsDone < spec.steps[node, default: []].count
     }
 
     /// It failed, or somebody else had it and may have given it back.
-    private func comesAgain(_ node: String) -> Bool {
+    private func needsRetry(_ node: String) -> Bool {
         guard let progress = nodes[node] else { return false }
         if progress.phase == .skipped { return progress.skipCode?.leavesNothingToDo != true }
         return progress.phase == .failed && progress.failure?.phase != .returned
     }
 
     /// Nodes that failed in waves which the campaign has gone past come once more, after all others.
-    private mutating func callBackFailed() {
-        let passed = outline.waves.prefix(waveIndex).flatMap(\.nodes)
-        let coming = Set(outline.waves.dropFirst(waveIndex).flatMap(\.nodes))
-        let failed = Set(passed.filter(comesAgain)).subtracting(coming).sorted()
+    private mutating func appendRetryWave() {
+        let passed = spec.waves.prefix(waveIndex).flatMap(\.nodes)
+        let coming = Set(spec.waves.dropFirst(waveIndex).flatMap(\.nodes))
+        let failed = Set(passed.filter(needsRetry)).subtracting(coming).sorted()
         if failed.isEmpty { return }
-        let number = (outline.waves.map(\.number).max() ?? 0) + 1
-        outline.waves.append(Wave(number: number, rounds: 1, nodes: failed, moves: []))
+        let number = (spec.waves.map(\.number).max() ?? 0) + 1
+        spec.waves.append(Wave(number: number, rounds: 1, nodes: failed, moves: []))
     }
 }

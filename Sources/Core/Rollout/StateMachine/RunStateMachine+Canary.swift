@@ -11,17 +11,17 @@ extension RunStateMachine {
     /// Puts a new canary wave first if the planned one has maintained too few nodes, or was lost in a new plan.
     ///
     /// - Returns: nil if the wave may start.
-    func replaceCanary(before wave: Wave, _ view: LiveCluster) -> [RunEffect]? {
+    func replaceCanary(before wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
-        let past = outline.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
+        let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
         let missing = size - past.flatMap(maintainedNodes).count
-        var waves = Array(outline.waves.dropFirst(waveIndex))
+        var waves = Array(spec.waves.dropFirst(waveIndex))
         let coming = waves.prefix { $0.version == wave.version }
-        guard missing > 0, !coming.contains(where: \.isCanary), !raisesControlPlane(wave) else { return nil }
+        guard missing > 0, !coming.contains(where: \.isCanary), !upgradesControlPlane(wave) else { return nil }
         func candidates(_ wave: Wave) -> [String] {
             wave.nodes.filter { ![.skipped, .failed].contains(nodes[$0]?.phase) }
         }
-        let controlPlane = view.picture.controlPlane
+        let controlPlane = cluster.snapshot.controlPlane
         // The nodes come from one wave, because the plan has proven that they can leave together.
         guard let source = coming.first(where: { candidates($0).contains { !controlPlane.contains($0) } }) else {
             return nil
@@ -36,25 +36,25 @@ extension RunStateMachine {
     }
 
     /// Nil once the canary has been watched long enough and the cluster is as well as before it.
-    mutating func soak(until end: Instant, _ view: LiveCluster) -> [RunEffect]? {
-        guard let trouble = canaryTrouble(in: view) else {
+    mutating func soak(until end: Instant, _ cluster: LiveCluster) -> [RunEffect]? {
+        guard let problem = canaryProblem(in: cluster) else {
             waitingSince = nil
             if now >= end { return nil }
-            let reason = "the canary is watched for \(DurationFormatter.text(outline.soak)) before the others start"
-            return (holding == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: end)]
+            let reason = "the canary is watched for \(DurationFormatter.text(spec.soak)) before the others start"
+            return (pauseReason == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: end)]
         }
         let began = waitingSince ?? now
         waitingSince = began
-        let limit = gaps.end(of: outline.deadlines.recover, since: began)
-        if now > limit { return [.record(.halted(reason: "the canary wave did not hold: \(trouble)"))] }
+        let limit = watchGaps.deadline(for: spec.timeouts.recover, since: began)
+        if now > limit { return [.record(.halted(reason: "the canary wave did not hold: \(problem)"))] }
         return [.wake(at: limit + .milliseconds(1))]
     }
 
-    func canaryTrouble(in view: LiveCluster) -> String? {
-        let canary = outline.waves[..<waveIndex].last.map(maintainedNodes) ?? []
-        if outline.returnsNodes, let node = canary.first(where: { view.node($0)?.ready != true }) {
+    func canaryProblem(in cluster: LiveCluster) -> String? {
+        let canary = spec.waves[..<waveIndex].last.map(maintainedNodes) ?? []
+        if spec.returnsNodes, let node = canary.first(where: { cluster.node($0)?.ready != true }) {
             return "\(node) is not Ready"
         }
-        return shortfall(in: view).map(Self.text)
+        return shortfall(in: cluster).map(Self.text)
     }
 }

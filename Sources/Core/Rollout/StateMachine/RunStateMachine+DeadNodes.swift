@@ -3,15 +3,15 @@ import ClusterModel
 /// Nodes whose machine is off, by a proof that the journal holds.
 extension RunStateMachine {
     /// A machine that reports again has to be drained like any other.
-    func isDead(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> Bool {
-        progress.isOff && view.node(node)?.ready != true
+    func isDead(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> Bool {
+        progress.isPoweredOff && cluster.node(node)?.ready != true
     }
 
     /// Whether emptying the node without its machine is still what the run wants.
     package func isEvacuating(_ node: String) -> Bool {
-        guard stopping == nil, let progress = nodes[node], [.admitted, .draining].contains(progress.phase) else {
+        guard stopReason == nil, let progress = nodes[node], [.admitted, .draining].contains(progress.phase) else {
             return false
         }
-        return view.map { isDead(node, progress, $0) } ?? true
+        return cluster.map { isDead(node, progress, $0) } ?? true
     }
 }

@@ -2,13 +2,13 @@ import Planning
 
 /// Which gates stand where.
 package struct GateNames: Hashable, Sendable {
-    package var campaign: [String]
+    package var start: [String]
     package var waves: [String]
     package var nodes: [String]
     package var end: [String]
 
-    package init(campaign: [String] = [], waves: [String] = [], nodes: [String] = [], end: [String] = []) {
-        self.campaign = campaign
+    package init(start: [String] = [], waves: [String] = [], nodes: [String] = [], end: [String] = []) {
+        self.start = start
         self.waves = waves
         self.nodes = nodes
         self.end = end
@@ -24,39 +24,39 @@ extension RunStateMachine {
 
     /// Nil where all gates before the wave are open.
     func awaitGates(before wave: Wave) -> [RunEffect]? {
-        let first = waveIndex == 0 ? outline.gates.campaign.map { GateAtRunPoint(gate: $0, place: .campaign) } : []
-        return knock(first + outline.gates.waves.map { GateAtRunPoint(gate: $0, place: .wave(wave.number)) })
+        let first = waveIndex == 0 ? spec.gates.start.map { GateAtRunPoint(gate: $0, place: .campaign) } : []
+        return checkGates(first + spec.gates.waves.map { GateAtRunPoint(gate: $0, place: .wave(wave.number)) })
     }
 
     func awaitGates(beforeReturnOf node: String) -> [RunEffect]? {
-        knock(outline.gates.nodes.map { GateAtRunPoint(gate: $0, place: .node(node)) })
+        checkGates(spec.gates.nodes.map { GateAtRunPoint(gate: $0, place: .node(node)) })
     }
 
-    func awaitGatesAtEnd() -> [RunEffect]? { knock(outline.gates.end.map { GateAtRunPoint(gate: $0, place: .end) }) }
+    func awaitGatesAtEnd() -> [RunEffect]? { checkGates(spec.gates.end.map { GateAtRunPoint(gate: $0, place: .end) }) }
 
     /// All gates of a place are looked at together.
-    private func knock(_ gates: [GateAtRunPoint]) -> [RunEffect]? {
+    private func checkGates(_ gates: [GateAtRunPoint]) -> [RunEffect]? {
         let closed = gates.filter { !openGates.contains($0) }
-        return closed.isEmpty ? nil : closed.map { .knock(gate: $0.gate, place: $0.place) }
+        return closed.isEmpty ? nil : closed.map { .checkGate(gate: $0.gate, place: $0.place) }
     }
 
-    mutating func open(_ gate: String, at place: GatePointInRun) {
-        openGates.insert(GateAtRunPoint(gate: gate, place: place))
+    mutating func open(_ gate: String, at position: GatePointInRun) {
+        openGates.insert(GateAtRunPoint(gate: gate, place: position))
     }
 
-    mutating func close(_ gate: String, at place: GatePointInRun, because reason: String) {
+    mutating func close(_ gate: String, at position: GatePointInRun, because reason: String) {
         let text = "gate \u{201C}\(gate)\u{201D}: \(reason)"
-        if isAborting, case .node(let node) = place { nodes[node]?.remark = text }
-        stopping = stopping ?? text
-        brokenGate = text
+        if isAborting, case .node(let node) = position { nodes[node]?.remark = text }
+        stopReason = stopReason ?? text
+        failedGate = text
     }
 }
 
 extension RunEffect {
     /// Only looks, or can be done again at any time, so that nothing has to be waited for when the run ends.
-    var mayBeBrokenOff: Bool {
+    var isCancellable: Bool {
         switch self {
-        case .knock, .prove, .invite, .prepare, .rebalance: true
+        case .checkGate, .prove, .proveEarlyStart, .prepare, .rebalance: true
         default: false
         }
     }

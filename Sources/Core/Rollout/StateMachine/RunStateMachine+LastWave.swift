@@ -3,8 +3,8 @@ import Planning
 /// Ending after a wave that somebody has named, while others are still to come.
 extension RunStateMachine {
     /// Nil where the wave is one of those to be carried out.
-    func end(before wave: Wave) -> [RunEffect]? {
-        guard let last = outline.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
+    func haltAfterLastWave(before wave: Wave) -> [RunEffect]? {
+        guard let last = spec.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
         let end = "wave \(last) is done, and the run was to end there"
         guard let failed = nodes.filter({ $0.value.phase == .failed }).min(by: { $0.key < $1.key }) else {
             return [.record(.halted(reason: end, code: .lastWave))]

@@ -25,7 +25,7 @@ struct RebalanceProgress: Sendable {
     /// How full the nodes were at first.
     var before: NodeUtilizationRange?
     /// Workloads whose pods cannot leave, or come back to where they were.
-    var spared: Set<WorkloadID> = []
+    var excludedWorkloads: Set<WorkloadID> = []
     var isOver = false
 
     mutating func apply(_ event: RunEvent, at instant: Instant) {
@@ -35,10 +35,10 @@ struct RebalanceProgress: Sendable {
             before = before ?? fullness
         case .evictionAdmitted, .podGone: isLeaving = true
         case .evictionRefused:
-            if let relocation { spared.insert(relocation.workload) }
+            if let relocation { excludedWorkloads.insert(relocation.workload) }
             relocation = nil
         case .relocated(_, let hasLeft):
-            if let relocation, !hasLeft { spared.insert(relocation.workload) }
+            if let relocation, !hasLeft { excludedWorkloads.insert(relocation.workload) }
             if hasLeft { moved += 1 }
             relocation = nil
         case .rebalanced: isOver = true
@@ -51,25 +51,25 @@ struct RebalanceProgress: Sendable {
 extension RunStateMachine {
     /// Nil where no pod is to move any more.
     func rebalance() -> [RunEffect]? {
-        guard outline.rebalances, !balancing.isOver else { return nil }
-        guard let view else { return [] }
-        guard let relocation = balancing.relocation else {
-            let isOpen = outline.windows.isAlwaysOpen || outline.windows.closing(after: now) != nil
-            return [.rebalance(mayMove: isOpen && !outline.startsNoWave && balancing.moved < Rebalancer.mostMoves)]
+        guard spec.rebalances, !rebalanceProgress.isOver else { return nil }
+        guard let cluster else { return [] }
+        guard let relocation = rebalanceProgress.relocation else {
+            let isOpen = spec.windows.isAlwaysOpen || spec.windows.closing(after: now) != nil
+            return [.rebalance(mayMove: isOpen && !spec.startsNoWave && rebalanceProgress.moved < Rebalancer.maxMoves)]
         }
-        if let pod = view.pod(relocation.pod), pod.uid == relocation.uid {
-            if balancing.isLeaving || pod.terminating { return awaitSuccessor(of: relocation) }
+        if let pod = cluster.pod(relocation.pod), pod.uid == relocation.uid {
+            if rebalanceProgress.isLeaving || pod.terminating { return awaitReplacementPod(of: relocation) }
             return [.evict(node: relocation.node, pod: relocation.pod, uid: relocation.uid)]
         }
-        let wanted = min(relocation.healthy, view.workloads[relocation.workload]?.replicas ?? 0)
-        if view.availablePods(of: relocation.workload) < wanted { return awaitSuccessor(of: relocation) }
-        let left = view.pods(on: relocation.node).count { $0.workload == relocation.workload && !$0.isFinished }
+        let wanted = min(relocation.healthy, cluster.workloads[relocation.workload]?.replicas ?? 0)
+        if cluster.availablePods(of: relocation.workload) < wanted { return awaitReplacementPod(of: relocation) }
+        let left = cluster.pods(on: relocation.node).count { $0.workload == relocation.workload && !$0.isFinished }
         return [.record(.relocated(pod: relocation.pod, hasLeft: left < relocation.onNode))]
     }
 
-    private func awaitSuccessor(of relocation: PodRelocation) -> [RunEffect] {
-        let limit = max(outline.deadlines.drain, outline.deadlines.recover)
-        let deadline = gaps.end(of: limit, since: balancing.since)
+    private func awaitReplacementPod(of relocation: PodRelocation) -> [RunEffect] {
+        let limit = max(spec.timeouts.drain, spec.timeouts.recover)
+        let deadline = watchGaps.deadline(for: limit, since: rebalanceProgress.since)
         if now <= deadline {
             return [.wake(at: min(deadline, nextAvailability ?? deadline) + .milliseconds(1))]
         }
@@ -79,28 +79,29 @@ extension RunStateMachine {
 
     /// The answer to ``Effect/rebalance(mayMove:)``; nil while the cluster is not seen.
     package func nextRelocation(mayMove: Bool) -> RunEvent? {
-        guard let view else { return nil }
+        guard let cluster else { return nil }
         var rebalancing = Rebalancer(
-            view.picture,
-            defaultBudget: outline.defaultBudget,
-            sparing: balancing.spared
+            cluster.snapshot,
+            defaultBudget: spec.defaultBudget,
+            sparing: rebalanceProgress.excludedWorkloads
         )
-        let fullness = rebalancing.fullness
-        guard mayMove, let move = rebalancing.next(), let pod = view.pod(move.pod), let workload = pod.workload else {
-            let before = balancing.before ?? fullness
-            return .rebalanced(RebalanceSummary(pods: balancing.moved, before: before, after: fullness))
+        let fullness = rebalancing.utilization
+        guard mayMove, let move = rebalancing.next(), let pod = cluster.pod(move.pod), let workload = pod.workload
+        else {
+            let before = rebalanceProgress.before ?? fullness
+            return .rebalanced(RebalanceSummary(pods: rebalanceProgress.moved, before: before, after: fullness))
         }
         let relocation = PodRelocation(
             pod: move.pod,
             uid: pod.uid,
             node: move.from,
             workload: workload,
-            healthy: view.availablePods(of: workload),
-            onNode: view.pods(on: move.from).count { $0.workload == workload && !$0.isFinished }
+            healthy: cluster.availablePods(of: workload),
+            onNode: cluster.pods(on: move.from).count { $0.workload == workload && !$0.isFinished }
         )
         return .relocating(relocation, fullness)
     }
 
     /// The pod moves to an emptier node, and its own node stays in service.
-    package func isRelocating(_ uid: String) -> Bool { balancing.relocation?.uid == uid }
+    package func isRelocating(_ uid: String) -> Bool { rebalanceProgress.relocation?.uid == uid }
 }

@@ -12,23 +12,26 @@ extension RunStateMachine {
 
     /// A node that a person has cordoned since is that person's work, and does not stop the run.
     mutating func watchReturned(_ node: String) {
-        guard [.returned, .recovered].contains(nodes[node]?.phase), outline.returnsNodes, let seen = view?.node(node),
-            !seen.ready, !seen.unschedulable || isOwn(seen)
+        guard [.returned, .recovered].contains(nodes[node]?.phase), spec.returnsNodes,
+            let liveNode = cluster?.node(node),
+            !liveNode.ready, !liveNode.unschedulable || ownsCordon(liveNode)
         else {
-            lostSince[node] = nil
+            notReadySince[node] = nil
             return
         }
-        if lostSince[node] == nil { lostSince[node] = now }
+        if notReadySince[node] == nil { notReadySince[node] = now }
     }
 
     /// Why no pod may be evicted now; nil if no maintained node shows signs of damage.
     var evictionBlock: WaitDescription? {
-        if let (node, since) = lostSince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
-            let limit = gaps.end(of: Self.notReadyTimeout, since: since)
+        if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
+            let limit = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
             return WaitDescription("\(node) was back in service, and is not Ready now", since: since, until: limit)
         }
-        guard outline.podCheck != nil else { return nil }
-        let slow = podChecks.probes.filter { now >= gaps.end(of: Self.slowProbe, since: $0.value.since) }.keys
+        guard spec.podCheck != nil else { return nil }
+        let slow = podChecks.probes.filter {
+            now >= watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.value.since)
+        }.keys
         let suspects = podChecks.failedNodes.union(slow).filter { nodes[$0]?.phase == .verifying }
         guard let node = suspects.min(), let progress = nodes[node] else { return nil }
         return WaitDescription(
@@ -51,27 +54,27 @@ extension RunStateMachine {
     }
 
     /// What to do while a maintained node may be broken; nil if the run may go on as planned.
-    mutating func awaitReturnedNodes(_ view: LiveCluster) -> [RunEffect]? {
-        let started = startedFirstPods(view)
+    mutating func awaitReturnedNodes(_ cluster: LiveCluster) -> [RunEffect]? {
+        let started = startedFirstPods(cluster)
         if !started.isEmpty { return started }
-        watchFirstPods(view)
+        watchFirstPods(cluster)
         guard startBlock != nil else { return nil }
         // Between two maintenance windows the run does not hold the Lease, and people may work on the nodes.
-        if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, view) { return waiting }
+        if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, cluster) { return waiting }
         if !isAdmitted { waitingSince = nil }
-        let failures = losses() + overdueFirstPods()
+        let failures = failNotReadyNodes() + overdueFirstPods()
         guard var wave else { return failures }
-        wave.nodes = count().unrecovered
-        return failures + returnsUnproven(while: []) + work(on: wave, view)
+        wave.nodes = nodeCounts().unrecovered
+        return failures + uncordonUnprovenNodes(while: []) + work(on: wave, cluster)
     }
 
     /// Fails the returned nodes that have been NotReady for too long.
-    private func losses() -> [RunEffect] {
-        lostSince.sorted { $0.key < $1.key }.map { node, since in
-            let due = gaps.end(of: Self.notReadyTimeout, since: since)
+    private func failNotReadyNodes() -> [RunEffect] {
+        notReadySince.sorted { $0.key < $1.key }.map { node, since in
+            let due = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
             if now < due { return .wake(at: due) }
             let reason = "was back in service, and has not been Ready for \(DurationFormatter.text(now.since(since)))"
-            let message = view?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
+            let message = cluster?.node(node)?.notReadyMessage.map { ": \($0)" } ?? ""
             return .record(.nodeFailed(node: node, phase: .returned, reason: reason + message))
         }
     }

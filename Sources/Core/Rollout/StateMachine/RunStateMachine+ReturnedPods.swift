@@ -16,63 +16,66 @@ struct EvictedPod: Sendable {
     var pod: PodID
     var at: Instant
     /// When the node was given back after that; nil while it is cordoned.
-    var end: Instant?
+    var uncordonedAt: Instant?
 
     /// The cluster's clock and ours may differ a little.
-    private static let slack: Duration = .seconds(5)
+    private static let clockTolerance: Duration = .seconds(5)
 
     /// Whether the other pod took its place while the node was cordoned, as far as names and times tell.
-    func hasSuccessor(in other: Pod) -> Bool {
-        guard other.id.namespace == pod.namespace, Self.stem(of: other.id) == Self.stem(of: pod) else { return false }
-        guard let since = other.readySince else { return !other.ready && end == nil }
-        return since + Self.slack >= at && end.map { since <= $0 } ?? true
+    func isReplaced(by other: Pod) -> Bool {
+        guard other.id.namespace == pod.namespace, Self.namePrefix(of: other.id) == Self.namePrefix(of: pod) else {
+            return false
+        }
+        guard let since = other.readySince else { return !other.ready && uncordonedAt == nil }
+        return since + Self.clockTolerance >= at && uncordonedAt.map { since <= $0 } ?? true
     }
 
     /// Controllers put a part of its own behind the name that their pods share.
-    private static func stem(of pod: PodID) -> Substring {
+    private static func namePrefix(of pod: PodID) -> Substring {
         pod.name.lastIndex(of: "-").map { pod.name[..<$0] } ?? pod.name[...]
     }
 }
 
 extension RunStateMachine {
-    mutating func watchArrivals() {
-        for node in wave?.nodes ?? [] { watchArrivals(on: node) }
+    mutating func trackReturnedPods() {
+        for node in wave?.nodes ?? [] { trackReturnedPods(on: node) }
     }
 
-    mutating func watchArrivals(on node: String) {
-        guard let progress = nodes[node], progress.isCordoned, [.draining, .servicing].contains(progress.phase) else {
-            arrivals[node] = nil
+    mutating func trackReturnedPods(on node: String) {
+        guard let progress = nodes[node], progress.isCordoned, [.draining, .inMaintenance].contains(progress.phase)
+        else {
+            returnedPods[node] = nil
             return
         }
         // What came while nobody could look is new all the same.
-        guard let view else { return }
-        let pods = view.pods(on: node).filter(\.isEvictable)
-        guard arrivals[node] != nil else {
+        guard let cluster else { return }
+        let pods = cluster.pods(on: node).filter(\.isEvictable)
+        guard returnedPods[node] != nil else {
             // An earlier process of the run may have seen some come: the journal knows whom it evicted here.
             let staying = pods.filter { hasComeBack($0, to: node) }
-            arrivals[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
+            returnedPods[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
             return
         }
-        for pod in pods where arrivals[node]?.seen.insert(pod.uid).inserted == true && pod.toleratesCordon {
-            arrivals[node]?.staying.insert(pod.uid)
+        for pod in pods where returnedPods[node]?.seen.insert(pod.uid).inserted == true && pod.toleratesCordon {
+            returnedPods[node]?.staying.insert(pod.uid)
         }
     }
 
     private func hasComeBack(_ pod: Pod, to node: String) -> Bool {
         pod.toleratesCordon && nodes[node]?.leaving[pod.uid] == nil
-            && departures[node, default: []].contains { $0.hasSuccessor(in: pod) }
+            && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
     }
 
     /// Remembers who was evicted from a node until its service is over.
-    mutating func noteDeparture(_ event: RunEvent, at instant: Instant) {
+    mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
-            departures[node, default: []].append(EvictedPod(pod: pod, at: instant))
+            evictedPods[node, default: []].append(EvictedPod(pod: pod, at: instant))
         case .uncordoned(let node):
-            for index in departures[node, default: []].indices where departures[node]?[index].end == nil {
-                departures[node]?[index].end = instant
+            for index in evictedPods[node, default: []].indices where evictedPods[node]?[index].uncordonedAt == nil {
+                evictedPods[node]?[index].uncordonedAt = instant
             }
-        case .verified(let node): departures[node] = nil
+        case .verified(let node): evictedPods[node] = nil
         default: break
         }
     }
@@ -80,20 +83,20 @@ extension RunStateMachine {
     /// Whether the pod is no longer evicted from its node. One that ends already is waited for.
     func staysWithNode(_ pod: Pod) -> Bool {
         guard !pod.terminating, let node = pod.node else { return false }
-        return arrivals[node]?.staying.contains(pod.uid) == true
+        return returnedPods[node]?.staying.contains(pod.uid) == true
     }
 
     /// How many pods have still to leave the node before it is serviced; nil while nobody can look.
     package func podsToLeave(_ node: String) -> Int? {
-        view?.pods(on: node).count { $0.isEvictable && !staysWithNode($0) }
+        cluster?.pods(on: node).count { $0.isEvictable && !staysWithNode($0) }
     }
 
     /// Pods that go down with nodes that are in service now, by UID, though the cluster may still show them healthy.
-    func podsDownWithNodes(_ view: LiveCluster) -> [String: PodID] {
+    func podsDownWithNodes(_ cluster: LiveCluster) -> [String: PodID] {
         var pods: [String: PodID] = [:]
         for (node, progress) in nodes where progress.isCordoned {
-            guard [.servicing, .verifying, .returning].contains(progress.phase) else { continue }
-            for pod in view.pods(on: node) where pod.isEvictable && pod.toleratesCordon { pods[pod.uid] = pod.id }
+            guard [.inMaintenance, .verifying, .returning].contains(progress.phase) else { continue }
+            for pod in cluster.pods(on: node) where pod.isEvictable && pod.toleratesCordon { pods[pod.uid] = pod.id }
         }
         return pods
     }

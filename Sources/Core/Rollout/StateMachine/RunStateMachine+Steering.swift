@@ -6,27 +6,29 @@ extension RunStateMachine {
     ///
     /// They are set right before a wave's proof, and gone before the run ends in whatever way, or waits for a window.
     func steering(before effects: [RunEffect]) -> [RunEffect] {
-        let marks: [RunEffect]?
-        if effects.contains(where: \.needsNoMarks) || (opening != nil && stopping == nil) {
-            marks = steer(to: [])
-        } else if outline.steers, effects.contains(where: \.isProof) {
-            marks = steer(to: PendingMaintenanceTaintTargets.nodes(of: outline.waves, at: waveIndex))
+        let taintEffects: [RunEffect]?
+        if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
+            taintEffects = steer(to: [])
+        } else if spec.steers, effects.contains(where: \.isProof) {
+            taintEffects = steer(to: PendingMaintenanceTaintTargets.nodes(of: spec.waves, at: waveIndex))
         } else {
-            marks = nil
+            taintEffects = nil
         }
-        return marks.map { $0 + effects.filter { !$0.needsNoMarks && !$0.isProof } } ?? effects
+        return taintEffects.map { $0 + effects.filter { !$0.needsTaintsRemoved && !$0.isProof } } ?? effects
     }
 
     /// The journal first: a mark that a killed run leaves behind is known to the one that goes on.
     private func steer(to wanted: Set<String>) -> [RunEffect]? {
-        if marksAreCertain, marks == wanted { return nil }
+        if areTaintsConfirmed, taintedNodes == wanted { return nil }
         if inFlight.contains(where: \.isSteering) { return [] }
-        if !wanted.isSubset(of: marks) { return [.record(.steering(nodes: marks.union(wanted).sorted()))] }
+        if !wanted.isSubset(of: taintedNodes) {
+            return [.record(.steering(nodes: taintedNodes.union(wanted).sorted()))]
+        }
         return [
             .steer(
                 nodes: wanted.sorted(),
-                mark: marksAreCertain ? [] : wanted.sorted(),
-                unmark: marks.subtracting(wanted).sorted()
+                mark: areTaintsConfirmed ? [] : wanted.sorted(),
+                unmark: taintedNodes.subtracting(wanted).sorted()
             )
         ]
     }
@@ -34,7 +36,7 @@ extension RunStateMachine {
 
 extension RunEffect {
     /// Ends the run, or looks where the scheduler would put pods.
-    fileprivate var needsNoMarks: Bool {
+    fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true
         default: false
@@ -43,7 +45,7 @@ extension RunEffect {
 
     var isProof: Bool {
         switch self {
-        case .prove, .invite: true
+        case .prove, .proveEarlyStart: true
         default: false
         }
     }

@@ -16,19 +16,19 @@ package struct WaitDescription: Hashable, Sendable, Codable {
 extension RunStateMachine {
     /// What keeps the node from its next phase; nil where it waits for its wave, or nothing more is to be done.
     package func wait(of node: String) -> WaitDescription? {
-        guard conclusion == nil, let progress = nodes[node], let view else { return nil }
+        guard conclusion == nil, let progress = nodes[node], let cluster else { return nil }
         switch progress.phase {
-        case .waiting, .recovered, .skipped: return nil
-        case .admitted, .draining: return drainWait(node, progress, view)
-        case .servicing:
-            let steps = outline.steps[node, default: []]
+        case .pending, .recovered, .skipped: return nil
+        case .admitted, .draining: return drainWait(node, progress, cluster)
+        case .inMaintenance:
+            let steps = spec.steps[node, default: []]
             guard progress.stepsDone < steps.count else { return nil }
-            if progress.awaitsService, !isPerforming(on: node) {
+            if progress.awaitsFirstStep, !isPerforming(on: node) {
                 if let startBlock { return startBlock }
-                if isFirstPodExpected(view) {
+                if isFirstPodExpected(cluster) {
                     return WaitDescription("its pods have to get a node first", since: progress.since)
                 }
-                if placesForService(view) <= 0 {
+                if freeMaintenanceSlots(cluster) <= 0 {
                     return WaitDescription("another node has to return first", since: progress.since)
                 }
             }
@@ -38,43 +38,44 @@ extension RunStateMachine {
                 since: progress.since
             )
         case .verifying:
-            return returnGap(of: node, view).map {
+            return uncordonBlocker(of: node, cluster).map {
                 WaitDescription($0.text(), since: progress.since, until: verificationDeadline(progress))
             }
         case .returning:
-            let closed = outline.gates.nodes.first { !openGates.contains(GateAtRunPoint(gate: $0, place: .node(node))) }
+            let closed = spec.gates.nodes.first { !openGates.contains(GateAtRunPoint(gate: $0, place: .node(node))) }
             return WaitDescription(closed.map { "gate \u{201C}\($0)\u{201D}" } ?? "its uncordon", since: progress.since)
-        case .returned: return returnedWait(node, progress, view)
-        case .failed: return isTouching(node) ? WaitDescription("its steps are taken back", since: progress.since) : nil
+        case .returned: return returnedWait(node, progress, cluster)
+        case .failed:
+            return hasEffectInFlight(node) ? WaitDescription("its steps are taken back", since: progress.since) : nil
         }
     }
 
     /// What keeps the present wave from its start, or from its end: a node that is lost again, or missing pods once all
     /// nodes are back. Nil where its nodes are at work.
     package func wait() -> WaitDescription? {
-        guard conclusion == nil, let wave, let view else { return nil }
-        if opening == nil, let startBlock { return startBlock }
-        let began = waitingSince ?? workedAt ?? now
+        guard conclusion == nil, let wave, let cluster else { return nil }
+        if awaitedWindowStart == nil, let startBlock { return startBlock }
+        let began = waitingSince ?? lastNodeEventAt ?? now
         if let node = beingPrepared.first {
             let others = beingPrepared.count > 1 ? " and \((beingPrepared.count - 1).counted("other node"))" : ""
             return WaitDescription("\(node)\(others): the preparation of the playbook has to end", since: began)
         }
-        if soakEnd != nil, let trouble = canaryTrouble(in: view) {
-            let limit = gaps.end(of: outline.deadlines.recover, since: began)
-            return WaitDescription("the canary wave does not hold: \(trouble)", since: began, until: limit)
+        if soakEnd != nil, let problem = canaryProblem(in: cluster) {
+            let limit = watchGaps.deadline(for: spec.timeouts.recover, since: began)
+            return WaitDescription("the canary wave does not hold: \(problem)", since: began, until: limit)
         }
         guard isAdmitted else {
-            return holding.map { WaitDescription($0, since: began) }
-                ?? doubt.map {
+            return pauseReason.map { WaitDescription($0, since: began) }
+                ?? proofFailure.map {
                     WaitDescription("wave \(wave.number) cannot start yet: \($0)", since: began, until: proofDeadline)
                 }
         }
-        guard wave.nodes.allSatisfy({ isThrough($0) }), let short = lastingShortfall(in: view) else { return nil }
+        guard wave.nodes.allSatisfy({ isFinished($0) }), let short = shortfallAfterWave(in: cluster) else { return nil }
         let back = wave.nodes.compactMap { nodes[$0]?.since }.max() ?? began
         return WaitDescription(
             Self.text(short),
             since: back,
-            until: gaps.end(of: outline.deadlines.recover, since: back)
+            until: watchGaps.deadline(for: spec.timeouts.recover, since: back)
         )
     }
 
@@ -83,16 +84,16 @@ extension RunStateMachine {
     }
 
     private var beingPrepared: [String] {
-        inFlight.onAnyNode.compactMap { if case .prepare(let node) = $0 { node } else { nil } }.sorted()
+        inFlight.nodeEffects.compactMap { if case .prepare(let node) = $0 { node } else { nil } }.sorted()
     }
 
-    private func drainWait(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> WaitDescription {
+    private func drainWait(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> WaitDescription {
         let deadline = drainDeadline(progress)
         func wait(_ reason: String, since: Instant? = nil) -> WaitDescription {
             WaitDescription(reason, since: since ?? progress.since, until: deadline)
         }
         if !progress.isCordoned { return wait("its cordon") }
-        let pods = view.pods(on: node).filter { $0.isEvictable && !staysWithNode($0) }
+        let pods = cluster.pods(on: node).filter { $0.isEvictable && !staysWithNode($0) }
         let present = Set(pods.map(\.uid))
         if let (uid, since) = progress.leavingSince.filter({ present.contains($0.key) }).min(by: { $0.value < $1.value }
         ),
@@ -105,38 +106,38 @@ extension RunStateMachine {
             return wait("\(pod.id): \(progress.refusals[pod.uid] ?? "its eviction is refused")", since: since)
         }
         if !pods.isEmpty, let startBlock { return startBlock }
-        if let pod = pods.first { return wait(obstacle(to: pod, progress, view)) }
+        if let pod = pods.first { return wait(obstacle(to: pod, progress, cluster)) }
         if let other = wave?.nodes.first(where: { nodes[$0]?.phase == .admitted && nodes[$0]?.isCordoned == false }) {
             return wait("\(other) has to be cordoned first")
         }
-        if let volumes = volumesToDetach(from: node, view) {
+        if let volumes = volumesToDetach(from: node, cluster) {
             return wait("\(volumes.counted("volume")) to be detached")
         }
-        if let pod = view.pods(on: node).first(where: staysWithNode) {
+        if let pod = cluster.pods(on: node).first(where: staysWithNode) {
             return wait("\(pod.id) has come back, and must stay up for now")
         }
-        if !outline.returnsNodes, let short = shortfall(in: view, nodesAreOut: true) { return wait(Self.text(short)) }
+        if !spec.returnsNodes, let short = shortfall(in: cluster, nodesAreOut: true) { return wait(Self.text(short)) }
         return wait("its last pods")
     }
 
     /// Why the run does not ask for the pod's eviction now.
-    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ view: LiveCluster) -> String {
-        if pod.isBatch, let end = jobsEnd(for: progress), now < end {
+    private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: LiveCluster) -> String {
+        if pod.isBatch, let end = jobDeadline(for: progress), now < end {
             return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"
         }
-        if pod.isBatch, outline.jobs == .never { return "\(pod.id) belongs to a Job, which is never evicted" }
-        if let budget = view.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
+        if pod.isBatch, spec.jobs == .never { return "\(pod.id) belongs to a Job, which is never evicted" }
+        if let budget = cluster.budgets(of: pod).first { return "\(pod.id): PDB \(budget.id) allows no eviction now" }
         return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" } ?? "\(pod.id) has to leave"
     }
 
     /// The wave goes on without the node once the workloads of its pods are healthy again.
-    private func returnedWait(_ node: String, _ progress: NodeProgress, _ view: LiveCluster) -> WaitDescription? {
-        if let since = lostSince[node] { return WaitDescription("not Ready again", since: since) }
-        let workloads = carried[node] ?? []
+    private func returnedWait(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> WaitDescription? {
+        if let since = notReadySince[node] { return WaitDescription("not Ready again", since: since) }
+        let workloads = workloadsToRecover[node] ?? []
         let missing = workloads.sorted().lazy.compactMap {
-            self.shortfall(of: $0, in: view, nodesAreOut: !outline.returnsNodes)
+            self.shortfall(of: $0, in: cluster, nodesAreOut: !spec.returnsNodes)
         }
-        let limit = gaps.end(of: outline.deadlines.recover, since: progress.since)
+        let limit = watchGaps.deadline(for: spec.timeouts.recover, since: progress.since)
         return missing.first.map { WaitDescription(Self.text($0), since: progress.since, until: limit) }
     }
 }

@@ -5,84 +5,86 @@ import Planning
 extension RunStateMachine {
     /// Nodes of the wave that took longer than they may, as failures; none while the cluster cannot be seen.
     func overdue(in wave: Wave) -> [RunEffect] {
-        guard let view else { return [] }
-        if let late = lateRecovery(of: wave) { return [late] }
+        guard let cluster else { return [] }
+        if let late = recoveryTimeout(of: wave) { return [late] }
         return wave.nodes.compactMap { node in
-            guard let progress = nodes[node], let reason = lateness(of: node, progress, view) else { return nil }
-            if progress.phase == .verifying, view.node(node) == nil {
+            guard let progress = nodes[node], let reason = timeoutReason(of: node, progress, cluster) else {
+                return nil
+            }
+            if progress.phase == .verifying, cluster.node(node) == nil {
                 return .record(.skipped(node: node, reason: reason))
             }
             return .record(.nodeFailed(node: node, phase: progress.phase, reason: reason))
         }
     }
 
-    private func lateness(of node: String, _ progress: NodeProgress, _ view: LiveCluster) -> String? {
+    private func timeoutReason(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> String? {
         switch progress.phase {
         case .admitted, .draining:
-            if now > drainDeadline(progress) { return drainObstacle(on: node, progress) }
+            if now > drainDeadline(progress) { return drainTimeoutReason(on: node, progress) }
             return overduePod(progress)
         case .verifying where now > verificationDeadline(progress):
             // What is well by now is not late, whatever the clock says.
-            let gap = returnGap(of: node, view)
-            if case .staleReady = gap { return nil }
+            let blocker = uncordonBlocker(of: node, cluster)
+            if case .staleReady = blocker { return nil }
             // The probe pod may have been created only now, so it gets the time that a slow one has.
-            if case .probePod = gap, now < probeDeadline(of: node, progress) { return nil }
-            return gap?.text(after: outline.deadlines.nodeReady)
+            if case .probePod = blocker, now < probeDeadline(of: node, progress) { return nil }
+            return blocker?.text(after: spec.timeouts.nodeReady)
         default: return nil
         }
     }
 
     private func overduePod(_ progress: NodeProgress) -> String? {
-        guard let limit = outline.deadlines.pod else { return nil }
-        let late = progress.leavingSince.filter { now > gaps.end(of: limit, since: $0.value) }
+        guard let limit = spec.timeouts.pod else { return nil }
+        let late = progress.leavingSince.filter { now > watchGaps.deadline(for: limit, since: $0.value) }
             .compactMap { progress.leaving[$0.key] }
         return late.min().map { "\($0) is still there \(DurationFormatter.text(limit)) after it was told to go" }
     }
 
     /// Jobs that are waited for have their own time on top.
     func drainDeadline(_ progress: NodeProgress) -> Instant {
-        gaps.end(of: outline.deadlines.drain, since: jobsEnd(for: progress) ?? progress.since)
+        watchGaps.deadline(for: spec.timeouts.drain, since: jobDeadline(for: progress) ?? progress.since)
     }
 
     func verificationDeadline(_ progress: NodeProgress) -> Instant {
-        gaps.end(of: outline.deadlines.nodeReady, since: progress.since)
+        watchGaps.deadline(for: spec.timeouts.nodeReady, since: progress.since)
     }
 
     private func probeDeadline(of node: String, _ progress: NodeProgress) -> Instant {
-        let limit = min(Self.slowProbe, outline.deadlines.nodeReady)
-        return gaps.end(of: limit, since: podChecks.probes[node]?.since ?? verificationDeadline(progress))
+        let limit = min(Self.slowProbeThreshold, spec.timeouts.nodeReady)
+        return watchGaps.deadline(for: limit, since: podChecks.probes[node]?.since ?? verificationDeadline(progress))
     }
 
-    private func drainObstacle(on node: String, _ progress: NodeProgress) -> String {
-        let present = view?.pods(on: node).filter(\.isEvictable) ?? []
+    private func drainTimeoutReason(on node: String, _ progress: NodeProgress) -> String {
+        let present = cluster?.pods(on: node).filter(\.isEvictable) ?? []
         let left = present.filter { !staysWithNode($0) }
         if let pod = left.first {
             let pods = left.count == 1 ? "\(pod.id) is" : "\(left.count) pods are still there, \(pod.id) among them"
             return
-                "not drained in \(DurationFormatter.text(outline.deadlines.drain)): \(pods)\(left.count == 1 ? " still there" : "")"
+                "not drained in \(DurationFormatter.text(spec.timeouts.drain)): \(pods)\(left.count == 1 ? " still there" : "")"
         }
-        if !outline.returnsNodes, let view, let short = shortfall(in: view, nodesAreOut: true) {
-            return "drained, but \(Self.text(short)) after \(DurationFormatter.text(outline.deadlines.drain))"
+        if !spec.returnsNodes, let cluster, let short = shortfall(in: cluster, nodesAreOut: true) {
+            return "drained, but \(Self.text(short)) after \(DurationFormatter.text(spec.timeouts.drain))"
         }
-        if let view, let volumes = volumesToDetach(from: node, view) {
+        if let cluster, let volumes = volumesToDetach(from: node, cluster) {
             return
-                "drained, but \(volumes) of its volumes are still attached after \(DurationFormatter.text(outline.deadlines.drain))"
+                "drained, but \(volumes) of its volumes are still attached after \(DurationFormatter.text(spec.timeouts.drain))"
         }
         if let pod = present.first {
             return
-                "not drained in \(DurationFormatter.text(outline.deadlines.drain)): \(pod.id) has come back, and is not yet free to "
+                "not drained in \(DurationFormatter.text(spec.timeouts.drain)): \(pod.id) has come back, and is not yet free to "
                 + "be down with the node"
         }
-        return "not drained in \(DurationFormatter.text(outline.deadlines.drain))"
+        return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
     /// - Parameter rest: the present wave, perhaps without the nodes that have recovered. They count here: a workload may
     ///   have lost pods for another reason since.
-    private func lateRecovery(of rest: Wave) -> RunEffect? {
-        guard rest.nodes.allSatisfy({ isThrough($0) }), let wave else { return nil }
+    private func recoveryTimeout(of rest: Wave) -> RunEffect? {
+        guard rest.nodes.allSatisfy({ isFinished($0) }), let wave else { return nil }
         guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
-        guard now > gaps.end(of: outline.deadlines.recover, since: last), let view,
-            let short = lastingShortfall(in: view)
+        guard now > watchGaps.deadline(for: spec.timeouts.recover, since: last), let cluster,
+            let short = shortfallAfterWave(in: cluster)
         else { return nil }
         return .record(.halted(reason: "after wave \(wave.number) \(Self.text(short))"))
     }
@@ -96,16 +98,18 @@ extension RunStateMachine {
             switch progress.phase {
             case .admitted, .draining:
                 moments.append(drainDeadline(progress))
-                if let limit = outline.deadlines.pod {
-                    moments += progress.leavingSince.values.map { gaps.end(of: limit, since: $0) }
+                if let limit = spec.timeouts.pod {
+                    moments += progress.leavingSince.values.map { watchGaps.deadline(for: limit, since: $0) }
                 }
-                if let end = jobsEnd(for: progress) { moments.append(end) }
+                if let end = jobDeadline(for: progress) { moments.append(end) }
                 if !podChecks.unprovenNodes.isEmpty { moments.append(progress.since + Self.schedulingTimeout) }
             case .verifying:
                 moments += [verificationDeadline(progress), probeDeadline(of: node, progress)]
-                if let seen = view?.node(node), let end = endOfStaleReady(seen, progress) { moments.append(end) }
+                if let liveNode = cluster?.node(node), let end = endOfStaleReady(liveNode, progress) {
+                    moments.append(end)
+                }
             case .returned, .skipped, .failed:
-                moments.append(gaps.end(of: outline.deadlines.recover, since: progress.since))
+                moments.append(watchGaps.deadline(for: spec.timeouts.recover, since: progress.since))
             default: break
             }
         }
@@ -116,39 +120,40 @@ extension RunStateMachine {
 
     /// Nothing new starts: nodes whose service has begun end it, the others are given back, failed ones stay cordoned.
     mutating func windDown() -> [RunEffect] {
-        var look = view.map(WaveContext.init)
-        if isAborting { return windBack(&look) }
-        let course: RunMode = isHurried ? .stopSoon : .stop
-        let halt = RunEffect.record(.halted(reason: stopping ?? "", code: stopsOnRequest ? .interrupted : .other))
+        var context = cluster.map(WaveContext.init)
+        if isAborting { return abortEffects(&context) }
+        let mode: RunMode = isHurried ? .stopSoon : .stop
+        let halt = RunEffect.record(.halted(reason: stopReason ?? "", code: stopsOnRequest ? .interrupted : .other))
         guard let wave else {
-            let isBusy = inFlight.contains { !$0.mayBeBrokenOff }
+            let isBusy = inFlight.contains { !$0.isCancellable }
             return isBusy ? [] : [halt]
         }
         let late = overdue(in: wave).filter { if case .record(.nodeFailed) = $0 { true } else { false } }
-        let effects = wave.nodes.flatMap { turn(of: $0, on: course, &look) } + late
+        let effects = wave.nodes.flatMap { nextEffects(for: $0, in: mode, &context) } + late
         if !effects.isEmpty { return effects + [wakeUp(for: wave)] }
-        let busy = wave.nodes.contains { isBusy($0, on: course) } || inFlight.contains { !$0.mayBeBrokenOff }
+        let busy = wave.nodes.contains { isBusy($0, on: mode) } || inFlight.contains { !$0.isCancellable }
         return busy ? [wakeUp(for: wave)] : [halt]
     }
 
     /// Its gates have not opened, and are not waited for any more.
     func isHeldByGate(_ node: String) -> Bool {
-        brokenGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
+        failedGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
     }
 
     /// Something is in flight that would clash with giving the node back.
-    func isTouching(_ node: String) -> Bool {
+    func hasEffectInFlight(_ node: String) -> Bool {
         inFlight.effects(on: node).contains { if case .uncordon = $0 { false } else { true } }
     }
 
-    private func isBusy(_ node: String, on course: RunMode) -> Bool {
-        guard let progress = nodes[node], progress.mayBeOut else { return false }
-        switch NodeAction.next(progress, on: course) {
-        case .rest where [.draining, .servicing].contains(progress.phase): return isTouching(node)
+    private func isBusy(_ node: String, on mode: RunMode) -> Bool {
+        guard let progress = nodes[node], progress.needsUncordon else { return false }
+        switch NodeAction.next(progress, on: mode) {
+        case .idle where [.draining, .inMaintenance].contains(progress.phase): return hasEffectInFlight(node)
         case .verify: return !isHurried
-        case .giveBack: return !isHeldByGate(node)
-        case .settle:
-            return isTouching(node) || view.map { !settleFailed(node, progress, $0).isEmpty } ?? progress.isUntouched
+        case .finish: return !isHeldByGate(node)
+        case .cleanUp:
+            return hasEffectInFlight(node)
+                || cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? progress.isUntouched
         default: return true
         }
     }

@@ -6,7 +6,7 @@ package import Planning
 /// It does nothing itself and has no clock. Its state is the fold of `apply` over the journal's events; what it sees of
 /// the cluster is never state, so a run that died goes on from its journal and the next look.
 package struct RunStateMachine: Sendable {
-    package internal(set) var outline: RunSpec
+    package internal(set) var spec: RunSpec
     package internal(set) var nodes: [String: NodeProgress]
     /// The wave that is admitted and not finished, or the next one; the number of waves when all are done.
     package internal(set) var waveIndex = 0
@@ -22,10 +22,10 @@ package struct RunStateMachine: Sendable {
     /// Nodes on which everything is done that the playbook does before they leave service.
     package internal(set) var prepared: Set<String> = []
     /// Nodes that carry the steering mark, or may do so while `marksAreCertain` is false.
-    package internal(set) var marks: Set<String> = []
-    var marksAreCertain = true
+    package internal(set) var taintedNodes: Set<String> = []
+    var areTaintsConfirmed = true
     /// Why nothing new starts any more.
-    package internal(set) var stopping: String?
+    package internal(set) var stopReason: String?
     /// True if the cause in `stopping` is a request to stop, and no failure.
     package internal(set) var stopsOnRequest = false
     /// Nodes at work come to a stop after their present step.
@@ -34,78 +34,78 @@ package struct RunStateMachine: Sendable {
     package internal(set) var isAborting = false
     package internal(set) var openGates: Set<GateAtRunPoint> = []
     /// The gate that stopped the run, and why.
-    package internal(set) var brokenGate: String?
+    package internal(set) var failedGate: String?
     /// When something was last done to a node, in a wave that has not ended.
-    var workedAt: Instant?
+    var lastNodeEventAt: Instant?
     /// Why the present wave does not start yet, as said last.
-    package internal(set) var holding: String?
+    package internal(set) var pauseReason: String?
     package internal(set) var conclusion: RunConclusion?
     /// The code of the last halt.
     var haltCode: HaltCode?
     /// Pods that move to emptier nodes after the last wave.
-    var balancing = RebalanceProgress()
+    var rebalanceProgress = RebalanceProgress()
 
     /// The cluster as it is; nil before the first look and while changes may have been missed.
-    package internal(set) var view: LiveCluster?
+    package internal(set) var cluster: LiveCluster?
     /// When the maintenance window opens that the present wave waits for; nil where it waits for none.
-    var opening: Instant?
+    var awaitedWindowStart: Instant?
     /// Since when the present wave waits for its proof or for its workloads.
     var waitingSince: Instant?
     /// How often the remaining waves were reordered or replanned since a wave last started.
-    var putOff = 0
+    var postponements = 0
     /// A proof that failed is not asked for again before this.
     var proofDue = Instant(milliseconds: 0)
     /// When the latest proof was asked for, of a wave or a guest, and before when there is to be no other.
-    var proofAsked = Instant(milliseconds: 0)
-    var proofRest = Instant(milliseconds: 0)
+    var proofRequestedAt = Instant(milliseconds: 0)
+    var proofCooldownEnd = Instant(milliseconds: 0)
     /// The next invitation is not worth its proof before this, and how long the pause after it is.
-    var invitationDue = Instant(milliseconds: 0)
-    var invitationPause = RunStateMachine.shortestPause
+    var earlyStartDue = Instant(milliseconds: 0)
+    var earlyStartDelay = RunStateMachine.minEarlyStartDelay
     /// Nobody could be invited at the last look: until something changes, there is no other before this.
     var idleUntil = Instant(milliseconds: 0)
     /// What kept nodes from starting at the last look.
-    var budgetHolds: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
+    var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
     /// Whether nodes have recovered is not looked at again before this.
     var recoveryDue = Instant(milliseconds: 0)
     /// By node: the workloads of the pods that it had when it was cordoned, but for those that have been whole since its
     /// return.
-    var carried: [String: Set<WorkloadID>] = [:]
+    var workloadsToRecover: [String: Set<WorkloadID>] = [:]
     /// Since when a workload has missed pods, as seen whenever somebody might start.
-    var missedSince: [WorkloadID: Instant] = [:]
+    var shortfallSince: [WorkloadID: Instant] = [:]
     /// Since when all nodes that are out have waited for pods without a place, and how often one went back for that.
     var blockedSince: Instant?
-    var waysMade = 0
+    var deadlockUncordons = 0
     /// Of workloads that nobody reads.
     var replicas = LastKnownReplicas()
     /// Nil where the nodes are to be looked through anew.
-    private var census: NodeCounts?
+    private var cachedCounts: NodeCounts?
     /// What has come to cordoned nodes, by node.
-    var arrivals: [String: ReturnedPods] = [:]
+    var returnedPods: [String: ReturnedPods] = [:]
     /// Since when a node that had come back has not been Ready.
-    var lostSince: [String: Instant] = [:]
+    var notReadySince: [String: Instant] = [:]
     /// This tracks the maintained nodes that have not started a pod yet.
     var podChecks = PodStartTracker()
     /// Nodes of the run that the cluster has shown cordoned since the run did that.
-    var closed: Set<String> = []
+    var confirmedCordons: Set<String> = []
     /// Nodes that an earlier process of the run had, until it is known whose they are.
-    var unclaimed: Set<String> = []
+    var uncheckedCordons: Set<String> = []
     /// Those that turned out to be somebody else's, each with what is to be said of it.
-    var taken: [String: SkipReason] = [:]
+    var pendingSkips: [String: SkipReason] = [:]
     /// Whom the run has evicted, by node.
-    var departures: [String: [EvictedPod]] = [:]
+    var evictedPods: [String: [EvictedPod]] = [:]
     var inFlight = InFlightEffects()
-    var gaps = WatchGaps()
+    var watchGaps = WatchGaps()
     var now = Instant(milliseconds: 0)
     /// Why the wave that is next had no proof when it was last asked for.
-    var doubt: String?
+    var proofFailure: String?
 
-    package init(_ outline: RunSpec) {
-        self.outline = outline
-        canarySizes = outline.waves.filter(\.isCanary).reduce(into: [:]) {
+    package init(_ spec: RunSpec) {
+        self.spec = spec
+        canarySizes = spec.waves.filter(\.isCanary).reduce(into: [:]) {
             $0[$1.version, default: 0] += $1.nodes.count
         }
         nodes = Dictionary(
-            outline.waves.flatMap(\.nodes).map { ($0, NodeProgress()) },
+            spec.waves.flatMap(\.nodes).map { ($0, NodeProgress()) },
             uniquingKeysWith: { first, _ in first }
         )
     }
@@ -116,9 +116,9 @@ package struct RunStateMachine: Sendable {
         /// The wave's proof does not hold at the moment, and why.
         case unproven(wave: Int, reason: String? = nil)
         /// None of the nodes may start beside those that are out at the moment.
-        case uninvited
+        case noEarlyStart
         /// The node's next step begins on its machine: from here on it may be half done.
-        case began(node: String)
+        case stepStarted(node: String)
         /// The node's probe pod has not started yet, for this reason.
         case probeWaits(node: String, reason: String)
         /// The effect was given up, and nothing came of it.
@@ -127,115 +127,115 @@ package struct RunStateMachine: Sendable {
         /// What is different since.
         case changed(ClusterChange)
         /// Changes of the cluster may have been missed since then.
-        case blind(since: Instant)
+        case watchLost(since: Instant)
         case tick
     }
 
     /// Takes in what happened and says what to do next.
     package mutating func handle(_ input: Input, at instant: Instant) -> [RunEffect] {
-        take(input, at: instant)
+        receive(input, at: instant)
         return decide()
     }
 
     /// What a big cluster takes seconds to prove is not to keep this machine busy all the time.
-    mutating func rest() { proofRest = now + now.since(proofAsked) * 4 }
+    mutating func startProofCooldown() { proofCooldownEnd = now + now.since(proofRequestedAt) * 4 }
 
     /// Takes in what happened, where more of it is to come before the next decision.
-    package mutating func take(_ input: Input, at instant: Instant) {
+    package mutating func receive(_ input: Input, at instant: Instant) {
         now = max(now, instant)
         switch input {
         case .recorded(let event): apply(event, at: instant)
         case .unproven(let wave, let reason):
             inFlight.remove { $0 == .prove(wave: wave) }
-            doubt = reason
+            proofFailure = reason
             proofDue = now + .seconds(2)
-            rest()
-        case .uninvited:
-            postponeInvitations()
-            rest()
-        case .began(let node): nodes[node]?.stepBegan = true
+            startProofCooldown()
+        case .noEarlyStart:
+            backOffEarlyStarts()
+            startProofCooldown()
+        case .stepStarted(let node): nodes[node]?.stepBegan = true
         case .probeWaits(let node, let reason):
             podChecks.probes[node, default: PodStartTracker.PendingProbePod(since: now, reason: reason)].reason = reason
         case .dropped(let effect): inFlight.remove(effect)
-        case .observed(let cluster):
-            replicas.extend(by: gaps.end(at: now))
-            begin(with: cluster)
-            budgetHolds = [:]
+        case .observed(let snapshot):
+            replicas.extend(by: watchGaps.end(at: now))
+            applySnapshot(snapshot)
+            blockingLimits = [:]
             idleUntil = now
-            watchArrivals()
+            trackReturnedPods()
             watchReturned()
             watchCordons()
-            claimNodes()
+            checkCordonOwners()
         case .changed(let change):
-            reviewHolds(after: change)
-            if follow(change) { idleUntil = now }
+            invalidateBlockingLimits(after: change)
+            if applyChange(change) { idleUntil = now }
             if case .node(let node) = change {
                 watchReturned(node.name)
                 watchCordon(node.name)
             }
             if case .nodeGone(let node) = change { watchReturned(node) }
             if case .pod(let pod) = change, let node = pod.node {
-                watchArrivals(on: node)
-                if pod.isHealthy { reconsiderInvitations() }
+                trackReturnedPods(on: node)
+                if pod.isHealthy { shortenEarlyStartDelay() }
             }
-        case .blind(let since):
-            gaps.begin(at: min(since, now))
-            loseSight()
+        case .watchLost(let since):
+            watchGaps.begin(at: min(since, now))
+            dropCluster()
         case .tick: break
         }
-        let clock = clock
-        view?.ripen(until: clock)
-        giveUpLosses()
+        let clock = wallTime
+        cluster?.updateAvailability(until: clock)
+        expireLostPods()
     }
 
     /// What the clock on the wall says, by which the cluster and people date things.
-    var clock: Instant { now + (.zero - outline.windows.lead) }
+    var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
     /// When the next pod counts as available, in the run's own time.
-    var nextAvailability: Instant? { view?.nextAvailability.map { $0 + outline.windows.lead } }
+    var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
     /// The present wave; nil when all are done.
-    package var wave: Wave? { waveIndex < outline.waves.count ? outline.waves[waveIndex] : nil }
+    package var wave: Wave? { waveIndex < spec.waves.count ? spec.waves[waveIndex] : nil }
 
     /// The number of the present wave, or of the last one when all are done, and that of the last.
     ///
     /// A wave whose nodes have all started earlier is gone, and the others keep their numbers.
     package var waveNumbers: (present: Int, last: Int) {
-        let last = outline.waves.last?.number ?? 0
+        let last = spec.waves.last?.number ?? 0
         return (wave?.number ?? last, last)
     }
 
     /// What is known of all nodes together.
-    package mutating func count() -> NodeCounts {
-        if let census { return census }
+    package mutating func nodeCounts() -> NodeCounts {
+        if let cachedCounts { return cachedCounts }
         let fresh = NodeCounts(
             unrecovered: (wave?.nodes ?? []).filter { nodes[$0]?.phase != .recovered },
-            out: nodes.values.count { $0.isCordoned || $0.phase == .admitted },
+            unavailable: nodes.values.count { $0.isCordoned || $0.phase == .admitted },
             done: nodes.values.count { [.returned, .recovered, .skipped].contains($0.phase) }
         )
-        census = fresh
+        cachedCounts = fresh
         return fresh
     }
 
-    mutating func forgetCount() {
-        census = nil
+    mutating func invalidateCounts() {
+        cachedCounts = nil
         idleUntil = now
     }
 
     /// The present wave as it is still to be proven: without the nodes that an interrupted run has begun or served.
     package var waveToProve: Wave? {
         guard var wave else { return nil }
-        wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .waiting || nodes[$0]?.needsProof == true }
+        wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .pending || nodes[$0]?.needsProof == true }
         return wave
     }
 
     /// When the run halts if the present wave cannot be proven before; nil where none waits for its proof.
     package var proofDeadline: Instant? {
-        isAdmitted ? nil : waitingSince.map { gaps.end(of: outline.deadlines.recover, since: $0) }
+        isAdmitted ? nil : waitingSince.map { watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
     /// Nodes of the run that it has taken from the scheduler and not given back, as far as it knows.
-    package var cordonedNodes: [String] { nodes.filter(\.value.mayBeOut).map(\.key).sorted() }
+    package var cordonedNodes: [String] { nodes.filter(\.value.needsUncordon).map(\.key).sorted() }
 }
 
 /// A look through all nodes, kept until one of them gets further: in a big campaign a decision is to cost what is at work.
@@ -243,7 +243,7 @@ package struct NodeCounts: Sendable {
     /// Nodes of the present wave about which something may still have to be decided.
     package var unrecovered: [String]
     /// How many nodes are out, or about to be.
-    package var out: Int
+    package var unavailable: Int
     /// How many are back for good, or left out.
     package var done: Int
 }

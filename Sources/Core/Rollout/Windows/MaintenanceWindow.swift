@@ -44,8 +44,8 @@ package struct MaintenanceWindow: Hashable, Sendable {
         guard days.contains(weekday) else { return nil }
         let midnight = day * 86_400
         let length = end > start ? end : end + 1440
-        let opens = zone.lastArrival(atLocal: midnight + Int64(start) * 60)
-        let closes = zone.firstArrival(atLocal: midnight + Int64(length) * 60)
+        let opens = zone.lastInstant(atLocal: midnight + Int64(start) * 60)
+        let closes = zone.firstInstant(atLocal: midnight + Int64(length) * 60)
         return closes > opens ? Span(start: opens, end: closes) : nil
     }
 }
@@ -54,7 +54,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
 package struct WindowSchedule: Hashable, Sendable {
     package var windows: [MaintenanceWindow]
     /// How far the moments that are given and answered here are ahead of the clock on the wall.
-    var lead = Duration.zero
+    var clockOffset = Duration.zero
 
     package init(_ windows: [MaintenanceWindow] = []) {
         self.windows = windows
@@ -64,32 +64,32 @@ package struct WindowSchedule: Hashable, Sendable {
 
     /// When it closes, if it is open now; windows that touch or overlap count as one.
     package func closing(after now: Instant) -> Instant? {
-        let now = now + (.zero - lead)
-        return openings(around: now).first { $0.start <= now && now < $0.end }.map { $0.end + lead }
+        let now = now + (.zero - clockOffset)
+        return openings(around: now).first { $0.start <= now && now < $0.end }.map { $0.end + clockOffset }
     }
 
     /// The next moment at which something that takes `duration` may start and is done before the closing; nil where no
     /// opening of the next two weeks is long enough.
     package func start(for duration: Duration, from now: Instant) -> Instant? {
-        let now = now + (.zero - lead)
+        let now = now + (.zero - clockOffset)
         for span in openings(around: now) {
             let start = max(span.start, now)
-            if start < span.end, start + duration <= span.end { return start + lead }
+            if start < span.end, start + duration <= span.end { return start + clockOffset }
         }
         return nil
     }
 
     /// When the next window opens, later than now; nil if none does within two weeks.
     package func nextOpening(after now: Instant) -> Instant? {
-        let now = now + (.zero - lead)
-        return openings(around: now).first { $0.start > now }.map { $0.start + lead }
+        let now = now + (.zero - clockOffset)
+        return openings(around: now).first { $0.start > now }.map { $0.start + clockOffset }
     }
 
     /// The moment's day as `2027-01-02`, by the clocks of the first window's zone.
-    package func day(of instant: Instant) -> String { zone.day(at: instant + (.zero - lead)) }
+    package func day(of instant: Instant) -> String { zone.day(at: instant + (.zero - clockOffset)) }
 
     /// The moment by the clocks of the first window's zone.
-    package func text(_ instant: Instant) -> String { zone.text(instant + (.zero - lead)) }
+    package func text(_ instant: Instant) -> String { zone.text(instant + (.zero - clockOffset)) }
 
     private var zone: TimeZoneTable { windows.first?.zone ?? .utc }
 

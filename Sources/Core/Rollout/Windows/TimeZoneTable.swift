@@ -62,12 +62,12 @@ package struct TimeZoneTable: Hashable, Sendable {
     }
 
     /// The moment from which on the clocks show at least this time, and go on doing so.
-    func lastArrival(atLocal local: Int64) -> Instant {
+    func lastInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).last ?? leap(over: local)
     }
 
     /// The first moment at which the clocks show at least this time.
-    func firstArrival(atLocal local: Int64) -> Instant {
+    func firstInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).first ?? leap(over: local)
     }
 

@@ -11,7 +11,7 @@ package struct WindowCalendar: Hashable, Sendable {
 
     package private(set) var openings: [ScheduledWindow] = []
     /// The first wave that is longer than every opening of the next two weeks; nil where there is none.
-    package private(set) var tooLong: Int?
+    package private(set) var firstOversizedWave: Int?
 
     /// - Parameters:
     ///   - waves: how long each takes at most, and how long it is watched afterwards, before the next one.
@@ -22,7 +22,7 @@ package struct WindowCalendar: Hashable, Sendable {
         for wave in waves {
             guard let start = schedule.start(for: wave.time, from: free), let end = schedule.closing(after: start)
             else {
-                tooLong = wave.number
+                firstOversizedWave = wave.number
                 return
             }
             if openings.last?.end != end { openings.append(ScheduledWindow(start: start, end: end, waves: [])) }

@@ -1,13 +1,16 @@
 /// Durations as operators write them: `90s`, `5m`, `1h30m`.
 package enum DurationText {
     /// The most that anybody means: a year.
-    package static let most = Duration.seconds(8760 * 3600)
+    package static let maxDuration = Duration.seconds(8760 * 3600)
 
     private static let units: [(letter: Character, seconds: Int)] = [("h", 3600), ("m", 60), ("s", 1)]
 
     /// Reads hours, minutes and seconds, in that order and each at most once; nil for anything else, and for
     /// more than `most`.
-    package static func parse(_ text: some StringProtocol, upTo most: Duration = DurationText.most) -> Duration? {
+    package static func parse(
+        _ text: some StringProtocol,
+        upTo maxDuration: Duration = DurationText.maxDuration
+    ) -> Duration? {
         var rest = text[...]
         var remaining = units[...]
         var total = 0
@@ -23,7 +26,7 @@ package enum DurationText {
             remaining = remaining[(unit + 1)...]
             rest = rest.dropFirst(digits.count + 1)
         }
-        return .seconds(total) <= most ? .seconds(total) : nil
+        return .seconds(total) <= maxDuration ? .seconds(total) : nil
     }
 
     /// Writes a duration so that `parse` reads it back, in whole seconds.

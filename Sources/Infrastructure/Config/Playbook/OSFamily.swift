@@ -5,7 +5,7 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
     case flatcar, talos, coreos, bottlerocket, microos, cos
 
     /// Words of `PRETTY_NAME`, in lower case. The first row that matches counts, so Fedora CoreOS is not Fedora.
-    private static let words: [(OSFamily, [String])] = [
+    private static let keywords: [(OSFamily, [String])] = [
         (.flatcar, ["flatcar"]), (.talos, ["talos"]), (.coreos, ["coreos"]), (.bottlerocket, ["bottlerocket"]),
         (.microos, ["microos", "suse linux micro", "enterprise micro", "leap micro"]), (.cos, ["container-optimized"]),
         (.alpine, ["alpine"]), (.debian, ["debian", "ubuntu", "raspbian"]), (.suse, ["suse", "sles"]),
@@ -16,7 +16,7 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
     /// - Returns: nil for a system that no row knows.
     package init?(system: String) {
         let name = system.lowercased()
-        guard let row = Self.words.first(where: { $0.1.contains { name.contains($0) } }) else { return nil }
+        guard let row = Self.keywords.first(where: { $0.1.contains { name.contains($0) } }) else { return nil }
         self = row.0
     }
 }

@@ -122,7 +122,7 @@ package struct PlaybookNodeName: Codable, Hashable, Sendable {
 
 extension Playbook {
     /// The texts that a plan may run on a machine: `needed`, the preflight, and the functions that they call.
-    package var scriptsOfPlan: [String] {
+    package var planningScripts: [String] {
         let own = [needed].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)
     }

@@ -41,18 +41,18 @@ package enum PlaybookInputProblem: Hashable, Sendable, CustomStringConvertible {
         case .containsNUL(let name):
             "input \(name) contains a NUL character, which no environment variable can hold"
         case .tooLong(let name, let bytes):
-            "input \(name) has \(bytes) bytes, more than the \(RemoteScriptRenderer.longestText) that a variable may have"
+            "input \(name) has \(bytes) bytes, more than the \(RemoteScriptRenderer.maxTextBytes) that a variable may have"
         }
     }
 }
 
 /// The inputs given do not fit the playbook.
 package enum PlaybookInputError: Error, Hashable, Sendable, CustomStringConvertible {
-    case unfit(playbook: String, [PlaybookInputProblem])
+    case invalid(playbook: String, [PlaybookInputProblem])
 
     package var description: String {
         switch self {
-        case .unfit(let playbook, let problems):
+        case .invalid(let playbook, let problems):
             "playbook \(playbook): " + problems.map(\.description).joined(separator: "; ")
         }
     }
@@ -73,22 +73,22 @@ extension Playbook {
             let value = given[input.name] ?? input.default ?? ""
             values[input.name] = value
             if value.utf8.contains(0) { problems.append(.containsNUL(name: input.name)) }
-            if value.utf8.count > RemoteScriptRenderer.longestText {
+            if value.utf8.count > RemoteScriptRenderer.maxTextBytes {
                 problems.append(.tooLong(name: input.name, bytes: value.utf8.count))
             }
         }
-        guard problems.isEmpty else { throw .unfit(playbook: name, problems) }
+        guard problems.isEmpty else { throw .invalid(playbook: name, problems) }
         return values
     }
 
     /// The same values, with each relative path of a file to upload made absolute.
-    package func locating(_ given: [String: String], _ absolute: (String) -> String) -> [String: String] {
+    package func resolvingUploadPaths(_ given: [String: String], _ absolute: (String) -> String) -> [String: String] {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)
-        let paths = Set(uploads.compactMap(\.file.leadingName))
+        let paths = Set(uploads.compactMap(\.file.leadingVariable))
         return Dictionary(
             uniqueKeysWithValues: given.map { name, value in
-                let isTyped = paths.contains(name) && !value.isEmpty && !value.hasPrefix("/")
-                return (name, isTyped ? absolute(value) : value)
+                let isRelativePath = paths.contains(name) && !value.isEmpty && !value.hasPrefix("/")
+                return (name, isRelativePath ? absolute(value) : value)
             }
         )
     }

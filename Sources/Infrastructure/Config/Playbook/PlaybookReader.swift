@@ -18,7 +18,9 @@ extension Playbook {
         read: @escaping ReadFile
     ) throws(YAMLValidationError) -> (playbook: Playbook, text: ResolvedPlaybookText) {
         let includes = PlaybookIncludeResolver(file: file, text: text, read: read)
-        let playbook = try PlaybookReader(file: file, includes: includes, isIncluded: false).read(includes.resolved.own)
+        let playbook = try PlaybookReader(file: file, includes: includes, isIncluded: false).read(
+            includes.resolved.mainText
+        )
         return (playbook, includes.resolved)
     }
 }
@@ -48,12 +50,12 @@ struct PlaybookReader {
         var playbook = Playbook(name: name ?? "", stages: [], file: file)
         var stages: [LocatedStepsForRoles] = []
         var needsSteps = true
-        for place in document["include"]?.oneOrMore ?? [] {
-            switch includes.content(place) {
+        for node in document["include"]?.oneOrMore ?? [] {
+            switch includes.content(node) {
             case .functions(let functions): playbook.add(functions: [functions])
             case .playbook(let other):
                 playbook.include(other)
-                stages += other.stages.map { ($0, ($0.prepare + $0.steps).map { _ in place }) }
+                stages += other.stages.map { ($0, ($0.prepare + $0.steps).map { _ in node }) }
                 needsSteps = false
             case nil: needsSteps = false
             }
@@ -61,13 +63,13 @@ struct PlaybookReader {
         Self.readSettings(document, into: &playbook)
         let reader = PlaybookStepReader(inputs: playbook.inputs, includes: includes)
         playbook.needed = document["needed"].flatMap(reader.script) ?? playbook.needed
-        guard let own = Self.stages(document, reader, needsSteps: needsSteps), name != nil else { return nil }
+        guard let ownStages = Self.stages(document, reader, needsSteps: needsSteps), name != nil else { return nil }
         for other in reader.includedPlaybooks {
             playbook.add(functions: other.functions)
             playbook.add(inputs: other.inputs.filter { input in !playbook.inputs.contains { $0.name == input.name } })
         }
-        Self.reportRepeatedNames(stages + own)
-        playbook.stages = (stages + own).map(\.stage)
+        Self.reportRepeatedNames(stages + ownStages)
+        playbook.stages = (stages + ownStages).map(\.stage)
         return playbook
     }
 
@@ -78,28 +80,30 @@ struct PlaybookReader {
         playbook.nodes = document["nodes"].flatMap(nodeNames) ?? playbook.nodes
         playbook.needsPatch = document["needsPatch"]?.boolean() ?? playbook.needsPatch
         playbook.add(inputs: document["inputs"].flatMap(inputs) ?? [])
-        if let place = document["requires"] { playbook.requires.read(place) }
+        if let node = document["requires"] { playbook.requires.read(node) }
     }
 
     /// A name that can stand in a file name, a journal and a table.
-    private static func identifier(_ place: LocatedYAML) -> String? {
-        guard let name = place.line("the name") else { return nil }
-        let isPlain = name.unicodeScalars.allSatisfy { $0.isASCII && ($0.properties.isAlphabetic || $0.isDigitOrSign) }
+    private static func identifier(_ node: LocatedYAML) -> String? {
+        guard let name = node.singleLine("the name") else { return nil }
+        let isPlain = name.unicodeScalars.allSatisfy {
+            $0.isASCII && ($0.properties.isAlphabetic || $0.isDigitOrNamePunctuation)
+        }
         guard isPlain, name.first != "-", name.first != "." else {
-            return place.complain("`\(name)` is no plain name", fix: "use letters, digits, `-`, `_` and `.`")
+            return node.reportProblem("`\(name)` is no plain name", fix: "use letters, digits, `-`, `_` and `.`")
         }
         return name
     }
 
-    private static func nodeNames(_ place: LocatedYAML) -> [PlaybookNodeName]? {
-        guard let items = place.items(of: "node names") else { return nil }
+    private static func nodeNames(_ node: LocatedYAML) -> [PlaybookNodeName]? {
+        guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
-            return place.complain("names no node", fix: "take the key out to allow every node")
+            return node.reportProblem("names no node", fix: "take the key out to allow every node")
         }
         var names: [PlaybookNodeName] = []
         for item in items {
-            guard let name = item.line("the node's name") else { continue }
-            if names.contains(where: { $0.name == name }) { item.complain("node `\(name)` is named twice") }
+            guard let name = item.singleLine("the node's name") else { continue }
+            if names.contains(where: { $0.name == name }) { item.reportProblem("node `\(name)` is named twice") }
             names.append(PlaybookNodeName(name: name, line: item.line, column: item.column))
         }
         return names
@@ -113,15 +117,15 @@ struct PlaybookReader {
         var stages: [LocatedStepsForRoles] = []
         switch (document.has("stages"), document.has("steps")) {
         case (true, true):
-            document.place.complain("has both `stages` and `steps`", fix: "move the steps into a stage")
+            document.node.reportProblem("has both `stages` and `steps`", fix: "move the steps into a stage")
             return nil
         case (false, false):
             guard needsSteps else { break }
-            document.place.complain("`steps` is missing", fix: "give `steps`, or `stages` to tell roles apart")
+            document.node.reportProblem("`steps` is missing", fix: "give `steps`, or `stages` to tell roles apart")
             return nil
         case (true, false):
             guard let items = document["stages"]?.items(of: "stages") else { return nil }
-            if items.isEmpty { document["stages"]?.complain("has no stage") }
+            if items.isEmpty { document["stages"]?.reportProblem("has no stage") }
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
@@ -136,8 +140,8 @@ struct PlaybookReader {
         return stages
     }
 
-    private static func stage(_ place: LocatedYAML, _ reader: PlaybookStepReader) -> LocatedStepsForRoles? {
-        guard let stage = place.mapping(keys: PlaybookYAMLSection.stage.keys) else { return nil }
+    private static func stage(_ node: LocatedYAML, _ reader: PlaybookStepReader) -> LocatedStepsForRoles? {
+        guard let stage = node.mapping(keys: PlaybookYAMLSection.stage.keys) else { return nil }
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
@@ -157,13 +161,13 @@ struct PlaybookReader {
         )
     }
 
-    private static func roles(_ place: LocatedYAML) -> Set<PlaybookNodeRole>? {
-        guard let items = place.items(of: "roles") else { return nil }
-        if items.isEmpty { place.complain("names no role") }
+    private static func roles(_ node: LocatedYAML) -> Set<PlaybookNodeRole>? {
+        guard let items = node.items(of: "roles") else { return nil }
+        if items.isEmpty { node.reportProblem("names no role") }
         var roles: Set<PlaybookNodeRole> = []
         for item in items {
             guard let role = item.choice(PlaybookNodeRole.self) else { continue }
-            if !roles.insert(role).inserted { item.complain("role \(role.rawValue) is named twice") }
+            if !roles.insert(role).inserted { item.reportProblem("role \(role.rawValue) is named twice") }
         }
         return roles
     }
@@ -171,49 +175,52 @@ struct PlaybookReader {
     /// A node's steps are told apart by their names, in the journal as on the screen.
     private static func reportRepeatedNames(_ stages: [LocatedStepsForRoles]) {
         var seen: [PlaybookNodeRole: Set<String>] = [:]
-        for (stage, places) in stages {
-            for (step, place) in zip(stage.prepare + stage.steps, places) {
+        for (stage, nodes) in stages {
+            for (step, node) in zip(stage.prepare + stage.steps, nodes) {
                 let repeated = stage.roles.sorted { $0.rawValue < $1.rawValue }.filter {
                     !seen[$0, default: []].insert(step.name).inserted
                 }
                 guard let role = repeated.first else { continue }
-                place.complain("a \(role.rawValue) node has a step `\(step.name)` already", fix: "name it otherwise")
+                node.reportProblem(
+                    "a \(role.rawValue) node has a step `\(step.name)` already",
+                    fix: "name it otherwise"
+                )
             }
         }
     }
 
-    private static func inputs(_ place: LocatedYAML) -> [PlaybookInput]? {
-        guard let declared = place.mapping(of: "a name for each input") else { return nil }
+    private static func inputs(_ node: LocatedYAML) -> [PlaybookInput]? {
+        guard let declared = node.mapping(of: "a name for each input") else { return nil }
         return declared.entries.compactMap { entry in
             let name = entry.name
             guard PlaybookEnvironment.isIdentifier(name) else {
                 let fix = "use letters, digits and `_`, and no digit first"
-                return entry.key.complain("`\(name)` is no name for an environment variable", fix: fix)
+                return entry.key.reportProblem("`\(name)` is no name for an environment variable", fix: fix)
             }
             guard !PlaybookEnvironment.names.contains(name) else {
-                return entry.key.complain("`\(name)` is set by Evenkeel itself", fix: "choose another name")
+                return entry.key.reportProblem("`\(name)` is set by Evenkeel itself", fix: "choose another name")
             }
-            guard !PlaybookEnvironment.isTheShells(name) else {
-                return entry.key.complain("`\(name)` has a meaning for the shell", fix: "choose another name")
+            guard !PlaybookEnvironment.isReserved(name) else {
+                return entry.key.reportProblem("`\(name)` has a meaning for the shell", fix: "choose another name")
             }
             return entry.value.isNull ? PlaybookInput(name: name) : input(name, entry.value)
         }
     }
 
-    private static func input(_ name: String, _ place: LocatedYAML) -> PlaybookInput? {
-        guard let keys = place.mapping(keys: PlaybookYAMLSection.input.keys) else { return nil }
+    private static func input(_ name: String, _ node: LocatedYAML) -> PlaybookInput? {
+        guard let keys = node.mapping(keys: PlaybookYAMLSection.input.keys) else { return nil }
         let input = PlaybookInput(
             name: name,
-            description: keys["description"]?.line("the description") ?? "",
+            description: keys["description"]?.singleLine("the description") ?? "",
             default: keys["default"]?.text(),
             required: keys["required"]?.boolean() ?? false,
             secret: keys["secret"]?.boolean() ?? false
         )
         if input.required, keys.has("default") {
-            keys["default"]?.complain("a required input has no default", fix: "take out `required` or `default`")
+            keys["default"]?.reportProblem("a required input has no default", fix: "take out `required` or `default`")
         }
         if input.secret, keys.has("default") {
-            keys["default"]?.complain("a secret would stand in this file", fix: "take out `default`")
+            keys["default"]?.reportProblem("a secret would stand in this file", fix: "take out `default`")
         }
         return input
     }
@@ -243,5 +250,5 @@ extension Playbook {
 }
 
 extension Unicode.Scalar {
-    fileprivate var isDigitOrSign: Bool { ("0"..."9").contains(self) || "-_.".unicodeScalars.contains(self) }
+    fileprivate var isDigitOrNamePunctuation: Bool { ("0"..."9").contains(self) || "-_.".unicodeScalars.contains(self) }
 }

@@ -36,14 +36,14 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
 
 extension PlaybookRequirements {
     /// Reads `requires`. A key that stands there replaces the list of an included playbook.
-    mutating func read(_ place: LocatedYAML) {
-        guard let keys = place.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
-        if let place = keys["purpose"] { purposes = place.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }
-        if let place = keys["distributions"] {
-            distributions = place.oneOrMore.compactMap { $0.choice(KubernetesDistributionName.self) }
+    mutating func read(_ node: LocatedYAML) {
+        guard let keys = node.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
+        if let node = keys["purpose"] { purposes = node.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }
+        if let node = keys["distributions"] {
+            distributions = node.oneOrMore.compactMap { $0.choice(KubernetesDistributionName.self) }
         }
-        if let place = keys["systems"] { systems = place.oneOrMore.compactMap { $0.choice(OSFamily.self) } }
-        if let place = keys["programs"] { programs = place.oneOrMore.compactMap(Self.alternatives) }
+        if let node = keys["systems"] { systems = node.oneOrMore.compactMap { $0.choice(OSFamily.self) } }
+        if let node = keys["programs"] { programs = node.oneOrMore.compactMap(Self.alternatives) }
     }
 
     /// Adds the requirements of an included playbook.
@@ -54,11 +54,11 @@ extension PlaybookRequirements {
         programs += other.programs.filter { !programs.contains($0) }
     }
 
-    private static func alternatives(_ place: LocatedYAML) -> [String]? {
-        guard let text = place.line("the program") else { return nil }
+    private static func alternatives(_ node: LocatedYAML) -> [String]? {
+        guard let text = node.singleLine("the program") else { return nil }
         let names = text.split(separator: "|", omittingEmptySubsequences: false).map { $0.split(separator: " ") }
         guard names.allSatisfy({ $0.count == 1 }) else {
-            return place.complain("`\(text)` is no program", fix: "write `curl`, or alternatives as `apt-get|dnf`")
+            return node.reportProblem("`\(text)` is no program", fix: "write `curl`, or alternatives as `apt-get|dnf`")
         }
         return names.map { String($0[0]) }
     }

@@ -20,7 +20,7 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     package var become: Bool
 
     package static let defaultTimeout: Duration = .seconds(300)
-    package static let mostRetries = 10
+    package static let maxRetries = 10
 
     package init(
         name: String,

@@ -12,9 +12,9 @@ final class PlaybookStepReader {
     }
 
     /// The steps, each with the place of its name.
-    func steps(_ place: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
-        guard let items = place.items(of: "steps") else { return nil }
-        guard !items.isEmpty else { return place.complain("has no step") }
+    func steps(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
+        guard let items = node.items(of: "steps") else { return nil }
+        guard !items.isEmpty else { return node.reportProblem("has no step") }
         return items.flatMap { item -> [(step: PlaybookStep, name: LocatedYAML)] in
             guard let keys = item.mapping(keys: PlaybookYAMLSection.step.keys) else { return [] }
             if keys.has("include") { return includedSteps(keys) ?? [] }
@@ -23,9 +23,9 @@ final class PlaybookStepReader {
     }
 
     /// Scripts that only look.
-    func preflight(_ place: LocatedYAML) -> [PlaybookStep]? {
-        guard let items = place.items(of: "checks") else { return nil }
-        guard !items.isEmpty else { return place.complain("has no check") }
+    func preflight(_ node: LocatedYAML) -> [PlaybookStep]? {
+        guard let items = node.items(of: "checks") else { return nil }
+        guard !items.isEmpty else { return node.reportProblem("has no check") }
         return items.compactMap { item in
             guard let keys = item.mapping(keys: PlaybookYAMLSection.preflight.keys) else { return nil }
             return keys.required("run") == nil ? nil : step(keys)?.step
@@ -34,34 +34,34 @@ final class PlaybookStepReader {
 
     private func includedSteps(_ keys: YAMLMapping) -> [(step: PlaybookStep, name: LocatedYAML)]? {
         guard keys.entries.count == 1 else {
-            return keys.place.complain("`include` stands with other keys", fix: "give it a list item of its own")
+            return keys.node.reportProblem("`include` stands with other keys", fix: "give it a list item of its own")
         }
-        guard let place = keys["include"], let content = includes.content(place) else { return nil }
+        guard let node = keys["include"], let content = includes.content(node) else { return nil }
         guard case .playbook(let other) = content, other.needed == nil, other.nodes == nil,
             other.requires == PlaybookRequirements(),
             other.stages.allSatisfy({ $0 == PlaybookStepsForRoles(steps: $0.steps) })
         else {
-            return place.complain(
+            return node.reportProblem(
                 "only a file with `steps`, `inputs` and functions can be included among steps",
                 fix: "move this entry to `include` at the top of the playbook"
             )
         }
         includedPlaybooks.append(other)
-        return other.steps(for: .worker).map { ($0, place) }
+        return other.steps(for: .worker).map { ($0, node) }
     }
 
     /// Steps for nodes that are in service.
-    func preparations(_ place: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
-        guard let steps = steps(place) else { return nil }
+    func preparations(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
+        guard let steps = steps(node) else { return nil }
         for (step, name) in steps where step.reboot {
-            name.complain("`\(step.name)` reboots a node that is in service", fix: "move the step to `steps`")
+            name.reportProblem("`\(step.name)` reboots a node that is in service", fix: "move the step to `steps`")
         }
         return steps
     }
 
     private func step(_ keys: YAMLMapping) -> (step: PlaybookStep, name: LocatedYAML)? {
         let name = keys.required("name")
-        let text = name?.line("the name")
+        let text = name?.singleLine("the name")
         let step = PlaybookStep(
             name: text ?? "",
             check: keys["check"].flatMap(script),
@@ -71,24 +71,24 @@ final class PlaybookStepReader {
             undo: keys["undo"].flatMap(script),
             reboot: keys["reboot"]?.boolean() ?? false,
             timeout: keys["timeout"]?.duration() ?? PlaybookStep.defaultTimeout,
-            retries: keys["retries"]?.integer(in: 0...PlaybookStep.mostRetries) ?? 0,
+            retries: keys["retries"]?.integer(in: 0...PlaybookStep.maxRetries) ?? 0,
             become: keys["become"]?.boolean() ?? true
         )
         if !step.reboot, !["check", "upload", "run", "verify"].contains(where: keys.has) {
             let fix = "give it `check`, `upload`, `run`, `verify` or `reboot: true`"
-            keys.place.complain("the step does nothing", fix: fix)
+            keys.node.reportProblem("the step does nothing", fix: fix)
         }
         guard let name, text != nil else { return nil }
         return (step, name)
     }
 
-    func script(_ place: LocatedYAML) -> String? {
-        guard let text = place.text() else { return nil }
-        guard !text.allSatisfy(\.isWhitespace) else { return place.complain("the script is empty") }
-        guard text.utf8.count <= RemoteScriptRenderer.longestText else {
+    func script(_ node: LocatedYAML) -> String? {
+        guard let text = node.text() else { return nil }
+        guard !text.allSatisfy(\.isWhitespace) else { return node.reportProblem("the script is empty") }
+        guard text.utf8.count <= RemoteScriptRenderer.maxTextBytes else {
             let bytes = text.utf8.count
-            return place.complain(
-                "the script has \(bytes) bytes, more than \(RemoteScriptRenderer.longestText)",
+            return node.reportProblem(
+                "the script has \(bytes) bytes, more than \(RemoteScriptRenderer.maxTextBytes)",
                 fix: "put the bulk in a file on the node"
             )
         }

@@ -34,7 +34,7 @@ package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByS
     package init(stringLiteral value: String) { self.init(value) }
 
     /// The names of the variables, in the order of the text; nil where a `${` has no end or no name.
-    package var names: [String]? {
+    package var variableNames: [String]? {
         var names: [String] = []
         var rest = text[...]
         while let start = rest.firstRange(of: "${") {
@@ -49,10 +49,10 @@ package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByS
     }
 
     /// The variable that the text begins with; nil where it begins with something else.
-    var leadingName: String? { text.hasPrefix("${") ? names?.first : nil }
+    var leadingVariable: String? { text.hasPrefix("${") ? variableNames?.first : nil }
 
     /// The text with the variables' values; one that is not there is empty, as in a shell.
-    package func replaced(by values: [String: String]) -> String {
+    package func expanded(with values: [String: String]) -> String {
         var result = ""
         var rest = text[...]
         while let start = rest.firstRange(of: "${"), let end = rest[start.upperBound...].firstIndex(of: "}") {

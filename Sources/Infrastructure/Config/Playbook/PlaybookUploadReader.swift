@@ -4,18 +4,18 @@ struct PlaybookUploadReader {
     let variables: [String]
 
     /// One upload, or a list of them.
-    func uploads(_ place: LocatedYAML) -> [PlaybookUpload]? {
-        guard place.isList else { return upload(place).map { [$0] } }
-        guard let items = place.items(of: "uploads") else { return nil }
-        guard !items.isEmpty else { return place.complain("uploads nothing", fix: "take `upload` out") }
+    func uploads(_ node: LocatedYAML) -> [PlaybookUpload]? {
+        guard node.isList else { return upload(node).map { [$0] } }
+        guard let items = node.items(of: "uploads") else { return nil }
+        guard !items.isEmpty else { return node.reportProblem("uploads nothing", fix: "take `upload` out") }
         return items.compactMap(upload)
     }
 
-    private func upload(_ place: LocatedYAML) -> PlaybookUpload? {
-        guard let keys = place.mapping(keys: PlaybookYAMLSection.upload.keys) else { return nil }
+    private func upload(_ node: LocatedYAML) -> PlaybookUpload? {
+        guard let keys = node.mapping(keys: PlaybookYAMLSection.upload.keys) else { return nil }
         let isFolder = keys.has("folder")
         for key in ["file", "sha256"] where isFolder {
-            keys[key]?.complain("`\(key)` does not go with `folder`", fix: "take one of them out")
+            keys[key]?.reportProblem("`\(key)` does not go with `folder`", fix: "take one of them out")
         }
         let file = keys.required(isFolder ? "folder" : "file").flatMap { path($0, "the file's path") }
         let target = keys.required("to").flatMap { absolutePath($0, isFolder: isFolder) }
@@ -29,43 +29,49 @@ struct PlaybookUploadReader {
         return file == nil || target == nil ? nil : upload
     }
 
-    private func path(_ place: LocatedYAML, _ what: String) -> PlaybookPathTemplate? {
-        guard let line = place.line(what) else { return nil }
+    private func path(_ node: LocatedYAML, _ what: String) -> PlaybookPathTemplate? {
+        guard let line = node.singleLine(what) else { return nil }
         let text = PlaybookPathTemplate(line)
-        guard let names = text.names else {
-            return place.complain("`${` begins no variable", fix: "write it as `${NAME}`")
+        guard let names = text.variableNames else {
+            return node.reportProblem("`${` begins no variable", fix: "write it as `${NAME}`")
         }
         for name in names where !variables.contains(name) {
             let nearest = SpellingSuggestion.nearest(to: name, in: variables).map { "did you mean `${\($0)}`?" }
-            place.complain("there is no variable `\(name)`", fix: nearest ?? "declare it under `inputs`")
+            node.reportProblem("there is no variable `\(name)`", fix: nearest ?? "declare it under `inputs`")
         }
         return text
     }
 
-    private func absolutePath(_ place: LocatedYAML, isFolder: Bool) -> PlaybookPathTemplate? {
-        guard let text = path(place, "the path on the node") else { return nil }
+    private func absolutePath(_ node: LocatedYAML, isFolder: Bool) -> PlaybookPathTemplate? {
+        guard let text = path(node, "the path on the node") else { return nil }
         guard text.text.hasPrefix("/") || text.text.hasPrefix("${") else {
-            return place.complain("`\(text.text)` is no absolute path", fix: "begin it with `/`")
+            return node.reportProblem("`\(text.text)` is no absolute path", fix: "begin it with `/`")
         }
         guard isFolder || !text.text.hasSuffix("/") else {
-            return place.complain("`\(text.text)` names a folder", fix: "give the file's whole path")
+            return node.reportProblem("`\(text.text)` names a folder", fix: "give the file's whole path")
         }
         return text
     }
 
-    private func digest(_ place: LocatedYAML) -> String? {
-        guard let line = place.line("the digest") else { return nil }
+    private func digest(_ node: LocatedYAML) -> String? {
+        guard let line = node.singleLine("the digest") else { return nil }
         guard line.utf8.count == 64, line.allSatisfy(\.isHexDigit) else {
-            return place.complain("`\(line)` is no SHA-256 digest", fix: "64 hexadecimal digits, as sha256sum prints")
+            return node.reportProblem(
+                "`\(line)` is no SHA-256 digest",
+                fix: "64 hexadecimal digits, as sha256sum prints"
+            )
         }
         return line.lowercased()
     }
 
     /// Octal digits as chmod(1) takes them.
-    private func mode(_ place: LocatedYAML) -> UInt32? {
-        guard let written = place.written, (3...4).contains(written.utf8.count), let mode = UInt32(written, radix: 8)
+    private func mode(_ node: LocatedYAML) -> UInt32? {
+        guard let written = node.scalarText, (3...4).contains(written.utf8.count), let mode = UInt32(written, radix: 8)
         else {
-            return place.complain("expected a file mode, found \(place.kind)", fix: "write it as `0644` or `755`")
+            return node.reportProblem(
+                "expected a file mode, found \(node.valueDescription)",
+                fix: "write it as `0644` or `755`"
+            )
         }
         return mode
     }

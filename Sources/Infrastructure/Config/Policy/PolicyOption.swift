@@ -39,9 +39,9 @@ package struct PolicyOption: Sendable {
     /// Reads the key's value. What is wrong with it is reported at its place, and leaves the policy as it was.
     let read: @Sendable (LocatedYAML, inout PolicySettings) -> Void
     /// Takes what was typed for the flag: its values in their order, or `true` or `false` for a toggle. Throws `BadValue`.
-    package let take: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
+    package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
     /// The systems that can do what a policy asks by this option; nil where all can.
-    package let systems: @Sendable (PolicySettings) -> SupportedOrchestrators?
+    package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
     /// - Parameter only: the systems that it is for, and the value that asks nothing of the others.
     init<Value: Equatable & Sendable>(
@@ -52,13 +52,14 @@ package struct PolicyOption: Sendable {
         _ flag: Flag? = nil
     ) {
         (self.key, self.flag, form) = (key, flag, type.form)
-        read = { place, policy in
-            if let value = type.read(place) { policy[keyPath: property] = value }
+        read = { node, policy in
+            if let value = type.read(node) { policy[keyPath: property] = value }
         }
-        take = { typed, policy in
+        applyFlag = { typed, policy in
             if let value = try type.parse(typed, policy[keyPath: property]) { policy[keyPath: property] = value }
         }
-        systems = { policy in only.flatMap { policy[keyPath: property] == $0.unless ? nil : $0.systems } }
+        supportedOrchestrators = { policy in only.flatMap { policy[keyPath: property] == $0.unless ? nil : $0.systems }
+        }
     }
 }
 
@@ -69,10 +70,11 @@ extension PolicySettings {
     init(_ keys: YAMLMapping, on others: Set<NonKubernetesOrchestrator>) {
         self.init()
         for option in PolicyOption.table {
-            guard let place = keys[option.key] else { continue }
-            option.read(place, &self)
-            guard let systems = option.systems(self), !systems.without.isDisjoint(with: others) else { continue }
-            place.complain("has no effect here: it is for \(systems.name) only", fix: "remove it")
+            guard let node = keys[option.key] else { continue }
+            option.read(node, &self)
+            guard let systems = option.supportedOrchestrators(self), !systems.unsupported.isDisjoint(with: others)
+            else { continue }
+            node.reportProblem("has no effect here: it is for \(systems.name) only", fix: "remove it")
         }
     }
 }

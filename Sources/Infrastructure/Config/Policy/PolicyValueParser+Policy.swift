@@ -27,9 +27,9 @@ extension CountOrPercent {
 
 extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
     static let defaultBudget = Self(
-        read: { place in
-            if place.written == "none" { return Value.none }
-            return place.countOrPercent(zeroMeans: zeroMeans, orElse: "`none`").map { .maxUnavailable($0) }
+        read: { node in
+            if node.scalarText == "none" { return Value.none }
+            return node.countOrPercent(zeroMeans: zeroMeans, orElse: "`none`").map { .maxUnavailable($0) }
         },
         typed: { text in
             if text == "none" { return .none }
@@ -49,14 +49,14 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
-        parse: { texts, present in
+        parse: { texts, current in
             let typed = try texts.map(pool(typed:))
-            return (present ?? []).filter { pool in !typed.contains { $0.selector == pool.selector } } + typed
+            return (current ?? []).filter { pool in !typed.contains { $0.selector == pool.selector } } + typed
         }
     )
 
-    private static func pool(at place: LocatedYAML) -> PolicySettings.Pool? {
-        guard let keys = place.mapping(keys: SettingsSection.pool.keys) else { return nil }
+    private static func pool(at node: LocatedYAML) -> PolicySettings.Pool? {
+        guard let keys = node.mapping(keys: SettingsSection.pool.keys) else { return nil }
         let selector = keys.required("label").flatMap { $0.selector() }
         let maxOut = keys.required("maxOut").flatMap(PolicyValueParser<CountOrPercent>.nodeLimit.read)
         guard let selector, let maxOut else { return nil }
@@ -81,11 +81,11 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
 extension PolicyValueParser<PolicySettings.Canary?> {
     /// Typed as `none`, `N` or `N:SOAK`.
     static let canary = Self(
-        read: { place in
-            guard let keys = place.mapping(keys: SettingsSection.canary.keys) else { return nil }
+        read: { node in
+            guard let keys = node.mapping(keys: SettingsSection.canary.keys) else { return nil }
             var canary = PolicySettings.Canary()
             if let nodes = keys["nodes"]?.integer(in: 1...10_000) { canary.nodes = nodes }
-            if let soak = keys["soak"]?.duration(from: .zero) { canary.soak = soak }
+            if let soak = keys["soak"]?.duration(min: .zero) { canary.soak = soak }
             return canary
         },
         typed: { text in
@@ -107,10 +107,10 @@ extension PolicyValueParser<PolicySettings.Canary?> {
 
 extension PolicyValueParser<PolicySettings.JobHandling> {
     static let jobs = Self(
-        read: { place in
-            place.written.flatMap { Value($0) }
-                ?? place.complain(
-                    "expected what to do with Jobs, found \(place.kind)",
+        read: { node in
+            node.scalarText.flatMap { Value($0) }
+                ?? node.reportProblem(
+                    "expected what to do with Jobs, found \(node.valueDescription)",
                     fix: "`evict`, `wait:30m` or `never`"
                 )
         },
@@ -126,19 +126,21 @@ extension PolicyValueParser<PolicySettings.JobHandling> {
 }
 
 extension PolicyValueParser<[String]> {
-    static let nodeNames = Self(read: { $0.items(of: "names of nodes")?.compactMap { $0.line("the node's name") } })
+    static let nodeNames = Self(read: {
+        $0.items(of: "names of nodes")?.compactMap { $0.singleLine("the node's name") }
+    })
 }
 
 extension PolicyValueParser<[PolicySettings.Waiver]> {
     static let waivers = Self(read: { $0.items(of: "waivers with `rule`")?.compactMap(waiver(at:)) })
 
-    private static func waiver(at place: LocatedYAML) -> PolicySettings.Waiver? {
-        guard let keys = place.mapping(keys: SettingsSection.waiver.keys) else { return nil }
-        let rule = keys.required("rule")?.line("the rule")
-        let subject = keys.required("subject")?.line("the subject")
-        let until = keys.required("until")?.line("the date")
-        let reason = keys.required("reason")?.line("the reason")
+    private static func waiver(at node: LocatedYAML) -> PolicySettings.Waiver? {
+        guard let keys = node.mapping(keys: SettingsSection.waiver.keys) else { return nil }
+        let rule = keys.required("rule")?.singleLine("the rule")
+        let subject = keys.required("subject")?.singleLine("the subject")
+        let until = keys.required("until")?.singleLine("the date")
+        let reason = keys.required("reason")?.singleLine("the reason")
         guard let rule, let subject, let until, let reason else { return nil }
-        return PolicySettings.Waiver(rule: rule, subject: subject, until: until, reason: reason, line: place.line)
+        return PolicySettings.Waiver(rule: rule, subject: subject, until: until, reason: reason, line: node.line)
     }
 }

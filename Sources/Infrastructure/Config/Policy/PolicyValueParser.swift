@@ -11,7 +11,7 @@ struct PolicyValueParser<Value: Sendable>: Sendable {
     /// Answers nil for a value that it has complained of.
     var read: @Sendable (LocatedYAML) -> Value?
     /// The value that is in force after what was typed; nil where that changes nothing. Throws `BadValue`.
-    var parse: @Sendable (_ typed: [String], _ present: Value?) throws -> Value? = { _, _ in nil }
+    var parse: @Sendable (_ typed: [String], _ current: Value?) throws -> Value? = { _, _ in nil }
 }
 
 extension PolicyValueParser {
@@ -30,8 +30,8 @@ extension PolicyValueParser {
     func optional(orNone: Bool = false) -> PolicyValueParser<Value?> {
         PolicyValueParser<Value?>(
             form: form,
-            read: { orNone && $0.written == "none" ? nil : read($0).map { .some($0) } },
-            parse: { typed, present in try parse(typed, present ?? nil).map { .some($0) } }
+            read: { orNone && $0.scalarText == "none" ? nil : read($0).map { .some($0) } },
+            parse: { typed, current in try parse(typed, current ?? nil).map { .some($0) } }
         )
     }
 }
@@ -55,13 +55,13 @@ extension PolicyValueParser<Int> {
 extension PolicyValueParser where Value: CaseIterable & RawRepresentable, Value.RawValue == String {
     /// One of a few words.
     static var choice: Self {
-        let words = Value.allCases.map(\.rawValue)
+        let choices = Value.allCases.map(\.rawValue)
         return Self(
-            .value(choices: words),
+            .value(choices: choices),
             read: { $0.choice(Value.self) },
             typed: { text in
                 guard let value = Value(rawValue: text) else {
-                    throw InvalidOptionValueError("write \(SpellingSuggestion.list(words, last: "or"))")
+                    throw InvalidOptionValueError("write \(SpellingSuggestion.list(choices, last: "or"))")
                 }
                 return value
             }

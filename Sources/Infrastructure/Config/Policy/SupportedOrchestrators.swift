@@ -9,17 +9,17 @@ package enum NonKubernetesOrchestrator: Hashable, CaseIterable, Sendable {
 package struct SupportedOrchestrators: Sendable {
     /// Follows "it is for".
     package var name: String
-    package var without: Set<NonKubernetesOrchestrator>
+    package var unsupported: Set<NonKubernetesOrchestrator>
 
     package static let kubernetes = SupportedOrchestrators(
         name: "Kubernetes",
-        without: Set(NonKubernetesOrchestrator.allCases)
+        unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
     package static let withKubeconfig = SupportedOrchestrators(
         name: "a kubeconfig",
-        without: Set(NonKubernetesOrchestrator.allCases)
+        unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
     /// The others know nothing that ends by itself.
-    static let withJobs = SupportedOrchestrators(name: "Kubernetes and Docker Swarm", without: [.compose, .ecs])
-    static let withZones = SupportedOrchestrators(name: "hosts with zones", without: [.compose])
+    static let withJobs = SupportedOrchestrators(name: "Kubernetes and Docker Swarm", unsupported: [.compose, .ecs])
+    static let withZones = SupportedOrchestrators(name: "hosts with zones", unsupported: [.compose])
 }

@@ -9,7 +9,7 @@ package struct ECSSettings: Hashable, Sendable {
     /// A URL in place of AWS's own, as of a VPC endpoint.
     package var endpoint: String?
 
-    package var isGiven: Bool { cluster != nil }
+    package var isConfigured: Bool { cluster != nil }
 
     package init(cluster: String? = nil, region: String? = nil, profile: String? = nil, endpoint: String? = nil) {
         (self.cluster, self.region, self.profile, self.endpoint) = (cluster, region, profile, endpoint)

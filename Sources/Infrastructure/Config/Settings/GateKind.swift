@@ -28,25 +28,25 @@ extension GateSettingsReader {
     ]
 
     /// Keys that only some kinds have.
-    private static let owners = [
+    private static let kindsByKey = [
         "server": ["prometheus"], "below": ["prometheus", "objective"], "above": ["prometheus"],
         "over": ["objective"], "via": ["http", "tcp", "command"],
     ]
 
     /// All that an entry of `gates` may hold.
-    static let keys: [String] = ["name", "at", "timeout", "stable"] + kinds + owners.keys.sorted()
+    static let keys: [String] = ["name", "at", "timeout", "stable"] + kinds + kindsByKey.keys.sorted()
 
     static func kind(_ keys: YAMLMapping, _ objectives: [String]?) -> GateSettings.Kind? {
-        let given = kinds.filter { keys[$0] != nil }
-        guard given.count == 1, let kind = given.first, let value = keys[kind] else {
-            return keys.place.complain(
+        let presentKinds = kinds.filter { keys[$0] != nil }
+        guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
+            return keys.node.reportProblem(
                 "a gate checks exactly one thing",
                 fix: "one of \(kinds.joined(separator: ", "))"
             )
         }
-        for (key, owners) in owners.sorted(by: { $0.key < $1.key }) where !owners.contains(kind) {
+        for (key, owners) in kindsByKey.sorted(by: { $0.key < $1.key }) where !owners.contains(kind) {
             if let extra = keys[key] {
-                return extra.complain("belongs to \(SpellingSuggestion.list(owners, last: "or"))")
+                return extra.reportProblem("belongs to \(SpellingSuggestion.list(owners, last: "or"))")
             }
         }
         switch kind {
@@ -54,19 +54,21 @@ extension GateSettingsReader {
         case "tcp": return address(value)
         case "prometheus": return prometheus(value, keys)
         case "command": return value.text().map { .command($0) }
-        case "approval": return value.line("the file").map { .approval(file: $0) }
+        case "approval": return value.singleLine("the file").map { .approval(file: $0) }
         case "objective": return objective(value, keys, objectives)
         default:
-            guard value.boolean() == true else { return value.complain("expected true") }
+            guard value.boolean() == true else { return value.reportProblem("expected true") }
             return kind == "workloads" ? .workloads : .controlPlane
         }
     }
 
     private static func prometheus(_ value: LocatedYAML, _ keys: YAMLMapping) -> GateSettings.Kind? {
-        guard let query = value.line("the query"), let server = keys.required("server").flatMap(url) else { return nil }
+        guard let query = value.singleLine("the query"), let server = keys.required("server").flatMap(url) else {
+            return nil
+        }
         let below = keys["below"].flatMap(number)
         let above = keys["above"].flatMap(number)
-        guard below != nil || above != nil else { return keys.place.complain("`below` or `above` is missing") }
+        guard below != nil || above != nil else { return keys.node.reportProblem("`below` or `above` is missing") }
         return .prometheus(query: query, server: server, below: below, above: above)
     }
 
@@ -75,15 +77,16 @@ extension GateSettingsReader {
         _ keys: YAMLMapping,
         _ objectives: [String]?
     ) -> GateSettings.Kind? {
-        guard let name = value.line("the objective") else { return nil }
+        guard let name = value.singleLine("the objective") else { return nil }
         if let objectives, !objectives.contains(name) {
             let known = objectives.isEmpty ? "there are none" : "there are \(objectives.joined(separator: ", "))"
-            return value.complain("`objectives` has none of the name `\(name)`", fix: known)
+            return value.reportProblem("`objectives` has none of the name `\(name)`", fix: known)
         }
-        let limit = keys["below"].map(number) ?? GateSettings.fastestBurn
-        let time = keys["over"].map { $0.written?.hasSuffix("d") == true ? $0.days() : $0.duration() } ?? .seconds(3600)
+        let limit = keys["below"].map(number) ?? GateSettings.defaultMaxBurnRate
+        let time =
+            keys["over"].map { $0.scalarText?.hasSuffix("d") == true ? $0.days() : $0.duration() } ?? .seconds(3600)
         guard let limit, let time else { return nil }
-        guard limit > 0 else { return keys["below"]?.complain("\(limit) would keep the gate closed forever") }
+        guard limit > 0 else { return keys["below"]?.reportProblem("\(limit) would keep the gate closed forever") }
         return .objective(name: name, below: limit, over: time)
     }
 }

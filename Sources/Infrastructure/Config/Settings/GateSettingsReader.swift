@@ -1,50 +1,53 @@
 /// Turns the entries of `gates` into values.
 enum GateSettingsReader {
     /// - Parameter objectives: the names of those that there are; nil where they are not known.
-    static func gate(_ place: LocatedYAML, objectives: [String]?) -> GateSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.gate.keys) else { return nil }
-        guard let name = keys.required("name")?.line("the gate's name"), let kind = kind(keys, objectives) else {
+    static func gate(_ node: LocatedYAML, objectives: [String]?) -> GateSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.gate.keys) else { return nil }
+        guard let name = keys.required("name")?.singleLine("the gate's name"), let kind = kind(keys, objectives) else {
             return nil
         }
         var gate = GateSettings(name: name, kind: kind)
-        if let places = keys["at"]?.choices(of: "places", GateSettings.GatePhase.self) { gate.places = Set(places) }
+        if let phases = keys["at"]?.choices(of: "places", GateSettings.GatePhase.self) { gate.phases = Set(phases) }
         let timeout = keys["timeout"].map { $0.duration() } ?? gate.timeout
-        let stable = keys["stable"].map { $0.duration() } ?? gate.stable
+        let stable = keys["stable"].map { $0.duration() } ?? gate.stableFor
         guard let timeout, let stable else { return nil }
         guard stable < timeout else {
-            return keys["stable"]?.complain(
+            return keys["stable"]?.reportProblem(
                 "the gate could never open, as its `timeout` is \(DurationText.format(timeout))",
                 fix: "write a longer `timeout` beside it"
             )
         }
-        (gate.timeout, gate.stable) = (timeout, stable)
-        gate.via = keys["via"]?.line("the node")
-        if gate.via == GateSettings.ownNode, gate.places != [.nodes] {
-            return keys["via"]?.complain("only a gate before a node's return has a node of its own", fix: "at: [nodes]")
+        (gate.timeout, gate.stableFor) = (timeout, stable)
+        gate.via = keys["via"]?.singleLine("the node")
+        if gate.via == GateSettings.currentNodePlaceholder, gate.phases != [.nodes] {
+            return keys["via"]?.reportProblem(
+                "only a gate before a node's return has a node of its own",
+                fix: "at: [nodes]"
+            )
         }
         return gate
     }
 
     static func url(_ value: LocatedYAML) -> String? {
-        guard let text = value.line("the URL") else { return nil }
+        guard let text = value.singleLine("the URL") else { return nil }
         guard text.hasPrefix("http://") || text.hasPrefix("https://") else {
-            return value.complain("`\(text)` is not a URL", fix: "begin it with http:// or https://")
+            return value.reportProblem("`\(text)` is not a URL", fix: "begin it with http:// or https://")
         }
         return text
     }
 
     static func address(_ value: LocatedYAML) -> GateSettings.Kind? {
-        guard let text = value.line("the address") else { return nil }
+        guard let text = value.singleLine("the address") else { return nil }
         let colon = text.lastIndex(of: ":")
         guard let colon, let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port) else {
-            return value.complain("`\(text)` is not an address", fix: "write it as host:port")
+            return value.reportProblem("`\(text)` is not an address", fix: "write it as host:port")
         }
         return .tcp(host: String(text[..<colon]), port: port)
     }
 
     static func number(_ value: LocatedYAML) -> Double? {
-        guard let number = value.written.flatMap({ Double($0) }) else {
-            return value.complain("expected a number, found \(value.kind)")
+        guard let number = value.scalarText.flatMap({ Double($0) }) else {
+            return value.reportProblem("expected a number, found \(value.valueDescription)")
         }
         return number
     }

@@ -17,7 +17,7 @@ package struct HookSettings: Hashable, Sendable {
         case command(String)
     }
 
-    package var moments: Set<Trigger>
+    package var triggers: Set<Trigger>
     package var target: Target
     /// The JSON in the receiver's own shape; nil for ours.
     package var body: HookTemplate?
@@ -26,13 +26,13 @@ package struct HookSettings: Hashable, Sendable {
     package var retries: Int
 
     package init(
-        moments: Set<Trigger>,
+        triggers: Set<Trigger>,
         target: Target,
         body: HookTemplate? = nil,
         timeout: Duration = .seconds(10),
         retries: Int = 3
     ) {
-        self.moments = moments
+        self.triggers = triggers
         self.target = target
         self.body = body
         self.timeout = timeout

@@ -1,14 +1,14 @@
 /// Turns the entries of `hooks` into values.
 enum HookSettingsReader {
-    static func hook(_ place: LocatedYAML) -> HookSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.hook.keys) else { return nil }
-        let moments = keys.required("on")?.choices(of: "moments", HookSettings.Trigger.self)
+    static func hook(_ node: LocatedYAML) -> HookSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.hook.keys) else { return nil }
+        let triggers = keys.required("on")?.choices(of: "moments", HookSettings.Trigger.self)
         let webhook = keys["webhook"].flatMap(GateSettingsReader.url).map { HookSettings.Target.webhook($0) }
         let command = keys["command"]?.text().map { HookSettings.Target.command($0) }
-        guard let moments, let target = webhook ?? command, webhook == nil || command == nil else {
-            return moments == nil ? nil : place.complain("a hook has either `webhook` or `command`")
+        guard let triggers, let target = webhook ?? command, webhook == nil || command == nil else {
+            return triggers == nil ? nil : node.reportProblem("a hook has either `webhook` or `command`")
         }
-        var hook = HookSettings(moments: Set(moments), target: target)
+        var hook = HookSettings(triggers: Set(triggers), target: target)
         if let body = keys["body"] {
             guard let template = template(body) else { return nil }
             hook.body = template
@@ -19,40 +19,40 @@ enum HookSettingsReader {
     }
 
     /// Nil where a part of it is wrong.
-    private static func template(_ place: LocatedYAML) -> HookTemplate? {
-        if place.isList {
-            let items = place.items(of: "values")?.map(template) ?? []
+    private static func template(_ node: LocatedYAML) -> HookTemplate? {
+        if node.isList {
+            let items = node.items(of: "values")?.map(template) ?? []
             return items.contains(nil) ? nil : .list(items.compactMap(\.self))
         }
-        guard place.written != nil else { return object(place) }
-        return scalar(place)
+        guard node.scalarText != nil else { return object(node) }
+        return scalar(node)
     }
 
-    private static func object(_ place: LocatedYAML) -> HookTemplate? {
-        if place.hasMappingAsKey {
-            return place.complain("YAML takes `{{…}}` for a mapping here", fix: "put the text in quotes")
+    private static func object(_ node: LocatedYAML) -> HookTemplate? {
+        if node.hasMappingAsKey {
+            return node.reportProblem("YAML takes `{{…}}` for a mapping here", fix: "put the text in quotes")
         }
-        guard let entries = place.mapping(of: "the receiver's keys")?.entries else { return nil }
+        guard let entries = node.mapping(of: "the receiver's keys")?.entries else { return nil }
         let values = entries.map { ($0.name, template($0.value)) }
         if values.contains(where: { $0.1 == nil }) { return nil }
         return .object(Dictionary(values.compactMap { key, value in value.map { (key, $0) } }) { first, _ in first })
     }
 
     /// As YAML's core schema has it: only what stands without quotes may be something else than text.
-    private static func scalar(_ place: LocatedYAML) -> HookTemplate? {
-        if place.isNull { return .null }
-        guard let text = place.text() else { return nil }
-        if place.isPlain {
+    private static func scalar(_ node: LocatedYAML) -> HookTemplate? {
+        if node.isNull { return .null }
+        guard let text = node.text() else { return nil }
+        if node.isPlain {
             if let value = Int(text) { return .integer(value) }
             if let value = Double(text), value.isFinite { return .number(value) }
             if ["true", "false"].contains(text) { return .boolean(text == "true") }
         }
-        for part in HookTemplate.parts(of: text) where part.isPlace && !HookTemplate.places.contains(part.text) {
-            let nearest = SpellingSuggestion.nearest(to: part.text, in: HookTemplate.places).map {
+        for part in HookTemplate.parts(of: text) where part.isPlace && !HookTemplate.placeholders.contains(part.text) {
+            let nearest = SpellingSuggestion.nearest(to: part.text, in: HookTemplate.placeholders).map {
                 "did you mean `{{\($0)}}`?"
             }
-            let fix = nearest ?? "known here: \(HookTemplate.places.joined(separator: ", "))"
-            return place.complain("a message has no `\(part.text)`", fix: fix)
+            let fix = nearest ?? "known here: \(HookTemplate.placeholders.joined(separator: ", "))"
+            return node.reportProblem("a message has no `\(part.text)`", fix: fix)
         }
         return .text(text)
     }

@@ -9,7 +9,7 @@ package indirect enum HookTemplate: Hashable, Sendable {
     case object([String: HookTemplate])
 
     /// What a message may have to say.
-    package static let places = [
+    package static let placeholders = [
         "event", "run", "cluster", "at", "text", "wave", "node", "reason", "nodesDone", "nodesTotal", "secondsDown",
         "maintenance", "outcome",
         "next",

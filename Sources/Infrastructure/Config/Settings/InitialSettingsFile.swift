@@ -26,7 +26,8 @@ package struct InitialSettingsFile: Sendable {
     package var text: String {
         let parts = [
             ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
-            ["# The name in plans and reports.", "cluster: \(Self.value(name))"], reaching, ssh, policy,
+            ["# The name in plans and reports.", "cluster: \(Self.yamlScalar(name))"], connectionLines, sshLines,
+            policyLines,
             ["# Start new nodes only in your maintenance window:", "# windows: [\"Sat 01:00-05:00 \(timeZone)\"]"],
         ]
         return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n"
@@ -34,32 +35,32 @@ package struct InitialSettingsFile: Sendable {
 
     // MARK: Sections
 
-    private var reaching: [String] {
+    private var connectionLines: [String] {
         if let managers = swarmManagers {
-            let names = managers.split(separator: ",").map { Self.value(String($0)) }.joined(separator: ", ")
+            let names = managers.split(separator: ",").map { Self.yamlScalar(String($0)) }.joined(separator: ", ")
             return ["swarm:", "  via: [\(names)]"]
         }
         let keys = [("kubeconfig", kubeconfig), ("context", context)].compactMap { key, value in
-            value.map { "  \(key): \(Self.value($0))" }
+            value.map { "  \(key): \(Self.yamlScalar($0))" }
         }
         return keys.isEmpty ? [] : ["kubernetes:"] + keys
     }
 
-    private var ssh: [String] {
+    private var sshLines: [String] {
         var keys = [("user", user), ("identity", identity), ("knownHosts", knownHosts)].compactMap {
             key,
             value in
-            value.map { "  \(key): \(Self.value($0))" }
+            value.map { "  \(key): \(Self.yamlScalar($0))" }
         }
         if let port { keys.append("  port: \(port)") }
-        if !jumps.isEmpty { keys.append("  jump: [\(jumps.map(Self.value).joined(separator: ", "))]") }
+        if !jumps.isEmpty { keys.append("  jump: [\(jumps.map(Self.yamlScalar).joined(separator: ", "))]") }
         if keys.isEmpty {
             return ["# Evenkeel logs in to a node as `ssh NODE` does. To change that:", "# ssh:", "#   user: ops"]
         }
         return ["# How Evenkeel logs in to the nodes.", "ssh:"] + keys
     }
 
-    private var policy: [String] {
+    private var policyLines: [String] {
         var lines = [
             "policy:", "  # How many nodes may be out of service at the same time: a number, or a share such as 10%.",
             "  maxOut: 1",
@@ -76,7 +77,7 @@ package struct InitialSettingsFile: Sendable {
     }
 
     /// A scalar of YAML: quoted where it could be taken for something else.
-    private static func value(_ text: String) -> String {
+    private static func yamlScalar(_ text: String) -> String {
         let isPlain =
             text.first?.isLetter == true && text.allSatisfy { $0.isLetter || $0.isNumber || "@._-/".contains($0) }
             && !["true", "false", "yes", "no", "on", "off", "null"].contains(text.lowercased())

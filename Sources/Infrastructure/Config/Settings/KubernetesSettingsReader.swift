@@ -6,14 +6,14 @@ enum KubernetesSettingsReader {
         let via = keys["via"]?.oneOrMore(of: "nodes") { $0.server() } ?? []
         let endpoints = keys["endpoints"]?.oneOrMore(of: "URLs", endpoint) ?? []
         if !via.isEmpty, !endpoints.isEmpty {
-            keys["endpoints"]?.complain(
+            keys["endpoints"]?.reportProblem(
                 "the API is reached through `via`",
                 fix: "keep one of them: through a node, its own kubeconfig names the API server"
             )
         }
         var settings = KubernetesSettings(
             kubeconfig: keys["kubeconfig"].flatMap { via.isEmpty ? $0.filePath() : pathOnNode($0) },
-            context: keys["context"]?.line("the context"),
+            context: keys["context"]?.singleLine("the context"),
             endpoints: endpoints,
             via: via
         )
@@ -23,10 +23,10 @@ enum KubernetesSettingsReader {
         return settings
     }
 
-    private static func pathOnNode(_ place: LocatedYAML) -> String? {
-        guard let path = place.line("the path") else { return nil }
+    private static func pathOnNode(_ node: LocatedYAML) -> String? {
+        guard let path = node.singleLine("the path") else { return nil }
         guard path.hasPrefix("/") else {
-            return place.complain(
+            return node.reportProblem(
                 "with `via` the kubeconfig is a file on that node, and `\(path)` is no whole path",
                 fix: "write it from `/` on, or remove it to use the defaults"
             )
@@ -34,10 +34,13 @@ enum KubernetesSettingsReader {
         return path
     }
 
-    private static func endpoint(_ place: LocatedYAML) -> String? {
-        guard let text = place.line("the URL") else { return nil }
+    private static func endpoint(_ node: LocatedYAML) -> String? {
+        guard let text = node.singleLine("the URL") else { return nil }
         guard let url = URL(string: text), ["http", "https"].contains(url.scheme), url.host()?.isEmpty == false else {
-            return place.complain("`\(text)` is not a URL of an API server", fix: "write it as `https://10.0.0.1:6443`")
+            return node.reportProblem(
+                "`\(text)` is not a URL of an API server",
+                fix: "write it as `https://10.0.0.1:6443`"
+            )
         }
         return text
     }
@@ -46,7 +49,7 @@ enum KubernetesSettingsReader {
 extension LocatedYAML {
     /// The items of a list, or the only one where no list is written.
     func oneOrMore<Item>(of what: String, _ item: (LocatedYAML) -> Item?) -> [Item]? {
-        if written != nil { return item(self).map { [$0] } }
+        if scalarText != nil { return item(self).map { [$0] } }
         return items(of: what)?.compactMap(item)
     }
 }

@@ -2,15 +2,15 @@ import ClusterModel
 
 /// Turns the entries of `maintenance` into values.
 enum MaintenanceSettingsReader {
-    static func all(_ place: LocatedYAML) -> [ScheduledMaintenanceSettings] {
+    static func all(_ node: LocatedYAML) -> [ScheduledMaintenanceSettings] {
         var names: Set<String> = []
-        return (place.items(of: "entries with `playbook`") ?? []).compactMap { place in
-            guard let entry = entry(place) else { return nil }
+        return (node.items(of: "entries with `playbook`") ?? []).compactMap { node in
+            guard let entry = entry(node) else { return nil }
             if entry.name.contains("/") {
-                return place.complain("`\(entry.name)` has a slash in its name", fix: "remove the slash")
+                return node.reportProblem("`\(entry.name)` has a slash in its name", fix: "remove the slash")
             }
             guard names.insert(entry.name).inserted else {
-                return place.complain(
+                return node.reportProblem(
                     "there is a maintenance `\(entry.name)` already",
                     fix: "give each a `name` of its own"
                 )
@@ -19,18 +19,21 @@ enum MaintenanceSettingsReader {
         }
     }
 
-    private static func entry(_ place: LocatedYAML) -> ScheduledMaintenanceSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.maintenance.keys),
+    private static func entry(_ node: LocatedYAML) -> ScheduledMaintenanceSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.maintenance.keys),
             let playbook = keys.required("playbook")?.filePath()
         else { return nil }
         let file = playbook.split(separator: "/").last.map(String.init) ?? playbook
-        let usual = String(file.prefix { $0 != "." })
-        var entry = ScheduledMaintenanceSettings(name: keys["name"]?.line("a name") ?? usual, playbook: playbook)
+        let defaultName = String(file.prefix { $0 != "." })
+        var entry = ScheduledMaintenanceSettings(
+            name: keys["name"]?.singleLine("a name") ?? defaultName,
+            playbook: playbook
+        )
         for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
-            entry.inputs[input.name] = input.value.line("a value")
+            entry.inputs[input.name] = input.value.singleLine("a value")
         }
         // Read once, so that a wrong one is found now.
-        entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.written }
+        entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }
         if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.OnBlockedNode.self) {
@@ -41,10 +44,10 @@ enum MaintenanceSettingsReader {
         return entry
     }
 
-    private static func day(_ place: LocatedYAML) -> String? {
-        guard let text = place.line("a day") else { return nil }
+    private static func day(_ node: LocatedYAML) -> String? {
+        guard let text = node.singleLine("a day") else { return nil }
         guard text.wholeMatch(of: /\d{4}-\d{2}-\d{2}/) != nil, Instant(text: "\(text)T00:00:00Z") != nil else {
-            return place.complain("is not a day", fix: "write it as 2027-01-02")
+            return node.reportProblem("is not a day", fix: "write it as 2027-01-02")
         }
         return text
     }

@@ -9,10 +9,10 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
     /// A name of the IANA time zone database.
     package var zone: String
 
-    package static let form =
+    package static let formatHint =
         "write it as `Sat 01:00-05:00 Asia/Seoul`, with `Mon-Fri`, `Sat,Sun` or `daily` for the days"
 
-    private static let names = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
+    private static let dayNames = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
 
     /// Nil for anything else; a window without a zone is in UTC.
     package init?(_ text: some StringProtocol) {
@@ -32,7 +32,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         func time(_ minutes: Int) -> String {
             [minutes / 60, minutes % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
         }
-        return "\(days.sorted().map { Self.names[$0] }.joined(separator: ",")) \(time(start))-\(time(end)) \(zone)"
+        return "\(days.sorted().map { Self.dayNames[$0] }.joined(separator: ",")) \(time(start))-\(time(end)) \(zone)"
     }
 
     private static func days(_ text: Substring) -> Set<Int>? {
@@ -40,7 +40,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         var days: Set<Int> = []
         for part in text.split(separator: ",", omittingEmptySubsequences: false) {
             let ends = part.split(separator: "-", omittingEmptySubsequences: false).map { word in
-                names.firstIndex(of: word.lowercased())
+                dayNames.firstIndex(of: word.lowercased())
             }
             switch ends.count {
             case 1:

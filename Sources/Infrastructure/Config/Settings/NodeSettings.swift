@@ -6,7 +6,7 @@ package struct NodeSettings: Hashable, Sendable {
         case name(GlobPattern)
         case label(LabelSelector)
 
-        package func holds(name: String, labels: Labels) -> Bool {
+        package func matches(name: String, labels: Labels) -> Bool {
             switch self {
             case .name(let pattern): pattern.matches(name)
             case .label(let selector): selector.matches(labels)
@@ -15,11 +15,11 @@ package struct NodeSettings: Hashable, Sendable {
     }
 
     package var match: Match
-    package var way: NodeSSHSettings
+    package var ssh: NodeSSHSettings
 
-    package init(match: Match, way: NodeSSHSettings) {
+    package init(match: Match, ssh: NodeSSHSettings) {
         self.match = match
-        self.way = way
+        self.ssh = ssh
     }
 }
 
@@ -64,9 +64,9 @@ package struct NodeSSHSettings: Hashable, Sendable {
 extension Settings {
     /// What this file says of the way to a node: each value from the first matching entry of `nodes` that has it, else
     /// from `ssh`; nil where neither gives it, whatever the default is.
-    package func way(to nodeName: String, labels: Labels) -> NodeSSHSettings {
-        let matching = nodes.filter { $0.match.holds(name: nodeName, labels: labels) }.map(\.way)
-        func given<Value>(_ key: String, _ value: Value) -> Value? { ssh.written.contains(key) ? value : nil }
+    package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
+        let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
+        func given<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }
         return NodeSSHSettings(
             host: matching.lazy.compactMap(\.host).first,
             port: matching.lazy.compactMap(\.port).first ?? given("port", ssh.port),

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Turns the entries of `nodes` into values.
 enum NodeSettingsReader {
-    static func entry(_ place: LocatedYAML) -> NodeSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.node.keys) else { return nil }
+    static func entry(_ node: LocatedYAML) -> NodeSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.node.keys) else { return nil }
         let match = keys.required("match").flatMap(match)
         guard let ssh = keys.required("ssh")?.mapping(keys: SettingsSection.nodeSSH.keys) else { return nil }
         let host = ssh["host"].flatMap(host)
@@ -13,28 +13,28 @@ enum NodeSettingsReader {
         let jump = ssh["jump"]?.servers()
         guard let match else { return nil }
         if case .name(let pattern) = match, pattern.hasWildcard {
-            ssh["host"]?.complain("one host for every node that matches `\(pattern)`", fix: "match one name")
+            ssh["host"]?.reportProblem("one host for every node that matches `\(pattern)`", fix: "match one name")
         }
-        let way = NodeSSHSettings(host: host, port: port, user: user, identity: identity, jump: jump)
-        return NodeSettings(match: match, way: way)
+        let sshSettings = NodeSSHSettings(host: host, port: port, user: user, identity: identity, jump: jump)
+        return NodeSettings(match: match, ssh: sshSettings)
     }
 
-    private static func match(_ place: LocatedYAML) -> NodeSettings.Match? {
-        guard let keys = place.mapping(keys: SettingsSection.nodeMatch.keys) else { return nil }
+    private static func match(_ node: LocatedYAML) -> NodeSettings.Match? {
+        guard let keys = node.mapping(keys: SettingsSection.nodeMatch.keys) else { return nil }
         switch (keys["name"], keys["label"]) {
-        case (let name?, nil): return name.line("the name").map { .name(GlobPattern($0)) }
+        case (let name?, nil): return name.singleLine("the name").map { .name(GlobPattern($0)) }
         case (nil, let label?):
             return label.selector().map { .label($0) }
-        case (nil, nil): return place.complain("matches nothing", fix: "give `name` or `label`")
+        case (nil, nil): return node.reportProblem("matches nothing", fix: "give `name` or `label`")
         case (_?, _?):
-            return place.complain("has both `name` and `label`", fix: "keep one; make two entries for either")
+            return node.reportProblem("has both `name` and `label`", fix: "keep one; make two entries for either")
         }
     }
 
-    private static func host(_ place: LocatedYAML) -> String? {
-        guard let host = place.line("the host") else { return nil }
+    private static func host(_ node: LocatedYAML) -> String? {
+        guard let host = node.singleLine("the host") else { return nil }
         guard !host.contains(where: { $0.isWhitespace || $0 == "@" || $0 == "/" }) else {
-            return place.complain(
+            return node.reportProblem(
                 "`\(host)` is not a host name or address",
                 fix: "give user and port in keys of their own"
             )
@@ -45,9 +45,9 @@ enum NodeSettingsReader {
 
 extension LocatedYAML {
     func selector() -> LabelSelector? {
-        guard let text = line("the selector") else { return nil }
+        guard let text = singleLine("the selector") else { return nil }
         guard let selector = LabelSelector(text: text) else {
-            return complain("`\(text)` is not a label selector", fix: "write it as `pool=gpu` or `zone in (a, b)`")
+            return reportProblem("`\(text)` is not a label selector", fix: "write it as `pool=gpu` or `zone in (a, b)`")
         }
         return selector
     }

@@ -2,8 +2,8 @@ import ClusterModel
 
 /// Turns the entries of `objectives` into values.
 enum ObjectiveSettingsReader {
-    static func entry(_ place: LocatedYAML) -> ObjectiveSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.objective.keys) else { return nil }
+    static func entry(_ node: LocatedYAML) -> ObjectiveSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.objective.keys) else { return nil }
         let selector = keys["selector"].map(selector)
         let isBySelector = selector != nil && keys["workload"] == nil
         let workload = isBySelector ? GlobPattern("*/*") : keys.required("workload").flatMap(workload)
@@ -22,10 +22,10 @@ enum ObjectiveSettingsReader {
         return objective
     }
 
-    private static func workload(_ place: LocatedYAML) -> GlobPattern? {
-        guard let text = place.line("the workload") else { return nil }
+    private static func workload(_ node: LocatedYAML) -> GlobPattern? {
+        guard let text = node.singleLine("the workload") else { return nil }
         guard text.split(separator: "/", omittingEmptySubsequences: false).count == 2, !text.hasSuffix("/") else {
-            return place.complain(
+            return node.reportProblem(
                 "`\(text)` names no workload",
                 fix: "write `NAMESPACE/NAME`, such as `shop/web` or `shop/*`"
             )
@@ -33,18 +33,18 @@ enum ObjectiveSettingsReader {
         return GlobPattern(text)
     }
 
-    private static func selector(_ place: LocatedYAML) -> (value: LabelSelector, text: String)? {
-        guard let text = place.line("the selector") else { return nil }
+    private static func selector(_ node: LocatedYAML) -> (value: LabelSelector, text: String)? {
+        guard let text = node.singleLine("the selector") else { return nil }
         guard let value = LabelSelector(text: text) else {
-            return place.complain("`\(text)` is not a label selector", fix: "write it as `tier=gold,!test`")
+            return node.reportProblem("`\(text)` is not a label selector", fix: "write it as `tier=gold,!test`")
         }
         return (value, text)
     }
 
-    private static func availability(_ place: LocatedYAML) -> Double? {
-        guard let text = place.line("the availability") else { return nil }
+    private static func availability(_ node: LocatedYAML) -> Double? {
+        guard let text = node.singleLine("the availability") else { return nil }
         guard text.hasSuffix("%"), let percent = Double(text.dropLast()), percent > 0, percent < 100 else {
-            return place.complain(
+            return node.reportProblem(
                 "`\(text)` is not an availability",
                 fix: "write it as `99.95%`, above 0 and below 100"
             )
@@ -56,9 +56,9 @@ enum ObjectiveSettingsReader {
 extension LocatedYAML {
     /// Whole days, `30d`.
     func days() -> Duration? {
-        guard let text = line("the time") else { return nil }
+        guard let text = singleLine("the time") else { return nil }
         guard text.hasSuffix("d"), let days = Int(text.dropLast()), (1...366).contains(days) else {
-            return complain("expected 1 to 366 days, found `\(text)`", fix: "write it as `30d`")
+            return reportProblem("expected 1 to 366 days, found `\(text)`", fix: "write it as `30d`")
         }
         return .seconds(days * 86_400)
     }

@@ -4,14 +4,14 @@ import ClusterModel
 enum ProbeSettingsReader {
     private static let kinds = ["http", "tcp", "command", "prometheus"]
 
-    static func entry(_ place: LocatedYAML) -> ProbeSettings? {
-        guard let keys = place.mapping(keys: SettingsSection.probe.keys) else { return nil }
+    static func entry(_ node: LocatedYAML) -> ProbeSettings? {
+        guard let keys = node.mapping(keys: SettingsSection.probe.keys) else { return nil }
         let workload = keys.required("workload").flatMap(workload)
         guard let target = target(keys), let workload else { return nil }
         let isActive = ProbeSettings(workload: workload, name: "", target: target.value).isActive
         var probe = ProbeSettings(
             workload: workload,
-            name: keys["name"]?.line("the probe's name") ?? target.name,
+            name: keys["name"]?.singleLine("the probe's name") ?? target.name,
             target: target.value,
             interval: isActive ? .seconds(1) : .seconds(15)
         )
@@ -19,31 +19,31 @@ enum ProbeSettingsReader {
             probe.interval = interval
         }
         if let timeout = keys["timeout"]?.interval(in: 50...60_000) { probe.timeout = timeout }
-        probe.via = keys["via"]?.line("the node")
-        if !isActive, let via = keys["via"] { return via.complain("Prometheus is asked straight from here") }
+        probe.via = keys["via"]?.singleLine("the node")
+        if !isActive, let via = keys["via"] { return via.reportProblem("Prometheus is asked straight from here") }
         return probe
     }
 
-    private static func workload(_ place: LocatedYAML) -> String? {
-        guard let text = place.line("the workload") else { return nil }
+    private static func workload(_ node: LocatedYAML) -> String? {
+        guard let text = node.singleLine("the workload") else { return nil }
         let parts = text.split(separator: "/", omittingEmptySubsequences: false)
         guard parts.count == 2, !parts.contains(where: \.isEmpty), !text.contains("*") else {
-            return place.complain("`\(text)` names no workload", fix: "write `NAMESPACE/NAME`, such as `shop/web`")
+            return node.reportProblem("`\(text)` names no workload", fix: "write `NAMESPACE/NAME`, such as `shop/web`")
         }
         return text
     }
 
     private static func target(_ keys: YAMLMapping) -> (value: ProbeSettings.Target, name: String)? {
-        let given = kinds.filter { keys[$0] != nil }
-        guard given.count == 1, let kind = given.first, let value = keys[kind] else {
-            return keys.place.complain(
+        let presentKinds = kinds.filter { keys[$0] != nil }
+        guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
+            return keys.node.reportProblem(
                 "a probe checks exactly one thing",
                 fix: "one of \(kinds.joined(separator: ", "))"
             )
         }
         for (key, owner) in [("status", "http"), ("body", "http"), ("server", "prometheus"), ("atLeast", "prometheus")]
         where keys[key] != nil && owner != kind {
-            return keys[key]?.complain("belongs to `\(owner)`")
+            return keys[key]?.reportProblem("belongs to `\(owner)`")
         }
         switch kind {
         case "http":
@@ -62,19 +62,19 @@ enum ProbeSettingsReader {
         _ value: LocatedYAML,
         _ keys: YAMLMapping
     ) -> (value: ProbeSettings.Target, name: String)? {
-        guard let query = value.line("the query") else { return nil }
+        guard let query = value.singleLine("the query") else { return nil }
         guard let server = keys.required("server").flatMap(GateSettingsReader.url) else { return nil }
-        let least = keys["atLeast"].map(GateSettingsReader.number) ?? 1
-        return least.map { (.prometheus(query: query, server: server, atLeast: $0), query) }
+        let minimum = keys["atLeast"].map(GateSettingsReader.number) ?? 1
+        return minimum.map { (.prometheus(query: query, server: server, atLeast: $0), query) }
     }
 
     /// `200` or `200-299`.
-    private static func statuses(_ place: LocatedYAML) -> ClosedRange<Int>? {
-        guard let text = place.line("the status") else { return nil }
+    private static func statuses(_ node: LocatedYAML) -> ClosedRange<Int>? {
+        guard let text = node.singleLine("the status") else { return nil }
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard (1...2).contains(ends.count), let low = ends[0], let high = ends[ends.count - 1],
             low <= high, (100...599).contains(low), (100...599).contains(high)
-        else { return place.complain("`\(text)` is not a status", fix: "write it as `200` or `200-399`") }
+        else { return node.reportProblem("`\(text)` is not a status", fix: "write it as `200` or `200-399`") }
         return low...high
     }
 }
@@ -82,11 +82,11 @@ enum ProbeSettingsReader {
 extension LocatedYAML {
     /// A duration that may be less than a second: `500ms`, `2s`.
     fileprivate func interval(in milliseconds: ClosedRange<Int64>) -> Duration? {
-        guard let text = written, let value = MillisecondDurationParser.parse(text) else {
-            return complain("expected a duration, found \(kind)", fix: "write it as `500ms` or `2s`")
+        guard let text = scalarText, let value = MillisecondDurationParser.parse(text) else {
+            return reportProblem("expected a duration, found \(valueDescription)", fix: "write it as `500ms` or `2s`")
         }
         guard milliseconds.contains(value.milliseconds) else {
-            return complain(
+            return reportProblem(
                 "\(text) is out of range",
                 fix: "\(milliseconds.lowerBound)ms to \(milliseconds.upperBound / 1000)s"
             )

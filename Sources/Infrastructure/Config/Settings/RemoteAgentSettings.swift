@@ -4,7 +4,7 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var site: String?
     /// A folder with orders, the URL of a Git repository, or that of a folder on a web server, which ends with a slash; nil for
     /// no orders.
-    package var from: String?
+    package var source: String?
     /// With a repository: the branch that has the orders.
     package var branch: String
     /// A folder, a branch of the same repository, or a URL that takes files by PUT; nil for no reports.
@@ -16,31 +16,31 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     /// The private key that signs the reports; nil for none.
     package var key: String?
     /// How often the agent looks.
-    package var every: Duration
+    package var pollInterval: Duration
 
     package init(
         site: String? = nil,
-        from: String? = nil,
+        source: String? = nil,
         branch: String = "orders",
         reports: String? = nil,
         signers: String? = nil,
         approvals: Int = 1,
         key: String? = nil,
-        every: Duration = .seconds(300)
+        pollInterval: Duration = .seconds(300)
     ) {
-        (self.site, self.from, self.branch, self.reports) = (site, from, branch, reports)
-        (self.signers, self.approvals, self.key, self.every) = (signers, approvals, key, every)
+        (self.site, self.source, self.branch, self.reports) = (site, source, branch, reports)
+        (self.signers, self.approvals, self.key, self.pollInterval) = (signers, approvals, key, pollInterval)
     }
 
     /// Whether `from` is a folder on a web server.
     package var isWebFolder: Bool {
-        guard let from else { return false }
-        return from.hasSuffix("/") && ["http://", "https://"].contains(where: from.hasPrefix)
+        guard let source else { return false }
+        return source.hasSuffix("/") && ["http://", "https://"].contains(where: source.hasPrefix)
     }
 
     /// Whether `from` is a repository, and not a folder.
     package var isRepository: Bool {
-        guard let from, !isWebFolder else { return false }
-        return from.contains("://") || from.hasSuffix(".git") || from.prefix { $0 != "/" }.contains(":")
+        guard let source, !isWebFolder else { return false }
+        return source.contains("://") || source.hasSuffix(".git") || source.prefix { $0 != "/" }.contains(":")
     }
 }

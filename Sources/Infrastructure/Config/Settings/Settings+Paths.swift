@@ -19,10 +19,10 @@ extension Settings {
         (settings.ca, settings.secrets) = (whole(ca), whole(secrets))
         (settings.orders.signers, settings.orders.key) = (whole(orders.signers), whole(orders.key))
         if !orders.isRepository, !orders.isWebFolder {
-            (settings.orders.from, settings.orders.reports) = (whole(orders.from), whole(orders.reports))
+            (settings.orders.source, settings.orders.reports) = (whole(orders.source), whole(orders.reports))
         }
         for index in nodes.indices {
-            settings.nodes[index].way.identity = whole(nodes[index].way.identity)
+            settings.nodes[index].ssh.identity = whole(nodes[index].ssh.identity)
         }
         for index in maintenance.indices {
             settings.maintenance[index].playbook = Self.resolve(

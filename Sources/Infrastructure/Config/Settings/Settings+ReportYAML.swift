@@ -22,9 +22,9 @@ extension Settings {
 
     /// What a report needs of these settings, as a settings file of its own: it travels with the records. Nil where there is
     /// nothing to say.
-    package var promises: String? {
+    package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
-        let promises = ReportSettingsDocument(
+        let document = ReportSettingsDocument(
             objectives: objectives.map {
                 ReportSettingsDocument.Objective(
                     workload: $0.workload.description,
@@ -37,6 +37,6 @@ extension Settings {
             },
             report: ReportSettingsDocument.Report(customer: report.customer, contract: report.contract)
         )
-        return tryOrLog { try YAMLEncoder().encode(promises) }
+        return tryOrLog { try YAMLEncoder().encode(document) }
     }
 }

@@ -144,7 +144,7 @@ package struct SwarmSettings: Hashable, Sendable {
     /// The engine's socket on this machine, where that is a manager itself.
     package var socket: String?
 
-    package var isGiven: Bool { !via.isEmpty || socket != nil }
+    package var isConfigured: Bool { !via.isEmpty || socket != nil }
 
     package init(via: [String] = [], socket: String? = nil) {
         self.via = via
@@ -180,7 +180,7 @@ package struct SSHSettings: Hashable, Sendable {
     /// The user's ssh configuration, which gives what this file does not.
     package var config = "~/.ssh/config"
     /// The keys that the file gives a value to.
-    package var written: Set<String> = []
+    package var explicitKeys: Set<String> = []
 
     package init() {}
 }

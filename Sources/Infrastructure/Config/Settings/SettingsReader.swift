@@ -16,20 +16,20 @@ extension Settings {
 private enum SettingsReader {
     static func settings(_ root: LocatedYAML) -> Settings {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
-        let promises = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
-        let objectives = promises.compactMap(ObjectiveSettingsReader.entry)
+        let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
+        let objectives = objectiveEntries.compactMap(ObjectiveSettingsReader.entry)
         // Where one could not be read, a gate that names it is not what is wrong.
-        let names = objectives.count == promises.count ? objectives.map(\.name) : nil
+        let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
         let kubernetes =
             section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()
-        let cluster = document["cluster"]?.line("the cluster's name")
-        let swarm = swarm(document, beside: kubernetes)
-        let compose = compose(document, beside: kubernetes)
-        let ecs = ecs(document, beside: kubernetes)
-        let given: [NonKubernetesOrchestrator: Bool] = [
-            .swarm: swarm.isGiven, .compose: compose.isGiven, .ecs: ecs.isGiven,
+        let cluster = document["cluster"]?.singleLine("the cluster's name")
+        let swarm = swarm(document, kubernetes: kubernetes)
+        let compose = compose(document, kubernetes: kubernetes)
+        let ecs = ecs(document, kubernetes: kubernetes)
+        let isConfigured: [NonKubernetesOrchestrator: Bool] = [
+            .swarm: swarm.isConfigured, .compose: compose.isConfigured, .ecs: ecs.isConfigured,
         ]
-        let others = Set(given.filter(\.value).keys)
+        let others = Set(isConfigured.filter(\.value).keys)
         var settings = Settings(
             cluster: cluster,
             kubernetes: kubernetes,
@@ -55,23 +55,23 @@ private enum SettingsReader {
         settings.maintenance = document["maintenance"].map(MaintenanceSettingsReader.all) ?? []
         settings.deadMachines = deadMachines(document)
         if settings.deadMachines != nil, !others.isEmpty {
-            document["deadMachines"]?.complain("has no effect here: it is for Kubernetes only", fix: "remove it")
+            document["deadMachines"]?.reportProblem("has no effect here: it is for Kubernetes only", fix: "remove it")
         }
         return settings
     }
 
-    private static func swarm(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> SwarmSettings {
+    private static func swarm(_ document: YAMLMapping, kubernetes: KubernetesSettings) -> SwarmSettings {
         guard let keys = section(document, .swarm) else { return SwarmSettings() }
         let settings = SwarmSettings(
             via: keys["via"]?.oneOrMore(of: "managers") { $0.server() } ?? [],
             socket: keys["socket"]?.filePath()
         )
-        if settings.socket == nil { refuseEmpty(keys["via"], of: "managers", in: .swarm) }
+        if settings.socket == nil { rejectEmpty(keys["via"], of: "managers", in: .swarm) }
         if settings.socket != nil, !settings.via.isEmpty {
-            keys["socket"]?.complain("the swarm is reached through `via`", fix: "keep one of them")
+            keys["socket"]?.reportProblem("the swarm is reached through `via`", fix: "keep one of them")
         }
-        if settings.isGiven, kubernetes != KubernetesSettings() {
-            document["swarm"]?.complain(
+        if settings.isConfigured, kubernetes != KubernetesSettings() {
+            document["swarm"]?.reportProblem(
                 "the cluster is a Kubernetes, by `kubernetes`",
                 fix: "keep one of them, and a settings file for each cluster"
             )
@@ -80,31 +80,31 @@ private enum SettingsReader {
     }
 
     /// Without hosts the cluster would be another one: that of the kubeconfig.
-    private static func refuseEmpty(_ list: LocatedYAML?, of what: String, in section: SettingsSection) {
+    private static func rejectEmpty(_ list: LocatedYAML?, of what: String, in section: SettingsSection) {
         guard let list, list.isEmptyList else { return }
-        list.complain("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
+        list.reportProblem("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
     }
 
     private static func orders(_ keys: YAMLMapping) -> RemoteAgentSettings {
         let defaults = RemoteAgentSettings()
         return RemoteAgentSettings(
-            site: keys["site"]?.line("the site's name"),
-            from: keys["from"]?.line("a folder or a URL"),
-            branch: keys["branch"]?.line("a branch") ?? defaults.branch,
-            reports: keys["reports"]?.line("a folder or a branch"),
+            site: keys["site"]?.singleLine("the site's name"),
+            source: keys["from"]?.singleLine("a folder or a URL"),
+            branch: keys["branch"]?.singleLine("a branch") ?? defaults.branch,
+            reports: keys["reports"]?.singleLine("a folder or a branch"),
             signers: keys["signers"]?.filePath(),
             approvals: keys["approvals"]?.integer(in: 1...20) ?? defaults.approvals,
             key: keys["key"]?.filePath(),
-            every: keys["every"]?.duration() ?? defaults.every
+            pollInterval: keys["every"]?.duration() ?? defaults.pollInterval
         )
     }
 
-    private static func compose(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> ComposeSettings {
+    private static func compose(_ document: YAMLMapping, kubernetes: KubernetesSettings) -> ComposeSettings {
         guard let keys = section(document, .compose) else { return ComposeSettings() }
         let settings = ComposeSettings(hosts: keys["hosts"]?.oneOrMore(of: "hosts") { $0.server() } ?? [])
-        refuseEmpty(keys["hosts"], of: "hosts", in: .compose)
-        if settings.isGiven, kubernetes != KubernetesSettings() || document["swarm"] != nil {
-            document["compose"]?.complain(
+        rejectEmpty(keys["hosts"], of: "hosts", in: .compose)
+        if settings.isConfigured, kubernetes != KubernetesSettings() || document["swarm"] != nil {
+            document["compose"]?.reportProblem(
                 "`kubernetes` or `swarm` names another cluster",
                 fix: "keep one of them, and a settings file for each cluster"
             )
@@ -112,20 +112,20 @@ private enum SettingsReader {
         return settings
     }
 
-    private static func ecs(_ document: YAMLMapping, beside kubernetes: KubernetesSettings) -> ECSSettings {
+    private static func ecs(_ document: YAMLMapping, kubernetes: KubernetesSettings) -> ECSSettings {
         guard let keys = section(document, .ecs) else { return ECSSettings() }
         let settings = ECSSettings(
-            cluster: keys["cluster"]?.line("the cluster's name or ARN"),
-            region: keys["region"]?.line("a region, for example eu-west-1"),
-            profile: keys["profile"]?.line("a profile of ~/.aws"),
-            endpoint: keys["endpoint"]?.line("a URL")
+            cluster: keys["cluster"]?.singleLine("the cluster's name or ARN"),
+            region: keys["region"]?.singleLine("a region, for example eu-west-1"),
+            profile: keys["profile"]?.singleLine("a profile of ~/.aws"),
+            endpoint: keys["endpoint"]?.singleLine("a URL")
         )
-        if !settings.isGiven, settings != ECSSettings() {
-            document["ecs"]?.complain("`cluster` is missing", fix: "name the ECS cluster")
+        if !settings.isConfigured, settings != ECSSettings() {
+            document["ecs"]?.reportProblem("`cluster` is missing", fix: "name the ECS cluster")
         }
         let others = kubernetes != KubernetesSettings() || document["swarm"] != nil || document["compose"] != nil
-        if settings.isGiven, others {
-            document["ecs"]?.complain(
+        if settings.isConfigured, others {
+            document["ecs"]?.reportProblem(
                 "`kubernetes`, `swarm` or `compose` names another cluster",
                 fix: "keep one of them, and a settings file for each cluster"
             )
@@ -140,30 +140,38 @@ private enum SettingsReader {
             guard let socket = haproxy.filePath(),
                 let servers = keys["servers"]?.oneOrMore(
                     of: "servers",
-                    { $0.line("BACKEND/SERVER, for example web/$HOST") }
+                    { $0.singleLine("BACKEND/SERVER, for example web/$HOST") }
                 )
             else {
-                return haproxy.complain("`servers` is missing", fix: "name them as in `servers: [web/$HOST]`")
+                return haproxy.reportProblem("`servers` is missing", fix: "name them as in `servers: [web/$HOST]`")
             }
             return LoadBalancerSettings(via: via, haproxy: socket, servers: servers)
         }
         guard let out = keys["out"]?.text(), let back = keys["in"]?.text() else {
-            return document["balancer"]?.complain(
+            return document["balancer"]?.reportProblem(
                 "`out` and `in` are missing",
                 fix: "give both commands, or `haproxy` and `servers`"
             )
         }
-        return LoadBalancerSettings(via: via, out: out, idle: keys["idle"]?.text(), back: back)
+        return LoadBalancerSettings(
+            via: via,
+            drainScript: out,
+            idleCheckScript: keys["idle"]?.text(),
+            enableScript: back
+        )
     }
 
     /// - Parameter objectives: the names of those that there are; nil where they are not known.
     private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [GateSettings] {
-        let places = document["gates"]?.items(of: "gates") ?? []
+        let entries = document["gates"]?.items(of: "gates") ?? []
         var names: Set<String> = []
-        return places.compactMap { place in
-            guard let gate = GateSettingsReader.gate(place, objectives: objectives) else { return nil }
+        return entries.compactMap { node in
+            guard let gate = GateSettingsReader.gate(node, objectives: objectives) else { return nil }
             guard names.insert(gate.name).inserted else {
-                return place.complain("there is a gate `\(gate.name)` already", fix: "give each a `name` of its own")
+                return node.reportProblem(
+                    "there is a gate `\(gate.name)` already",
+                    fix: "give each a `name` of its own"
+                )
             }
             return gate
         }
@@ -172,7 +180,10 @@ private enum SettingsReader {
     private static func switchOver(_ document: YAMLMapping) -> DatabaseSwitchoverSettings? {
         guard let keys = section(document, .switchOver) else { return nil }
         guard let command = keys["command"]?.text() else {
-            return document["switchOver"]?.complain("`command` is missing", fix: "give the command that switches over")
+            return document["switchOver"]?.reportProblem(
+                "`command` is missing",
+                fix: "give the command that switches over"
+            )
         }
         return DatabaseSwitchoverSettings(command: command, timeout: keys["timeout"]?.duration() ?? .seconds(120))
     }
@@ -188,12 +199,12 @@ private enum SettingsReader {
     }
 
     private static func probes(_ document: YAMLMapping) -> [ProbeSettings] {
-        let places = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
+        let entries = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
         var named: Set<[String]> = []
-        return places.compactMap { place in
-            guard let probe = ProbeSettingsReader.entry(place) else { return nil }
+        return entries.compactMap { node in
+            guard let probe = ProbeSettingsReader.entry(node) else { return nil }
             guard named.insert([probe.workload, probe.name]).inserted else {
-                return place.complain(
+                return node.reportProblem(
                     "\(probe.workload) has a probe `\(probe.name)` already",
                     fix: "give each a `name` of its own"
                 )
@@ -219,14 +230,14 @@ private enum SettingsReader {
         ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
         if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
         if let config = keys["config"]?.filePath() { ssh.config = config }
-        ssh.written = Set(keys.entries.map(\.name).filter { keys[$0] != nil })
+        ssh.explicitKeys = Set(keys.entries.map(\.name).filter { keys[$0] != nil })
         return ssh
     }
 
     private static func report(_ keys: YAMLMapping) -> ReportSettings {
         ReportSettings(
-            customer: keys["customer"]?.line("the customer's name"),
-            contract: keys["contract"]?.line("the contract")
+            customer: keys["customer"]?.singleLine("the customer's name"),
+            contract: keys["contract"]?.singleLine("the contract")
         )
     }
 
@@ -242,21 +253,24 @@ private enum SettingsReader {
 
 extension LocatedYAML {
     func window() -> MaintenanceWindowSettings? {
-        guard let text = line("the window") else { return nil }
+        guard let text = singleLine("the window") else { return nil }
         guard let window = MaintenanceWindowSettings(text) else {
-            return complain("`\(text)` is not a maintenance window", fix: MaintenanceWindowSettings.form)
+            return reportProblem("`\(text)` is not a maintenance window", fix: MaintenanceWindowSettings.formatHint)
         }
         guard TimeZoneParser.zone(window.zone) != nil else {
-            return complain("`\(window.zone)` is not a time zone, or means several", fix: TimeZoneParser.form)
+            return reportProblem(
+                "`\(window.zone)` is not a time zone, or means several",
+                fix: TimeZoneParser.formatHint
+            )
         }
         return window
     }
 
     /// A file's path, as written; `~/` stands for the home folder.
     func filePath() -> String? {
-        guard let path = line("the path") else { return nil }
+        guard let path = singleLine("the path") else { return nil }
         guard !path.hasPrefix("~") || path.hasPrefix("~/") else {
-            return complain("`\(path)` names another user's home", fix: "write the whole path")
+            return reportProblem("`\(path)` names another user's home", fix: "write the whole path")
         }
         return path
     }
@@ -265,18 +279,18 @@ extension LocatedYAML {
     func servers() -> [String]? { items(of: "servers")?.compactMap { $0.server() } }
 
     func server() -> String? {
-        guard let server = line("the server") else { return nil }
+        guard let server = singleLine("the server") else { return nil }
         guard !server.contains(where: { $0.isWhitespace || $0 == "," }) else {
-            return complain("`\(server)` is not a server", fix: "write it as `[USER@]HOST[:PORT]`")
+            return reportProblem("`\(server)` is not a server", fix: "write it as `[USER@]HOST[:PORT]`")
         }
         return server
     }
 
     /// A login name, without what belongs to other keys.
     func userName() -> String? {
-        guard let user = line("the user") else { return nil }
+        guard let user = singleLine("the user") else { return nil }
         guard !user.contains(where: { $0.isWhitespace || $0 == "@" || $0 == ":" }) else {
-            return complain("`\(user)` is not a user name", fix: "give the host and the port in keys of their own")
+            return reportProblem("`\(user)` is not a user name", fix: "give the host and the port in keys of their own")
         }
         return user
     }

@@ -13,7 +13,7 @@ extension String {
     }
 
     /// Only the server of a URL: the paths of many webhooks are secrets.
-    package var urlOfServer: String {
+    package var urlWithoutPath: String {
         let shown = urlWithoutSecrets
         guard let scheme = shown.firstRange(of: "://") else { return shown }
         let end = shown[scheme.upperBound...].firstIndex { "/?".contains($0) }
@@ -24,13 +24,13 @@ extension String {
         "token", "key", "secret", "sig", "pass", "auth", "cred", "jwt", "session", "code",
     ]
     /// From this many characters on, a value may be a secret whatever its name is.
-    private static let secretLength = 16
+    private static let minSecretLength = 16
 
     private static func withoutSecret(_ parameter: Substring) -> String {
         let name = parameter.prefix { $0 != "=" }
         let value = parameter.dropFirst(name.count).dropFirst()
-        if value.isEmpty { return name.count < secretLength ? String(parameter) : "…" }
-        let isSecret = value.count >= secretLength || secretNames.contains { name.lowercased().contains($0) }
+        if value.isEmpty { return name.count < minSecretLength ? String(parameter) : "…" }
+        let isSecret = value.count >= minSecretLength || secretNames.contains { name.lowercased().contains($0) }
         return isSecret ? "\(name)=…" : String(parameter)
     }
 }

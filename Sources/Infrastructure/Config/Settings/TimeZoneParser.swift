@@ -3,7 +3,7 @@ package import Foundation
 /// Time zones as people name them.
 package enum TimeZoneParser {
     /// What to write, for messages.
-    package static let form = "write it as `Europe/London`, `Asia/Seoul` or `UTC`"
+    package static let formatHint = "write it as `Europe/London`, `Asia/Seoul` or `UTC`"
 
     /// The zone of a name that means one only; nil for others. Many short names have several meanings: IST is India, Ireland
     /// and Israel.

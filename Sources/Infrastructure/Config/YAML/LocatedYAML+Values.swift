@@ -4,54 +4,56 @@ import Yams
 extension LocatedYAML {
     /// The text as it was written; numbers and booleans are taken as text too.
     func text() -> String? {
-        guard case .scalar(let scalar) = node else { return complain("expected text, found \(kind)") }
+        guard case .scalar(let scalar) = node else { return reportProblem("expected text, found \(valueDescription)") }
         let tag = scalar.tag.rawValue
         guard tag.isEmpty || tag.hasPrefix("tag:yaml.org,2002:") else {
-            return complain("`\(tag)` is read as a YAML tag", fix: "put the value in quotes")
+            return reportProblem("`\(tag)` is read as a YAML tag", fix: "put the value in quotes")
         }
-        guard !scalar.string.unicodeScalars.contains("\0") else { return complain("contains a NUL character") }
+        guard !scalar.string.unicodeScalars.contains("\0") else { return reportProblem("contains a NUL character") }
         return scalar.string
     }
 
     /// Text of one line that is not empty.
-    func line(_ what: String) -> String? {
+    func singleLine(_ what: String) -> String? {
         guard let text = text() else { return nil }
-        guard !text.allSatisfy(\.isWhitespace) else { return complain("\(what) is empty") }
-        guard !text.contains(where: \.isNewline) else { return complain("\(what) has more than one line") }
+        guard !text.allSatisfy(\.isWhitespace) else { return reportProblem("\(what) is empty") }
+        guard !text.contains(where: \.isNewline) else { return reportProblem("\(what) has more than one line") }
         return text
     }
 
     func boolean() -> Bool? {
-        let written = written ?? ""
+        let written = scalarText ?? ""
         switch written {
         case "true", "True", "TRUE": return true
         case "false", "False", "FALSE": return false
-        case "yes", "Yes", "on", "On": return complain("expected true or false, found \(kind)", fix: "write `true`")
-        case "no", "No", "off", "Off": return complain("expected true or false, found \(kind)", fix: "write `false`")
-        default: return complain("expected true or false, found \(kind)")
+        case "yes", "Yes", "on", "On":
+            return reportProblem("expected true or false, found \(valueDescription)", fix: "write `true`")
+        case "no", "No", "off", "Off":
+            return reportProblem("expected true or false, found \(valueDescription)", fix: "write `false`")
+        default: return reportProblem("expected true or false, found \(valueDescription)")
         }
     }
 
     func integer(in range: ClosedRange<Int>) -> Int? {
-        guard let value = written.flatMap({ Int($0) }) else {
-            return complain("expected a whole number, found \(kind)")
+        guard let value = scalarText.flatMap({ Int($0) }) else {
+            return reportProblem("expected a whole number, found \(valueDescription)")
         }
         guard range.contains(value) else {
-            return complain("\(value) is out of range", fix: "\(range.lowerBound) to \(range.upperBound)")
+            return reportProblem("\(value) is out of range", fix: "\(range.lowerBound) to \(range.upperBound)")
         }
         return value
     }
 
     /// - Parameter least: zero where no time at all makes sense too.
-    func duration(from least: Duration = .seconds(1)) -> Duration? {
-        guard let written, let value = DurationText.parse(written, upTo: .seconds(Int.max)) else {
-            let number = written.flatMap { Int($0) }
+    func duration(min minimum: Duration = .seconds(1)) -> Duration? {
+        guard let scalarText, let value = DurationText.parse(scalarText, upTo: .seconds(Int.max)) else {
+            let number = scalarText.flatMap { Int($0) }
             let fix = number.map { "add the unit: `\($0)s` or `\($0)m`" } ?? "write it as `90s`, `5m` or `1h30m`"
-            return complain("expected a duration, found \(kind)", fix: fix)
+            return reportProblem("expected a duration, found \(valueDescription)", fix: fix)
         }
-        guard value >= least, value <= DurationText.most else {
-            let range = "\(DurationText.format(least)) to \(DurationText.format(DurationText.most))"
-            return complain("\(written) is out of range", fix: range)
+        guard value >= minimum, value <= DurationText.maxDuration else {
+            let range = "\(DurationText.format(minimum)) to \(DurationText.format(DurationText.maxDuration))"
+            return reportProblem("\(scalarText) is out of range", fix: range)
         }
         return value
     }
@@ -60,13 +62,13 @@ extension LocatedYAML {
     ///
     /// - Parameter orElse: Another word that the caller takes.
     func countOrPercent(zeroMeans: String, orElse: String? = nil) -> CountOrPercent? {
-        guard let written, let value = CountOrPercent(written) else {
+        guard let scalarText, let value = CountOrPercent(scalarText) else {
             let fix = "write it as `2` or `10%`" + (orElse.map { ", or \($0)" } ?? "")
-            return complain("expected a number or a percentage, found \(kind)", fix: fix)
+            return reportProblem("expected a number or a percentage, found \(valueDescription)", fix: fix)
         }
         switch value {
-        case .count(0), .percent(0): return complain(zeroMeans, fix: "write at least `1` or `1%`")
-        case .percent(101...): return complain("\(value) is more than 100%")
+        case .count(0), .percent(0): return reportProblem(zeroMeans, fix: "write at least `1` or `1%`")
+        case .percent(101...): return reportProblem("\(value) is more than 100%")
         default: return value
         }
     }
@@ -74,11 +76,14 @@ extension LocatedYAML {
     /// One of a few words.
     func choice<Choice: CaseIterable & RawRepresentable>(_ type: Choice.Type) -> Choice?
     where Choice.RawValue == String {
-        let words = type.allCases.map(\.rawValue)
-        guard let written, let value = type.init(rawValue: written) else {
-            let nearest = written.flatMap { SpellingSuggestion.nearest(to: $0, in: words) }
+        let allowed = type.allCases.map(\.rawValue)
+        guard let scalarText, let value = type.init(rawValue: scalarText) else {
+            let nearest = scalarText.flatMap { SpellingSuggestion.nearest(to: $0, in: allowed) }
             let fix = nearest.map { "did you mean `\($0)`?" }
-            return complain("expected \(SpellingSuggestion.list(words, last: "or")), found \(kind)", fix: fix)
+            return reportProblem(
+                "expected \(SpellingSuggestion.list(allowed, last: "or")), found \(valueDescription)",
+                fix: fix
+            )
         }
         return value
     }
@@ -88,8 +93,8 @@ extension LocatedYAML {
     where Choice.RawValue == String {
         guard let items = items(of: what) else { return nil }
         guard !items.isEmpty else {
-            let words = SpellingSuggestion.list(type.allCases.map(\.rawValue), last: "or")
-            return complain("the list of \(what) is empty", fix: "name at least one: \(words)")
+            let allowed = SpellingSuggestion.list(type.allCases.map(\.rawValue), last: "or")
+            return reportProblem("the list of \(what) is empty", fix: "name at least one: \(allowed)")
         }
         return items.compactMap { $0.choice(type) }
     }
@@ -97,7 +102,7 @@ extension LocatedYAML {
     /// The items of a list, each with its path.
     func items(of what: String) -> [LocatedYAML]? {
         guard case .sequence(let sequence) = node else {
-            return complain("expected a list of \(what), found \(kind)", fix: "start each with `- `")
+            return reportProblem("expected a list of \(what), found \(valueDescription)", fix: "start each with `- `")
         }
         return sequence.enumerated().map { LocatedYAML(node: $1, path: "\(path)[\($0)]", report: report) }
     }

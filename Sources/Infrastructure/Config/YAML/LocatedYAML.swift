@@ -41,7 +41,7 @@ struct LocatedYAML {
     var hasMappingAsKey: Bool { node.mapping?.keys.contains { $0.mapping != nil } ?? false }
 
     /// The scalar as it was written; nil for a mapping or a list.
-    var written: String? { node.scalar?.string }
+    var scalarText: String? { node.scalar?.string }
 
     var isList: Bool { node.sequence != nil }
 
@@ -49,17 +49,17 @@ struct LocatedYAML {
 
     /// Reports a complaint about this value. Answers nil, for accessors to return.
     @discardableResult
-    func complain<Value>(_ message: String, fix: String? = nil) -> Value? {
+    func reportProblem<Value>(_ message: String, fix: String? = nil) -> Value? {
         report.add(message, fix: fix, path: path, line: line, column: column)
         return nil
     }
 
-    func complain(_ message: String, fix: String? = nil) {
+    func reportProblem(_ message: String, fix: String? = nil) {
         report.add(message, fix: fix, path: path, line: line, column: column)
     }
 
     /// What stands here, in the operator's words.
-    var kind: String {
+    var valueDescription: String {
         switch node {
         case .mapping: "a mapping"
         case .sequence: "a list"

@@ -22,8 +22,8 @@ package struct YAMLDiagnostic: Hashable, Sendable, CustomStringConvertible {
 
     /// `FILE:LINE:COL: path: message (fix)`, on one line.
     package var description: String {
-        let place = "\(file):\(line):\(column): " + (path.isEmpty ? "" : "\(path): ")
-        return place + message + (fix.map { " (\($0))" } ?? "")
+        let location = "\(file):\(line):\(column): " + (path.isEmpty ? "" : "\(path): ")
+        return location + message + (fix.map { " (\($0))" } ?? "")
     }
 }
 

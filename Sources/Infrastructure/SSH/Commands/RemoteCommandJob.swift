@@ -12,11 +12,11 @@ final class RemoteCommandJob: SSHChannelJob {
     private var inputEnded = false
     private var output: OutputCollector
     private var errors: OutputCollector
-    private var received = 0
+    private var receivedBytes = 0
     private let onOutput: (@Sendable (SSHOutput) -> Void)?
     private var promise: EventLoopPromise<SSHCommandResult>?
     var deadline: Scheduled<Void>?
-    var refusals = 0
+    var refusalCount = 0
     private(set) var stage = SSHChannelState.waiting
 
     init(id: UInt64, endpoint: SSHEndpoint, request: CommandRequest, promise: EventLoopPromise<SSHCommandResult>) {
@@ -30,11 +30,11 @@ final class RemoteCommandJob: SSHChannelJob {
         self.promise = promise
     }
 
-    var isSettled: Bool { promise == nil }
-    func fail(_ error: any Error) { settle(.failure(error)) }
+    var isFinished: Bool { promise == nil }
+    func fail(_ error: any Error) { complete(.failure(error)) }
 
     /// Gives the caller the outcome, once; what is open of the channel is still to be closed.
-    private func settle(_ outcome: Result<SSHCommandResult, any Error>) {
+    private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
         promise?.completeWith(outcome)
         promise = nil
         deadline?.cancel()
@@ -49,7 +49,7 @@ final class RemoteCommandJob: SSHChannelJob {
         case .waiting, .opening:
             stage = .opening
             switch session.openChannel() {
-            case .later: return .later
+            case .wouldBlock: return .wouldBlock
             case .failed(let failure):
                 stage = .waiting
                 return failure.endsSession ? .broken(failure) : .refused(failure)
@@ -63,35 +63,35 @@ final class RemoteCommandJob: SSHChannelJob {
     }
 
     private func request(in channel: any SessionChannel) -> ChannelOpenResult {
-        if isSettled {
+        if isFinished {
             stage = .closing(channel)
             return .done
         }
         switch channel.execute(line) {
-        case .later:
+        case .wouldBlock:
             // Right behind the request, which never stops half-sent: the server need not be woken for it once more. Where a
             // key exchange holds the request back, it has used up all that has arrived, and holds this back too.
             if input.readableBytes == 0 { endInput(of: channel) }
-            return .later
+            return .wouldBlock
         case .done:
-            stage = isSettled ? .closing(channel) : .streaming(channel)
+            stage = isFinished ? .closing(channel) : .streaming(channel)
             return .done
         case .failed(let failure):
             if failure.endsSession { return .broken(failure) }
             stage = .closing(channel)
-            settle(.failure(SSHError.commandRefused(endpoint)))
+            complete(.failure(SSHError.commandRefused(endpoint)))
             return .done
         }
     }
 
     func pump() throws(LibSSH2Error) -> Bool {
         guard case .streaming(let channel) = stage else { return false }
-        let sent = try feed(channel)
-        let read = try drain(channel)
-        received += read
+        let sent = try sendInput(channel)
+        let read = try readOutput(channel)
+        receivedBytes += read
         guard channel.isAtEnd else { return sent || read > 0 }
         switch channel.waitUntilClosed() {
-        case .later: return sent || read > 0
+        case .wouldBlock: return sent || read > 0
         case .failed(let failure): throw failure
         case .done:
             let result = SSHCommandResult(
@@ -99,12 +99,12 @@ final class RemoteCommandJob: SSHChannelJob {
                 standardOutput: output.captured,
                 standardError: errors.captured
             )
-            settle(.success(result))
+            complete(.success(result))
             return true
         }
     }
 
-    private func feed(_ channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
+    private func sendInput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
         if inputEnded { return false }
         var moved = false
         while input.readableBytes > 0 {
@@ -122,11 +122,11 @@ final class RemoteCommandJob: SSHChannelJob {
 
     private func endInput(of channel: any SessionChannel) {
         if inputEnded { return }
-        if case .later = channel.sendEndOfInput() { return }
+        if case .wouldBlock = channel.sendEndOfInput() { return }
         inputEnded = true
     }
 
-    private func drain(_ channel: any SessionChannel) throws(LibSSH2Error) -> Int {
+    private func readOutput(_ channel: any SessionChannel) throws(LibSSH2Error) -> Int {
         let first = try channel.drain(.output) { bytes in
             output.append(bytes)
             onOutput?(.standardOutput(Array(bytes)))
@@ -142,7 +142,7 @@ final class RemoteCommandJob: SSHChannelJob {
 
     /// Only a channel that carried so little that libssh2 has no reason to touch its window any more.
     func takeClosedChannel() -> (any SessionChannel)? {
-        guard received < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
+        guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()
         else { return nil }
         stage = .ended

@@ -4,7 +4,7 @@
 package struct ResolvedSSHHost: Sendable {
     /// By what the connection comes to the server.
     package enum Proxy: Sendable, Hashable {
-        case straight
+        case direct
         /// `[USER@]HOST[:PORT],…`, first to last, with its tokens.
         case jumps(String)
         /// With its tokens.
@@ -24,11 +24,11 @@ package struct ResolvedSSHHost: Sendable {
     package var host: String
     package var port: Int
     package var user: String
-    package var proxy = Proxy.straight
+    package var proxy = Proxy.direct
     /// Key files in the order to try.
     package var identityFiles: [String] = []
     /// Nobody named those files: they are the usual ones.
-    package var hasUsualIdentities = false
+    package var usesDefaultIdentities = false
     package var certificateFiles: [String] = []
     package var agent = Agent.environment
     /// The agent may offer only the keys of `identityFiles`.
@@ -42,7 +42,7 @@ package struct ResolvedSSHHost: Sendable {
     /// This machine's address to connect from.
     package var bindAddress: String?
     /// Options that would change the way and have no effect here, each with its place.
-    package var unsupported: [String] = []
+    package var unsupportedOptions: [String] = []
     var tokens: SSHConfigTokens
 }
 
@@ -61,21 +61,21 @@ extension SSHConfig {
         at host: String? = nil,
         address: String? = nil
     ) throws(SSHConfigError) -> ResolvedSSHHost {
-        var lookup = SSHConfigResolver(name, settings, surroundings)
-        lookup.settled = host
+        var lookup = SSHConfigResolver(name, settings, environment)
+        lookup.fixedHost = host
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
             // The files may speak of the address, too.
-            (lookup.name, lookup.settled) = (known, known)
+            (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }
-        let found = try lookup.canonical(lookup.host())
+        let found = try lookup.canonicalHost(lookup.host())
         if lookup.wantsFinalPass || lookup.canonicalizes {
-            (lookup.name, lookup.settled, lookup.isFinalPass) = (found, found, true)
+            (lookup.name, lookup.fixedHost, lookup.isFinalPass) = (found, found, true)
             try lookup.read(sources)
         }
-        return try lookup.answer(host: found)
+        return try lookup.resolvedHost(host: found)
     }
 }
 
@@ -83,7 +83,7 @@ extension ResolvedSSHHost.Proxy {
     /// The name of the server before the one asked for; empty for none.
     var lastJump: String {
         guard case .jumps(let list) = self else { return "" }
-        return SSHJumpHost.list(list)?.last?.host ?? ""
+        return SSHJumpHost.parseList(list)?.last?.host ?? ""
     }
 }
 
@@ -98,46 +98,46 @@ extension SSHConfigEnvironment {
 
 extension SSHConfigResolver {
     /// In the order of OpenSSH.
-    private static let usualIdentities = ["rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa"]
+    private static let defaultIdentities = ["rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa"]
 
-    fileprivate func answer(host: String) throws(SSHConfigError) -> ResolvedSSHHost {
+    fileprivate func resolvedHost(host: String) throws(SSHConfigError) -> ResolvedSSHHost {
         let alias = first(.hostKeyAlias)?.lowercased()
-        let user = try finalUser(host: host, keyAlias: alias ?? original)
-        let tokens = tokens(host: host, keyAlias: alias ?? original, user: user)
-        var answer = ResolvedSSHHost(name: original, host: host, port: port, user: user, tokens: tokens)
-        answer.proxy = proxy
-        answer.hasUsualIdentities = identityFiles.isEmpty
-        let usual = Self.usualIdentities.map { "\(surroundings.home)/.ssh/id_\($0)" }
-        answer.identityFiles = identityFiles.isEmpty ? usual : try paths(identityFiles.map(\.path), tokens)
-        answer.certificateFiles = try paths(certificateFiles.map(\.path), tokens)
-        answer.agent = try agent(tokens)
-        answer.identitiesOnly = isOn(.identitiesOnly) ?? false
-        answer.knownHostsFiles = try knownHostsFiles(tokens)
+        let user = try finalUser(host: host, keyAlias: alias ?? originalName)
+        let tokens = tokens(host: host, keyAlias: alias ?? originalName, user: user)
+        var resolved = ResolvedSSHHost(name: originalName, host: host, port: port, user: user, tokens: tokens)
+        resolved.proxy = proxy
+        resolved.usesDefaultIdentities = identityFiles.isEmpty
+        let defaults = Self.defaultIdentities.map { "\(environment.home)/.ssh/id_\($0)" }
+        resolved.identityFiles = identityFiles.isEmpty ? defaults : try paths(identityFiles.map(\.path), tokens)
+        resolved.certificateFiles = try paths(certificateFiles.map(\.path), tokens)
+        resolved.agent = try agent(tokens)
+        resolved.identitiesOnly = isOn(.identitiesOnly) ?? false
+        resolved.knownHostsFiles = try knownHostsFiles(tokens)
         // A server whose key has changed stays refused, whatever the files say.
         let trusting = ["accept-new", "no", "off", "false"]
-        answer.acceptsNewHostKeys = trusting.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
-        answer.hostKeyAlias = alias
-        answer.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValueType.seconds).map { .seconds($0) }
-        answer.bindAddress = first(.bindAddress)
-        answer.unsupported = unsupported.filter {
-            !SSHConfigValueType.askingNothing.contains($0.values.first?.lowercased() ?? "none")
+        resolved.acceptsNewHostKeys = trusting.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
+        resolved.hostKeyAlias = alias
+        resolved.connectTimeout = first(.connectTimeout).flatMap(SSHConfigValueType.seconds).map { .seconds($0) }
+        resolved.bindAddress = first(.bindAddress)
+        resolved.unsupportedOptions = unsupported.filter {
+            !SSHConfigValueType.neutralValues.contains($0.values.first?.lowercased() ?? "none")
         }.map { setting in
-            (setting.place.map { "\($0): " } ?? "") + "\(setting.keyword) is not supported and has no effect here"
+            (setting.location.map { "\($0): " } ?? "") + "\(setting.keyword) is not supported and has no effect here"
         }
-        return answer
+        return resolved
     }
 
     private func knownHostsFiles(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> [String] {
-        let users = values[.userKnownHostsFile] ?? ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]
-        let machines = values[.globalKnownHostsFile] ?? ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]
-        return try paths(users, tokens) + machines.filter { $0.lowercased() != "none" }
+        let userFiles = values[.userKnownHostsFile] ?? ["~/.ssh/known_hosts", "~/.ssh/known_hosts2"]
+        let systemFiles = values[.globalKnownHostsFile] ?? ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_hosts2"]
+        return try paths(userFiles, tokens) + systemFiles.filter { $0.lowercased() != "none" }
     }
 
     private func agent(_ tokens: SSHConfigTokens) throws(SSHConfigError) -> ResolvedSSHHost.Agent {
         guard let text = first(.identityAgent), text != "SSH_AUTH_SOCK" else { return .environment }
         if text.lowercased() == "none" { return .none }
         if text.hasPrefix("$"), !text.hasPrefix("${") {
-            return surroundings.variable(String(text.dropFirst())).map { .socket($0) } ?? .none
+            return environment.variable(String(text.dropFirst())).map { .socket($0) } ?? .none
         }
         return .socket(try path(text, tokens))
     }
@@ -149,6 +149,6 @@ extension SSHConfigResolver {
     }
 
     private func path(_ text: String, _ tokens: SSHConfigTokens) throws(SSHConfigError) -> String {
-        try tokens.replace(in: surroundings.absolute(text), variable: surroundings.variable)
+        try tokens.expand(in: environment.expandingTilde(text), variable: environment.variable)
     }
 }

@@ -12,8 +12,8 @@ extension SSHConfig {
     /// Follows `ProxyJump` and `ProxyCommand`, those of the servers on the way included.
     ///
     /// - Throws: ``SSHConfigError`` where the way has no end, or a server on it cannot be followed.
-    package func way(to host: ResolvedSSHHost) throws(SSHConfigError) -> SSHProxyRoute {
-        try way(to: host, passed: [])
+    package func route(to host: ResolvedSSHHost) throws(SSHConfigError) -> SSHProxyRoute {
+        try route(to: host, passed: [])
     }
 
     private struct VisitedHost: Hashable {
@@ -23,32 +23,32 @@ extension SSHConfig {
         let proxy: ResolvedSSHHost.Proxy
     }
 
-    private func way(to host: ResolvedSSHHost, passed: [VisitedHost]) throws(SSHConfigError) -> SSHProxyRoute {
-        let stop = VisitedHost(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
-        if passed.contains(stop) {
-            let names = (passed.drop { $0 != stop } + [stop]).map(\.name).joined(separator: " through ")
+    private func route(to host: ResolvedSSHHost, passed: [VisitedHost]) throws(SSHConfigError) -> SSHProxyRoute {
+        let visited = VisitedHost(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
+        if passed.contains(visited) {
+            let names = (passed.drop { $0 != visited } + [visited]).map(\.name).joined(separator: " through ")
             let fix = "write `ProxyJump none` in a `Host \(host.name)` block above the others"
-            throw SSHConfigError(place: nil, text: "the ssh configuration reaches \(names): \(fix)")
+            throw SSHConfigError(location: nil, text: "the ssh configuration reaches \(names): \(fix)")
         }
         let jump: ResolvedSSHHost
         switch host.proxy {
-        case .straight: return SSHProxyRoute()
-        case .jumps(let list): jump = try last(of: host.tokens.replace(in: list, .proxy))
+        case .direct: return SSHProxyRoute()
+        case .jumps(let list): jump = try lastJumpHost(of: host.tokens.expand(in: list, .proxy))
         case .command(let command):
             guard let forwarding = SSHForwardingCommand(command, host.tokens), forwarding.file == file else {
-                return SSHProxyRoute(command: try host.tokens.replace(in: command, .proxy))
+                return SSHProxyRoute(command: try host.tokens.expand(in: command, .proxy))
             }
             jump = try self.host(forwarding.server, forwarding.settings)
         }
-        var way = try way(to: jump, passed: passed + [stop])
-        way.jumps.append(jump)
-        return way
+        var result = try route(to: jump, passed: passed + [visited])
+        result.jumps.append(jump)
+        return result
     }
 
     /// The last server of a list is reached through the others, and by its own way where there are none.
-    private func last(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
-        guard let server = SSHJumpHost.list(list)?.last else {
-            throw SSHConfigError(place: nil, text: "ProxyJump \(list): is no server: write it as [USER@]HOST[:PORT]")
+    private func lastJumpHost(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
+        guard let server = SSHJumpHost.parseList(list)?.last else {
+            throw SSHConfigError(location: nil, text: "ProxyJump \(list): is no server: write it as [USER@]HOST[:PORT]")
         }
         let others = list.split(separator: ",").dropLast().map(String.init)
         var settings: [SSHConfigSetting] = others.isEmpty ? [] : [.jumps(others)]

@@ -6,31 +6,31 @@ package struct SSHConfig: Sendable {
     struct RootFile: Sendable {
         let statements: [SSHConfigStatement]
         /// Not the machine's.
-        let isUsers: Bool
+        let isUserConfig: Bool
     }
 
     let sources: [RootFile]
-    let surroundings: SSHConfigEnvironment
+    let environment: SSHConfigEnvironment
     /// The file that stands in place of the usual ones.
     let file: String?
 
-    private static let machinesFile = "/etc/ssh/ssh_config"
+    private static let systemFile = "/etc/ssh/ssh_config"
 
     /// - Parameter file: read in place of the usual files, as with `ssh -F`; `none` for no file at all.
     /// - Throws: ``SSHConfigError`` for a line that `ssh` refuses, too.
-    package init(file: String? = nil, _ surroundings: SSHConfigEnvironment) throws(SSHConfigError) {
+    package init(file: String? = nil, _ environment: SSHConfigEnvironment) throws(SSHConfigError) {
         self.file = file
-        self.surroundings = surroundings
+        self.environment = environment
         let files =
             file.map { $0.lowercased() == "none" ? [] : [$0] } ?? [
-                "\(surroundings.home)/.ssh/config", Self.machinesFile,
+                "\(environment.home)/.ssh/config", Self.systemFile,
             ]
         var sources: [RootFile] = []
         for path in files {
-            let isUsers = path != Self.machinesFile
-            var reader = SSHConfigReader(surroundings, isUsers: isUsers)
+            let isUsers = path != Self.systemFile
+            var reader = SSHConfigReader(environment, isUserConfig: isUsers)
             let statements = try reader.read(path, isNamed: file != nil)
-            sources.append(RootFile(statements: statements, isUsers: isUsers))
+            sources.append(RootFile(statements: statements, isUserConfig: isUsers))
         }
         self.sources = sources
     }
@@ -39,10 +39,10 @@ package struct SSHConfig: Sendable {
 /// A line that is wrong, or that cannot be followed for a server.
 package struct SSHConfigError: Error, Hashable, Sendable, CustomStringConvertible {
     /// File and line, where it is about one.
-    package let place: SSHConfigLocation?
+    package let location: SSHConfigLocation?
     package let text: String
 
-    package var description: String { place.map { "\($0): \(text)" } ?? text }
+    package var description: String { location.map { "\($0): \(text)" } ?? text }
 }
 
 /// Where something stands.
@@ -63,23 +63,23 @@ enum SSHConfigStatement: Sendable {
     /// The statements of each file.
     case include([[SSHConfigStatement]])
     /// Files whose names depend on the server.
-    case includeByName([String], SSHConfigReader.DeferredInclude)
+    case deferredInclude([String], SSHConfigReader.DeferredInclude)
 }
 
 /// An option with its values.
 package struct SSHConfigSetting: Sendable {
     let keyword: String
     let values: [String]
-    let place: SSHConfigLocation?
+    let location: SSHConfigLocation?
 
     init(_ option: SSHConfigOption, _ value: String) {
-        self.init(keyword: option.rawValue, values: [value], place: nil)
+        self.init(keyword: option.rawValue, values: [value], location: nil)
     }
 
-    init(keyword: String, values: [String], place: SSHConfigLocation?) {
+    init(keyword: String, values: [String], location: SSHConfigLocation?) {
         self.keyword = keyword
         self.values = values
-        self.place = place
+        self.location = location
     }
 
     /// As `ssh -l`.

@@ -4,18 +4,18 @@ package struct SSHConfigEnvironment: Sendable {
     package var localUser: String
     package var userID: UInt32
     /// This machine's own name.
-    package var machine: String
+    package var localHostName: String
     package var variable: @Sendable (_ name: String) -> String?
     /// The home of another user; nil where there is no such user.
     package var homeOf: @Sendable (_ user: String) -> String?
     /// A file's content; nil where it cannot be read.
     package var contents: @Sendable (_ path: String) -> String?
     /// Whether only the user and root may write to a file.
-    package var isGuarded: @Sendable (_ path: String) -> Bool
+    package var hasSafePermissions: @Sendable (_ path: String) -> Bool
     /// The files whose paths match a glob(7) pattern, sorted.
-    package var matches: @Sendable (_ pattern: String) -> [String]
+    package var glob: @Sendable (_ pattern: String) -> [String]
     /// Whether a command ends with 0 in the user's shell.
-    package var succeeds: @Sendable (_ command: String) -> Bool
+    package var commandSucceeds: @Sendable (_ command: String) -> Bool
     /// An address in its usual form; nil for what is none.
     package var address: @Sendable (_ text: String) -> String?
     /// Whether this machine has an address in a network such as `10.0.0.0/8`; nil for what is no network.
@@ -29,13 +29,13 @@ package struct SSHConfigEnvironment: Sendable {
         home: String,
         localUser: String,
         userID: UInt32 = 0,
-        machine: String = "localhost",
+        localHostName: String = "localhost",
         variable: @escaping @Sendable (String) -> String? = { _ in nil },
         homeOf: @escaping @Sendable (String) -> String? = { _ in nil },
         contents: @escaping @Sendable (String) -> String? = { _ in nil },
-        isGuarded: @escaping @Sendable (String) -> Bool = { _ in true },
-        matches: @escaping @Sendable (String) -> [String] = { _ in [] },
-        succeeds: @escaping @Sendable (String) -> Bool = { _ in false },
+        hasSafePermissions: @escaping @Sendable (String) -> Bool = { _ in true },
+        glob: @escaping @Sendable (String) -> [String] = { _ in [] },
+        commandSucceeds: @escaping @Sendable (String) -> Bool = { _ in false },
         address: @escaping @Sendable (String) -> String? = { _ in nil },
         isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil },
         version: @escaping @Sendable () -> String? = { nil },
@@ -44,13 +44,13 @@ package struct SSHConfigEnvironment: Sendable {
         self.home = home
         self.localUser = localUser
         self.userID = userID
-        self.machine = machine
+        self.localHostName = localHostName
         self.variable = variable
         self.homeOf = homeOf
         self.contents = contents
-        self.isGuarded = isGuarded
-        self.matches = matches
-        self.succeeds = succeeds
+        self.hasSafePermissions = hasSafePermissions
+        self.glob = glob
+        self.commandSucceeds = commandSucceeds
         self.address = address
         self.isInNetwork = isInNetwork
         self.version = version
@@ -60,7 +60,7 @@ package struct SSHConfigEnvironment: Sendable {
     /// This process's own.
     ///
     /// - Parameter isInNetwork: whether this machine has an address in a network; nil for what is no network.
-    package static func own(
+    package static func current(
         home: String,
         isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil }
     ) -> SSHConfigEnvironment {
@@ -68,8 +68,8 @@ package struct SSHConfigEnvironment: Sendable {
             home: home,
             localUser: POSIXCalls.userName,
             userID: POSIXCalls.userID,
-            machine: POSIXCalls.hostName,
-            variable: { POSIXCalls.variable($0) },
+            localHostName: POSIXCalls.hostName,
+            variable: { POSIXCalls.environmentVariable($0) },
             homeOf: { POSIXCalls.home(of: $0) },
             contents: { path in
                 guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: path, limit: 1 << 20) }) else {
@@ -77,9 +77,9 @@ package struct SSHConfigEnvironment: Sendable {
                 }
                 return String(decoding: bytes, as: UTF8.self)
             },
-            isGuarded: { POSIXCalls.isGuarded($0) },
-            matches: { POSIXCalls.files(matching: $0) },
-            succeeds: { LocalShellCommand.succeeds($0) },
+            hasSafePermissions: { POSIXCalls.hasSafePermissions($0) },
+            glob: { POSIXCalls.files(matching: $0) },
+            commandSucceeds: { LocalShellCommand.succeeds($0) },
             address: { POSIXCalls.address($0) },
             isInNetwork: isInNetwork,
             version: { OpenSSHProgram.installedVersion },
@@ -88,7 +88,7 @@ package struct SSHConfigEnvironment: Sendable {
     }
 
     /// A path with its leading `~` or `~USER` replaced.
-    func absolute(_ path: String) -> String {
+    func expandingTilde(_ path: String) -> String {
         guard path.hasPrefix("~") else { return path }
         let user = path.dropFirst().prefix { $0 != "/" }
         guard let home = user.isEmpty ? home : homeOf(String(user)) else { return path }

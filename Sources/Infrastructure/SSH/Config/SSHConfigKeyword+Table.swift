@@ -23,7 +23,7 @@ extension SSHConfigValueType {
         for keyword in singleWords { table[keyword] = .word }
         for keyword in numbers { table[keyword] = .number }
         for keyword in times { table[keyword] = .time }
-        for keyword in unread { table[keyword] = .anything }
+        for keyword in unvalidated { table[keyword] = .anything }
         #if canImport(Darwin)
         table["usekeychain"] = flag
         #endif
@@ -55,7 +55,7 @@ extension SSHConfigValueType {
 
     private static let times = ["connecttimeout", "forwardx11timeout", "serveraliveinterval"]
 
-    private static let unread = """
+    private static let unvalidated = """
         forwardagent localforward remoteforward dynamicforward permitremoteopen addkeystoagent rekeylimit ipqos \
         logverbose tunneldevice protocol cipher fallbacktorsh globalknownhostsfile2 rhostsauthentication \
         userknownhostsfile2 useroaming usersh useprivilegedport afstokenpassing kerberosauthentication \
@@ -64,11 +64,11 @@ extension SSHConfigValueType {
         """.split(separator: " ").map(String.init)
 
     /// Options that may change how a server is reached, and do not do so here.
-    static let withoutEffect: Set<String> = [
+    static let unsupportedKeywords: Set<String> = [
         "addressfamily", "bindinterface", "knownhostscommand", "pkcs11provider", "proxyusefdpass", "revokedhostkeys",
         "smartcarddevice",
     ]
 
     /// Values by which such an option asks for nothing.
-    static let askingNothing: Set<String> = ["any", "no", "none", "false"]
+    static let neutralValues: Set<String> = ["any", "no", "none", "false"]
 }

@@ -52,7 +52,7 @@ enum SSHConfigValueType: Sendable {
     }
 
     /// What is wrong with the words of a line; nil where nothing is.
-    func complaint(about words: [String]) -> String? {
+    func validationError(about words: [String]) -> String? {
         switch self {
         case .anything, .line, .servers: return nil
         case .words, .names:
@@ -63,11 +63,11 @@ enum SSHConfigValueType: Sendable {
             return nil
         case .word, .choice, .number, .port, .time:
             guard let word = words.first, !word.isEmpty else { return "has no value" }
-            return words.count == 1 ? complaint(about: word) : "takes one value: put quotation marks around it"
+            return words.count == 1 ? validationError(about: word) : "takes one value: put quotation marks around it"
         }
     }
 
-    private func complaint(about word: String) -> String? {
+    private func validationError(about word: String) -> String? {
         switch self {
         case .choice(let choices):
             choices.contains(word.lowercased()) ? nil : "takes \(choices.joined(separator: ", ")), not `\(word)`"

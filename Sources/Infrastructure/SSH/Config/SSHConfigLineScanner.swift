@@ -19,14 +19,14 @@ struct SSHConfigLineScanner {
     }
 
     /// The next word: up to a blank, to one equals sign, or to the end of a quotation in double marks.
-    mutating func word() -> String? {
+    mutating func nextWord() -> String? {
         guard let line = rest else { return nil }
         let ends: (UInt8) -> Bool = { Self.isBlank($0) || $0 == UInt8(ascii: "=") || $0 == UInt8(ascii: "\"") }
         guard let end = line.firstIndex(where: ends) else {
             rest = nil
             return String(decoding: line, as: UTF8.self)
         }
-        if line[end] == UInt8(ascii: "\"") { return quotation(from: end, in: line) }
+        if line[end] == UInt8(ascii: "\"") { return quotedWord(from: end, in: line) }
         rest = line[(end + 1)...].drop(while: Self.isBlank)
         if line[end] != UInt8(ascii: "="), rest?.first == UInt8(ascii: "=") {
             rest = rest?.dropFirst().drop(while: Self.isBlank)
@@ -34,7 +34,7 @@ struct SSHConfigLineScanner {
         return String(decoding: line[..<end], as: UTF8.self)
     }
 
-    private mutating func quotation(from start: Int, in line: ArraySlice<UInt8>) -> String? {
+    private mutating func quotedWord(from start: Int, in line: ArraySlice<UInt8>) -> String? {
         let inside = line[(start + 1)...]
         guard let end = inside.firstIndex(of: UInt8(ascii: "\"")) else {
             rest = nil
@@ -48,28 +48,28 @@ struct SSHConfigLineScanner {
     /// they do for most options.
     ///
     /// - Returns: nil where a quotation has no end.
-    func words() -> [String]? {
+    func remainingWords() -> [String]? {
         var words: [String] = []
-        var rest = (rest ?? []).drop(while: Self.parts)
+        var rest = (rest ?? []).drop(while: Self.isSeparator)
         while let first = rest.first, first != UInt8(ascii: "#") {
-            guard let word = Self.word(&rest) else { return nil }
+            guard let word = Self.nextWord(&rest) else { return nil }
             words.append(word)
-            rest = rest.drop(while: Self.parts)
+            rest = rest.drop(while: Self.isSeparator)
         }
         return words
     }
 
-    private static func word(_ rest: inout ArraySlice<UInt8>) -> String? {
+    private static func nextWord(_ rest: inout ArraySlice<UInt8>) -> String? {
         var word: [UInt8] = []
         var quote: UInt8?
-        while let byte = rest.first, quote != nil || !parts(byte) {
+        while let byte = rest.first, quote != nil || !isSeparator(byte) {
             rest = rest.dropFirst()
             if byte == UInt8(ascii: "\\"), let next = rest.first, escapes(next, isQuoted: quote != nil) {
                 word.append(next)
                 rest = rest.dropFirst()
             } else if byte == quote {
                 quote = nil
-            } else if quote == nil, isMark(byte) {
+            } else if quote == nil, isQuote(byte) {
                 quote = byte
             } else {
                 word.append(byte)
@@ -79,14 +79,14 @@ struct SSHConfigLineScanner {
     }
 
     private static func escapes(_ byte: UInt8, isQuoted: Bool) -> Bool {
-        isMark(byte) || byte == UInt8(ascii: "\\") || (!isQuoted && byte == UInt8(ascii: " "))
+        isQuote(byte) || byte == UInt8(ascii: "\\") || (!isQuoted && byte == UInt8(ascii: " "))
     }
 
-    private static func isMark(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") }
+    private static func isQuote(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "'") }
 
-    private static func parts(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
+    private static func isSeparator(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
 
     private static func isBlank(_ byte: UInt8) -> Bool {
-        parts(byte) || byte == UInt8(ascii: "\r") || byte == UInt8(ascii: "\n")
+        isSeparator(byte) || byte == UInt8(ascii: "\r") || byte == UInt8(ascii: "\n")
     }
 }

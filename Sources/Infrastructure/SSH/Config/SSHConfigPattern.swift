@@ -18,7 +18,7 @@ struct SSHConfigPatterns: Sendable {
         self.init(list.split(separator: ",", omittingEmptySubsequences: false), ignoresCase: ignoresCase)
     }
 
-    func hold(for text: String) -> Bool {
+    func matches(_ text: String) -> Bool {
         let text = Array(text.utf8)
         let matching = patterns.filter { $0.wildcard.matches(text) }
         return !matching.isEmpty && !matching.contains(where: \.isNegated)

@@ -1,34 +1,36 @@
 // Turns the lines of configuration files into statements.
 
 struct SSHConfigReader {
-    private let surroundings: SSHConfigEnvironment
-    private let isUsers: Bool
-    private var included = 0
+    private let environment: SSHConfigEnvironment
+    private let isUserConfig: Bool
+    private var includedFileCount = 0
 
     /// As deep as OpenSSH goes.
-    private static let deepest = 16
+    private static let maxIncludeDepth = 16
     /// Files that include each other many times over would never end otherwise.
-    private static let mostFiles = 4_096
+    private static let maxIncludedFiles = 4_096
 
-    init(_ surroundings: SSHConfigEnvironment, isUsers: Bool) {
-        self.surroundings = surroundings
-        self.isUsers = isUsers
+    init(_ environment: SSHConfigEnvironment, isUserConfig: Bool) {
+        self.environment = environment
+        self.isUserConfig = isUserConfig
     }
 
     /// The statements of a file; none where it is not there.
     ///
     /// - Parameter isNamed: the user asked for this very file, and answers for it.
     mutating func read(_ path: String, isNamed: Bool, depth: Int = 0) throws(SSHConfigError) -> [SSHConfigStatement] {
-        guard let text = surroundings.contents(path) else { return [] }
-        if !isNamed, isUsers || depth > 0, !surroundings.isGuarded(path) {
+        guard let text = environment.contents(path) else { return [] }
+        if !isNamed, isUserConfig || depth > 0, !environment.hasSafePermissions(path) {
             let fix = "chown and chmod it so that nobody but you and root can write to it"
-            throw SSHConfigError(place: nil, text: "\(path): others may write to it, so `ssh` refuses it: \(fix)")
+            throw SSHConfigError(location: nil, text: "\(path): others may write to it, so `ssh` refuses it: \(fix)")
         }
         var statements: [SSHConfigStatement] = []
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         for (offset, line) in lines.enumerated() {
-            let place = SSHConfigLocation(file: path, line: offset + 1)
-            if let statement = try statement(SSHConfigLineScanner(line), place, depth) { statements.append(statement) }
+            let location = SSHConfigLocation(file: path, line: offset + 1)
+            if let statement = try statement(SSHConfigLineScanner(line), location, depth) {
+                statements.append(statement)
+            }
         }
         return statements
     }
@@ -36,41 +38,48 @@ struct SSHConfigReader {
     /// - Returns: nil for a line that says nothing.
     private mutating func statement(
         _ line: SSHConfigLineScanner,
-        _ place: SSHConfigLocation,
+        _ location: SSHConfigLocation,
         _ depth: Int
     ) throws(SSHConfigError) -> SSHConfigStatement? {
         var line = line
-        var first = line.word()
-        if first == "" { first = line.word() }
+        var first = line.nextWord()
+        if first == "" { first = line.nextWord() }
         guard let first, !first.isEmpty, !first.hasPrefix("#") else { return nil }
-        if line.isEmpty { throw SSHConfigError(place: place, text: "\(first) has no value") }
-        guard let words = line.words() else {
-            throw SSHConfigError(place: place, text: "a quotation has no end: add the mark, or write \\\" for one")
+        if line.isEmpty { throw SSHConfigError(location: location, text: "\(first) has no value") }
+        guard let words = line.remainingWords() else {
+            throw SSHConfigError(
+                location: location,
+                text: "a quotation has no end: add the mark, or write \\\" for one"
+            )
         }
         switch first.lowercased() {
         case "host":
-            if words.contains("") { throw SSHConfigError(place: place, text: "Host has an empty pattern") }
+            if words.contains("") { throw SSHConfigError(location: location, text: "Host has an empty pattern") }
             return .host(SSHConfigPatterns(words))
         case "match":
-            do { return .match(try SSHMatchCriterion.list(line), place) } catch {
-                throw SSHConfigError(place: place, text: error.text)
+            do { return .match(try SSHMatchCriterion.parseAll(line), location) } catch {
+                throw SSHConfigError(location: location, text: error.text)
             }
         case "include":
             // Since OpenSSH 9.9, a name may depend on the server.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
-                return .include(try include(words, place, depth))
+                return .include(try include(words, location, depth))
             }
-            return .includeByName(words, DeferredInclude(reader: self, place: place, depth: depth))
-        case let keyword: return try Self.setting(keyword, words, line.text, place)
+            return .deferredInclude(words, DeferredInclude(reader: self, location: location, depth: depth))
+        case let keyword: return try Self.setting(keyword, words, line.text, location)
         }
     }
 
     /// An option as `ssh -o` takes it; nil for what is none.
     static func setting(_ text: String) -> SSHConfigSetting? {
         var line = SSHConfigLineScanner(text.utf8)
-        guard let keyword = line.word()?.lowercased(), !line.isEmpty, let words = line.words() else { return nil }
-        let place = SSHConfigLocation(file: "-o", line: 1)
-        guard case .set(let setting) = tryOrLog({ try setting(keyword, words, line.text, place) }) else { return nil }
+        guard let keyword = line.nextWord()?.lowercased(), !line.isEmpty, let words = line.remainingWords() else {
+            return nil
+        }
+        let location = SSHConfigLocation(file: "-o", line: 1)
+        guard case .set(let setting) = tryOrLog({ try setting(keyword, words, line.text, location) }) else {
+            return nil
+        }
         return setting
     }
 
@@ -78,22 +87,22 @@ struct SSHConfigReader {
         _ keyword: String,
         _ words: [String],
         _ text: String,
-        _ place: SSHConfigLocation
+        _ location: SSHConfigLocation
     ) throws(SSHConfigError) -> SSHConfigStatement {
-        guard let value = SSHConfigValueType(of: keyword) else { return .unknown(keyword, place) }
-        if let complaint = value.complaint(about: words) {
-            throw SSHConfigError(place: place, text: "\(keyword) \(complaint)")
+        guard let value = SSHConfigValueType(of: keyword) else { return .unknown(keyword, location) }
+        if let problem = value.validationError(about: words) {
+            throw SSHConfigError(location: location, text: "\(keyword) \(problem)")
         }
         switch value {
-        case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], place: place))
+        case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], location: location))
         case .servers:
             let list = text.split(separator: "#", omittingEmptySubsequences: false)[0].trimmed
             // `ssh` takes a blank for a part of the name, and refuses only what it has to follow.
-            guard SSHJumpHost.list(list.filter { !$0.isWhitespace }) != nil else {
-                throw SSHConfigError(place: place, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
+            guard SSHJumpHost.parseList(list.filter { !$0.isWhitespace }) != nil else {
+                throw SSHConfigError(location: location, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
             }
-            return .set(SSHConfigSetting(keyword: keyword, values: [list], place: place))
-        default: return .set(SSHConfigSetting(keyword: keyword, values: words, place: place))
+            return .set(SSHConfigSetting(keyword: keyword, values: [list], location: location))
+        default: return .set(SSHConfigSetting(keyword: keyword, values: words, location: location))
         }
     }
 
@@ -102,29 +111,35 @@ struct SSHConfigReader {
     /// Reads files once their names are known.
     struct DeferredInclude: Sendable {
         fileprivate let reader: SSHConfigReader
-        fileprivate let place: SSHConfigLocation
+        fileprivate let location: SSHConfigLocation
         fileprivate let depth: Int
 
         func files(matching patterns: [String]) throws(SSHConfigError) -> [[SSHConfigStatement]] {
             var reader = reader
-            return try reader.include(patterns, place, depth)
+            return try reader.include(patterns, location, depth)
         }
     }
 
     private mutating func include(
         _ patterns: [String],
-        _ place: SSHConfigLocation,
+        _ location: SSHConfigLocation,
         _ depth: Int
     ) throws(SSHConfigError) -> [[SSHConfigStatement]] {
-        guard depth < Self.deepest else {
-            throw SSHConfigError(place: place, text: "Include goes deeper than \(Self.deepest) files: is it a circle?")
+        guard depth < Self.maxIncludeDepth else {
+            throw SSHConfigError(
+                location: location,
+                text: "Include goes deeper than \(Self.maxIncludeDepth) files: is it a circle?"
+            )
         }
         var files: [[SSHConfigStatement]] = []
         for pattern in patterns {
-            for file in surroundings.matches(anchored(pattern)) {
-                included += 1
-                guard included <= Self.mostFiles else {
-                    throw SSHConfigError(place: place, text: "more than \(Self.mostFiles) files are included")
+            for file in environment.glob(absolutePath(pattern)) {
+                includedFileCount += 1
+                guard includedFileCount <= Self.maxIncludedFiles else {
+                    throw SSHConfigError(
+                        location: location,
+                        text: "more than \(Self.maxIncludedFiles) files are included"
+                    )
                 }
                 files.append(try read(file, isNamed: false, depth: depth + 1))
             }
@@ -133,10 +148,10 @@ struct SSHConfigReader {
     }
 
     /// A relative path is one beside the main file.
-    private func anchored(_ path: String) -> String {
+    private func absolutePath(_ path: String) -> String {
         if path.hasPrefix("/") { return path }
-        if path.hasPrefix("~") { return surroundings.absolute(path) }
-        return (isUsers ? "\(surroundings.home)/.ssh/" : "/etc/ssh/") + path
+        if path.hasPrefix("~") { return environment.expandingTilde(path) }
+        return (isUserConfig ? "\(environment.home)/.ssh/" : "/etc/ssh/") + path
     }
 }
 

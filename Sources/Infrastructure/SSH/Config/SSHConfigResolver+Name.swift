@@ -4,8 +4,8 @@ extension SSHConfigResolver {
     var canonicalizes: Bool { !["no", "false"].contains(first(.canonicalizeHostname)?.lowercased() ?? "no") }
 
     /// The name or address that OpenSSH connects to in place of the one that the files give.
-    func canonical(_ host: String) throws(SSHConfigError) -> String {
-        if let address = surroundings.address(host) {
+    func canonicalHost(_ host: String) throws(SSHConfigError) -> String {
+        if let address = environment.address(host) {
             return address.lowercased() == host.lowercased() ? host : address
         }
         let isLikeAddress = host.contains { $0 == "%" || $0 == ":" } || host.allSatisfy { $0.isNumber || $0 == "." }
@@ -14,34 +14,34 @@ extension SSHConfigResolver {
         // Names that another server resolves stay as they are, unless the user insists.
         guard canonicalizes, isDirect || first(.canonicalizeHostname)?.lowercased() == "always" else { return host }
         if host.hasSuffix(".") {
-            if let alias = surroundings.canonicalName(host) { return followed(String(host.dropLast()), alias) }
+            if let alias = environment.canonicalName(host) { return followingCNAME(String(host.dropLast()), alias) }
         } else {
-            let most = first(.canonicalizeMaxDots).flatMap { Int($0) } ?? 1
-            guard host.count(where: { $0 == "." }) <= most else { return followed(host) }
+            let maxDots = first(.canonicalizeMaxDots).flatMap { Int($0) } ?? 1
+            guard host.count(where: { $0 == "." }) <= maxDots else { return followingCNAME(host) }
             for domain in values[.canonicalDomains] ?? [] where domain.lowercased() != "none" {
                 let full = "\(host).\(domain.lowercased())"
-                if let alias = surroundings.canonicalName(full + ".") { return followed(full, alias) }
+                if let alias = environment.canonicalName(full + ".") { return followingCNAME(full, alias) }
             }
         }
         if isOn(.canonicalizeFallbackLocal) == false {
             let fix = "correct CanonicalDomains, or allow CanonicalizeFallbackLocal"
-            throw SSHConfigError(place: nil, text: "\(host): is in none of the ssh configuration's domains: \(fix)")
+            throw SSHConfigError(location: nil, text: "\(host): is in none of the ssh configuration's domains: \(fix)")
         }
-        return followed(host)
+        return followingCNAME(host)
     }
 
-    private func followed(_ host: String) -> String {
-        values[.canonicalizePermittedCNAMEs] == nil ? host : followed(host, surroundings.canonicalName(host) ?? "")
+    private func followingCNAME(_ host: String) -> String {
+        values[.canonicalizePermittedCNAMEs] == nil ? host : followingCNAME(host, environment.canonicalName(host) ?? "")
     }
 
     /// - Parameter alias: the name that the resolver gives for the host.
-    private func followed(_ host: String, _ alias: String) -> String {
+    private func followingCNAME(_ host: String, _ alias: String) -> String {
         let isPermitted = (values[.canonicalizePermittedCNAMEs] ?? []).contains { rule in
             if rule == "*" { return true }
             let parts = rule.split(separator: ":", maxSplits: 1).map {
                 SSHConfigPatterns(list: String($0), ignoresCase: true)
             }
-            return parts.count == 2 && parts[0].hold(for: host) && parts[1].hold(for: alias)
+            return parts.count == 2 && parts[0].matches(host) && parts[1].matches(alias)
         }
         return isPermitted && !alias.isEmpty ? alias : host
     }

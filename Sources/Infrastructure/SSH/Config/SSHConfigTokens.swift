@@ -3,7 +3,7 @@ import LibCrypto
 /// What `%x` stands for (ssh_config(5), TOKENS).
 struct SSHConfigTokens: Sendable, Equatable {
     /// As the user named the server.
-    var original: String
+    var originalName: String
     var host: String
     var port: Int
     var user: String
@@ -11,7 +11,7 @@ struct SSHConfigTokens: Sendable, Equatable {
     var localUser: String
     var userID: UInt32
     var home: String
-    var machine: String
+    var localHostName: String
     /// The last server of `ProxyJump`; empty for none.
     var jump = ""
     /// Whether the installed `ssh` has the jump host in its hash.
@@ -36,18 +36,18 @@ struct SSHConfigTokens: Sendable, Equatable {
     }
 
     /// Replaces tokens, and `${NAME}` where variables are given.
-    func replace(
+    func expand(
         in text: String,
         _ scope: Scope = .all,
         variable: ((String) -> String?)? = nil
     ) throws(SSHConfigError) -> String {
-        try Self.replace(in: text, variable: variable) { token in
+        try Self.expand(in: text, variable: variable) { token in
             scope.tokens.contains(token) ? value(of: token) : nil
         }
     }
 
     /// - Parameter token: what a letter stands for; nil where it may not be used.
-    static func replace(
+    static func expand(
         in text: String,
         variable: ((String) -> String?)? = nil,
         token: (Character) -> String?
@@ -55,15 +55,15 @@ struct SSHConfigTokens: Sendable, Equatable {
         var (result, rest) = ("", text[...])
         while let character = rest.popFirst() {
             if character == "$", rest.first == "{", let variable {
-                guard let end = rest.firstIndex(of: "}") else { throw complaint(text, "`${` has no end") }
+                guard let end = rest.firstIndex(of: "}") else { throw expansionError(text, "`${` has no end") }
                 let name = String(rest[..<end].dropFirst())
-                guard let value = variable(name) else { throw complaint(text, "the variable \(name) is not set") }
+                guard let value = variable(name) else { throw expansionError(text, "the variable \(name) is not set") }
                 result += value
                 rest = rest[rest.index(after: end)...]
             } else if character == "%" {
                 let letter = rest.popFirst() ?? " "
                 guard let value = letter == "%" ? "%" : token(letter) else {
-                    throw complaint(text, "`%\(letter)` means nothing here: write %% for a percent sign")
+                    throw expansionError(text, "`%\(letter)` means nothing here: write %% for a percent sign")
                 }
                 result += value
             } else {
@@ -73,21 +73,22 @@ struct SSHConfigTokens: Sendable, Equatable {
         return result
     }
 
-    private static func complaint(_ text: String, _ reason: String) -> SSHConfigError {
-        SSHConfigError(place: nil, text: "`\(text)` in the ssh configuration cannot be followed: \(reason)")
+    private static func expansionError(_ text: String, _ reason: String) -> SSHConfigError {
+        SSHConfigError(location: nil, text: "`\(text)` in the ssh configuration cannot be followed: \(reason)")
     }
 
     private func value(of token: Character) -> String? {
         switch token {
-        case "C": SHA1.digest(of: Array("\(machine)\(host)\(port)\(user)\(hashesJump ? jump : "")".utf8)).hexadecimal
-        case "L": String(machine.prefix { $0 != "." })
+        case "C":
+            SHA1.digest(of: Array("\(localHostName)\(host)\(port)\(user)\(hashesJump ? jump : "")".utf8)).hexadecimal
+        case "L": String(localHostName.prefix { $0 != "." })
         case "d": home
         case "h": host
         case "i": "\(userID)"
         case "j": jump
         case "k": keyAlias
-        case "l": machine
-        case "n": original
+        case "l": localHostName
+        case "n": originalName
         case "p": "\(port)"
         case "r": user
         case "u": localUser

@@ -7,7 +7,7 @@ struct SSHForwardingCommand {
     private var forwards = false
 
     /// Letters of options that change nothing here.
-    private static let harmless: Set<Character> = ["4", "6", "a", "A", "C", "k", "n", "N", "q", "T", "x"]
+    private static let ignoredFlags: Set<Character> = ["4", "6", "a", "A", "C", "k", "n", "N", "q", "T", "x"]
 
     /// - Returns: nil for any other command, and for options that only `ssh` itself can follow.
     init?(_ command: String, _ tokens: SSHConfigTokens) {
@@ -15,15 +15,15 @@ struct SSHForwardingCommand {
         for end in ["2>/dev/null", "2> /dev/null"] where text.hasSuffix(end) { text = text.dropLast(end.count) }
         // A shell would do something with these.
         guard !text.contains(where: { "|&;<>()$`*?~\\\n".contains($0) }),
-            var words = SSHConfigLineScanner(text.utf8).words()?[...]
+            var words = SSHConfigLineScanner(text.utf8).remainingWords()?[...]
         else { return nil }
         if words.first == "exec" { words.removeFirst() }
         guard let program = words.popFirst(), program == "ssh" || program.hasSuffix("/ssh") else { return nil }
         while let word = words.popFirst() {
             if word.hasPrefix("-") {
-                guard take(word.dropFirst(), &words, tokens) else { return nil }
+                guard parseOptions(word.dropFirst(), &words, tokens) else { return nil }
             } else {
-                guard server.isEmpty, let word = tryOrLog({ try tokens.replace(in: word, .proxy) }) else { return nil }
+                guard server.isEmpty, let word = tryOrLog({ try tokens.expand(in: word, .proxy) }) else { return nil }
                 server = word
             }
         }
@@ -35,14 +35,14 @@ struct SSHForwardingCommand {
     }
 
     /// Takes one word's options, and the next word where the last option needs a value.
-    private mutating func take(
+    private mutating func parseOptions(
         _ letters: Substring,
         _ words: inout ArraySlice<String>,
         _ tokens: SSHConfigTokens
     ) -> Bool {
         var letters = letters
         while let letter = letters.popFirst() {
-            if Self.harmless.contains(letter) { continue }
+            if Self.ignoredFlags.contains(letter) { continue }
             guard let value = letters.isEmpty ? words.popFirst() : String(letters) else { return false }
             return set(letter, value, tokens)
         }
@@ -54,7 +54,7 @@ struct SSHForwardingCommand {
             forwards = ["%h:%p", "[%h]:%p"].contains(text)
             return forwards
         }
-        guard let value = tryOrLog({ try tokens.replace(in: text, .proxy) }) else { return false }
+        guard let value = tryOrLog({ try tokens.expand(in: text, .proxy) }) else { return false }
         switch letter {
         case "F": file = value
         case "J": settings.append(SSHConfigSetting(.proxyJump, value))

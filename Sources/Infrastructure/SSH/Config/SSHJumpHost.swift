@@ -31,7 +31,7 @@ package struct SSHJumpHost: Sendable, Hashable {
     }
 
     /// A list with commas; empty for `none`.
-    package static func list(_ text: String) -> [SSHJumpHost]? {
+    package static func parseList(_ text: String) -> [SSHJumpHost]? {
         if text.lowercased() == "none" { return [] }
         let parts = text.split(separator: ",", omittingEmptySubsequences: false)
         let hosts = parts.compactMap { SSHJumpHost($0) }

@@ -31,10 +31,10 @@ struct SSHMatchCriterion: Sendable {
     /// Reads all criteria of a line.
     ///
     /// - Throws: what is wrong with them.
-    static func list(_ line: SSHConfigLineScanner) throws(ParseError) -> [SSHMatchCriterion] {
+    static func parseAll(_ line: SSHConfigLineScanner) throws(ParseError) -> [SSHMatchCriterion] {
         var line = line
         var criteria: [SSHMatchCriterion] = []
-        while let word = line.word(), !word.isEmpty, !word.hasPrefix("#") {
+        while let word = line.nextWord(), !word.isEmpty, !word.hasPrefix("#") {
             let name = (word.hasPrefix("!") ? String(word.dropFirst()) : word).lowercased()
             let kind = try kind(name, &line, after: criteria.count)
             criteria.append(SSHMatchCriterion(kind: kind, isNegated: word.hasPrefix("!")))
@@ -55,16 +55,16 @@ struct SSHMatchCriterion: Sendable {
     ) throws(ParseError) -> Kind {
         switch name {
         case "all":
-            let next = line.word() ?? ""
+            let next = line.nextWord() ?? ""
             if count <= 1, next.isEmpty || next.hasPrefix("#") { return .all }
             throw ParseError(text: "Match all stands alone, or after `final` or `canonical`")
         case "final": return .final
         case "canonical": return .canonical
         default: break
         }
-        let value = line.word()
+        let value = line.nextWord()
         guard let value, !value.isEmpty || mayBeEmpty.contains(name), !value.hasPrefix("#") else {
-            if !names.contains(name) { return .unknown(name) }
+            if !namesWithValue.contains(name) { return .unknown(name) }
             throw ParseError(text: "Match \(name) has no value")
         }
         switch name {
@@ -85,7 +85,7 @@ struct SSHMatchCriterion: Sendable {
     private static let mayBeEmpty = ["tagged", "command"]
 
     /// Those of OpenSSH 10 that have a value.
-    static let names = [
+    static let namesWithValue = [
         "host", "originalhost", "user", "localuser", "exec", "localnetwork", "tagged", "version", "sessiontype",
         "command",
     ]
@@ -93,10 +93,10 @@ struct SSHMatchCriterion: Sendable {
 
 extension SSHMatchCriterion.Kind {
     /// Why nobody can tell whether it holds.
-    var doubt: String {
+    var undecidableReason: String {
         switch self {
         case .unknown(let name):
-            "Match \(name) is unknown, and the block may count here: use \(SSHMatchCriterion.names.joined(separator: ", ")),"
+            "Match \(name) is unknown, and the block may count here: use \(SSHMatchCriterion.namesWithValue.joined(separator: ", ")),"
                 + " final or all"
         case .version: "Match version needs the program ssh, which is not installed: install it, or leave the line out"
         default: "Match localnetwork takes networks such as 10.0.0.0/8: correct it"

@@ -3,7 +3,7 @@ import CLibSSH2
 
 enum LibSSH2 {
     /// Initialises the library on first use (it asks for once, before any thread uses it); 0 when that went well.
-    static let initialisation: CInt = libssh2_init(0)
+    static let initResult: CInt = libssh2_init(0)
 
     /// The version of the library loaded, such as `1.10.0`.
     static let version = String(cString: libssh2_version(0))
@@ -35,7 +35,7 @@ enum LibSSH2 {
                     "aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes256-ctr", "aes192-ctr",
                     "chacha20-poly1305@openssh.com",
                 ]
-            case .codeToServer, .codeToClient:
+            case .macToServer, .macToClient:
                 [
                     "hmac-sha2-256-etm@openssh.com", "hmac-sha2-512-etm@openssh.com", "hmac-sha2-256", "hmac-sha2-512",
                     "hmac-sha1",
@@ -54,7 +54,7 @@ enum LibSSH2 {
 enum NonBlockingResult<Value> {
     case done(Value)
     /// More bytes from the server are needed; call again then.
-    case later
+    case wouldBlock
     case failed(LibSSH2Error)
 }
 

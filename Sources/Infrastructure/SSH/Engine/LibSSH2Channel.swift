@@ -7,7 +7,7 @@ struct LibSSH2Channel: SessionChannel {
     let session: LibSSH2Session
     let raw: OpaquePointer
 
-    var isCongested: Bool { session.wire.outboundIsFull }
+    var isCongested: Bool { session.buffers.outboundIsFull }
 
     func execute(_ command: String) -> NonBlockingResult<Void> {
         session.step(libssh2_channel_process_startup(raw, "exec", 4, command, CUnsignedInt(command.utf8.count)))
@@ -76,7 +76,7 @@ struct LibSSH2Channel: SessionChannel {
 
     func free() -> NonBlockingResult<Void> { session.step(libssh2_channel_free(raw)) }
 
-    func serveSession() {
+    func processSessionMessages() {
         var byte: CChar = 0
         _ = libssh2_channel_read_ex(raw, 0, &byte, 1)
     }

@@ -5,23 +5,23 @@ import Synchronization
 /// One libssh2 session over a ``Wire``. It stays on one event loop, as libssh2 demands.
 final class LibSSH2Session: SSHChannelProvider {
     /// How many there are in this process.
-    static let live = Atomic<Int>(0)
+    static let liveCount = Atomic<Int>(0)
 
-    let wire = SSHSessionBuffers()
+    let buffers = SSHSessionBuffers()
     private let raw: OpaquePointer
-    private let known: KnownHostKeyTypes
-    private let isAlone: Bool
+    private let knownKeys: KnownHostKeyTypes
+    private let hasNoFallback: Bool
     /// A login by a signer waits for the server or its signature.
     private var isLoggingIn = false
 
     /// - Parameters:
     ///   - known: what is known of the server's keys. Types that are listed are preferred.
     ///   - isAlone: whether nothing else could ask the server for a key that libssh2 cannot ask for.
-    init(_ known: KnownHostKeyTypes, isAlone: Bool = true) throws(SSHError) {
-        guard LibSSH2.initialisation == 0 else {
-            throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initialisation)")
+    init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
+        guard LibSSH2.initResult == 0 else {
+            throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")
         }
-        let context = Unmanaged.passUnretained(wire).toOpaque()
+        let context = Unmanaged.passUnretained(buffers).toOpaque()
         let raw =
             LibSSH2.signsRSAWithSHA2
             ? libssh2_session_init_ex(nil, nil, nil, context)
@@ -35,27 +35,27 @@ final class LibSSH2Session: SSHChannelProvider {
             throw .libraryUnavailable(reason: "no session could be created")
         }
         self.raw = raw
-        self.known = known
-        self.isAlone = isAlone
-        wire.greeting = SSHHandshakeParser()
-        Self.live.add(1, ordering: .relaxed)
+        self.knownKeys = knownKeys
+        self.hasNoFallback = hasNoFallback
+        buffers.handshakeParser = SSHHandshakeParser()
+        Self.liveCount.add(1, ordering: .relaxed)
         libssh2_session_set_blocking(raw, 0)
         SSHSessionBuffers.attachCallbacks(to: raw)
         for kind in SSHAlgorithmKind.allCases {
-            let names = LibSSH2.offer(kind, listedTypes: known.keyTypes).joined(separator: ",")
+            let names = LibSSH2.offer(kind, listedTypes: knownKeys.keyTypes).joined(separator: ",")
             libssh2_session_method_pref(raw, kind.method, names)
         }
     }
 
     /// Cuts the wire first: libssh2 then waits for no answers, so one call frees everything.
     deinit {
-        wire.isCut = true
+        buffers.isDisconnected = true
         libssh2_session_free(raw)
-        Self.live.subtract(1, ordering: .relaxed)
+        Self.liveCount.subtract(1, ordering: .relaxed)
     }
 
     var hasBanner: Bool {
-        libssh2_session_banner_get(raw) == nil ? wire.holdsBanner : hasReadBanner
+        libssh2_session_banner_get(raw) == nil ? buffers.containsBanner : hasReadBanner
     }
 
     var hasReadBanner: Bool {
@@ -63,15 +63,15 @@ final class LibSSH2Session: SSHChannelProvider {
     }
 
     /// Why no handshake can lead to a server that is trusted. Found once, when the server has offered its algorithms.
-    func findGap() -> SSHAlgorithmMismatch? {
-        guard let algorithms = wire.greeting?.algorithms else { return nil }
-        wire.greeting = nil
-        return LibSSH2.gap(to: algorithms, isAlone ? KnownHostKeyTypes() : known)
+    func findAlgorithmMismatch() -> SSHAlgorithmMismatch? {
+        guard let algorithms = buffers.handshakeParser?.algorithms else { return nil }
+        buffers.handshakeParser = nil
+        return LibSSH2.mismatch(to: algorithms, hasNoFallback ? KnownHostKeyTypes() : knownKeys)
     }
 
     func handshake() -> NonBlockingResult<SSHPublicKey> {
         switch step(libssh2_session_handshake(raw, POSIXCalls.placeholderSocket)) {
-        case .later: return .later
+        case .wouldBlock: return .wouldBlock
         case .failed(let failure): return .failed(failure)
         case .done:
             var (length, type) = (0, CInt(0))
@@ -101,10 +101,10 @@ final class LibSSH2Session: SSHChannelProvider {
     func authenticate(user: String, with signer: some LibSSH2AuthCallbackSigner) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
-            wire.draft = LibSSH2AuthAlgorithmWorkaround(showing: signer.shown, to: banner)
+            buffers.loginPatch = LibSSH2AuthAlgorithmWorkaround(showing: signer.offeredKey, to: banner)
         }
-        let step = step(signer.authenticate(user, raw, wire.draft))
-        if case .later = step { isLoggingIn = true } else { (isLoggingIn, wire.draft) = (false, nil) }
+        let step = step(signer.authenticate(user, raw, buffers.loginPatch))
+        if case .wouldBlock = step { isLoggingIn = true } else { (isLoggingIn, buffers.loginPatch) = (false, nil) }
         return step
     }
 
@@ -114,7 +114,7 @@ final class LibSSH2Session: SSHChannelProvider {
             return .done(String(cString: list).split(separator: ",").map(String.init))
         }
         if isAuthenticated { return .done([]) }
-        return lastStep()
+        return lastErrorResult()
     }
 
     var isAuthenticated: Bool { libssh2_userauth_authenticated(raw) != 0 }
@@ -135,7 +135,7 @@ final class LibSSH2Session: SSHChannelProvider {
     }
 
     private func opened(_ channel: OpaquePointer?) -> NonBlockingResult<any SessionChannel> {
-        channel.map { .done(LibSSH2Channel(session: self, raw: $0)) } ?? lastStep()
+        channel.map { .done(LibSSH2Channel(session: self, raw: $0)) } ?? lastErrorResult()
     }
 
     func disconnect() {
@@ -146,7 +146,7 @@ final class LibSSH2Session: SSHChannelProvider {
     func release(_ memory: UnsafeMutableRawPointer) { libssh2_free(raw, memory) }
 
     func step(_ code: CInt) -> NonBlockingResult<Void> {
-        if code == LIBSSH2_ERROR_EAGAIN { return .later }
+        if code == LIBSSH2_ERROR_EAGAIN { return .wouldBlock }
         return code < 0 ? .failed(failure(code)) : .done(())
     }
 
@@ -158,8 +158,8 @@ final class LibSSH2Session: SSHChannelProvider {
         return LibSSH2Error(code: code, message: message ?? "libssh2 error \(code)")
     }
 
-    private func lastStep<Value>() -> NonBlockingResult<Value> {
+    private func lastErrorResult<Value>() -> NonBlockingResult<Value> {
         let code = libssh2_session_last_errno(raw)
-        return code == LIBSSH2_ERROR_EAGAIN ? .later : .failed(failure(code))
+        return code == LIBSSH2_ERROR_EAGAIN ? .wouldBlock : .failed(failure(code))
     }
 }

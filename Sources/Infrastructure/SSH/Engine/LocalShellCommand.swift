@@ -8,16 +8,16 @@ import Glibc
 #endif
 
 enum LocalShellCommand {
-    static var ownShell: String {
-        let own = POSIXCalls.variable("SHELL") ?? ""
+    static var userShell: String {
+        let own = POSIXCalls.environmentVariable("SHELL") ?? ""
         return own.isEmpty ? "/bin/sh" : own
     }
 
     /// Whether it ends with 0. Waits for that.
     static func succeeds(_ command: String) -> Bool {
-        let nothing = open("/dev/null", O_RDWR | O_CLOEXEC)
-        defer { POSIXCalls.closeFile(nothing) }
-        guard let id = tryOrLog({ try start(command, input: nothing, output: nothing, errors: 2) }) else {
+        let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)
+        defer { POSIXCalls.closeFile(devNull) }
+        guard let id = tryOrLog({ try start(command, input: devNull, output: devNull, errors: 2) }) else {
             return false
         }
         var status: CInt = 0
@@ -26,10 +26,10 @@ enum LocalShellCommand {
     }
 
     /// What a short command says on its error stream. Waits for its end.
-    static func errors(of command: String) -> String {
-        let (nothing, errors) = (open("/dev/null", O_RDWR | O_CLOEXEC), POSIXCalls.temporaryFile())
-        defer { for file in [nothing, errors] { POSIXCalls.closeFile(file) } }
-        guard let id = tryOrLog({ try start(command, by: "/bin/sh", input: nothing, output: nothing, errors: errors) })
+    static func standardError(of command: String) -> String {
+        let (devNull, errors) = (open("/dev/null", O_RDWR | O_CLOEXEC), POSIXCalls.temporaryFile())
+        defer { for file in [devNull, errors] { POSIXCalls.closeFile(file) } }
+        guard let id = tryOrLog({ try start(command, by: "/bin/sh", input: devNull, output: devNull, errors: errors) })
         else {
             return ""
         }
@@ -43,7 +43,7 @@ enum LocalShellCommand {
     /// - Returns: the process, which has to be waited for.
     static func start(
         _ command: String,
-        by shell: String = ownShell,
+        by shell: String = userShell,
         input: CInt,
         output: CInt,
         errors: CInt

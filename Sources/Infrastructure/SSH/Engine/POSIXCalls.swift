@@ -74,10 +74,10 @@ extension POSIXCalls {
     static func openFile(_ path: String) throws(SystemCallError) -> CInt {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw SystemCallError(code: errno) }
-        var facts = stat()
-        guard fstat(descriptor, &facts) == 0, facts.st_mode & S_IFMT == S_IFREG else {
+        var info = stat()
+        guard fstat(descriptor, &info) == 0, info.st_mode & S_IFMT == S_IFREG else {
             _ = close(descriptor)
-            throw SystemCallError(code: facts.st_mode & S_IFMT == S_IFDIR ? EISDIR : EINVAL)
+            throw SystemCallError(code: info.st_mode & S_IFMT == S_IFDIR ? EISDIR : EINVAL)
         }
         return descriptor
     }
@@ -160,7 +160,7 @@ extension POSIXCalls {
 // MARK: - Surroundings
 
 extension POSIXCalls {
-    static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+    static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
     /// The paths that match a glob(7) pattern, sorted; a path without one stands for itself where it exists.
     static func files(matching pattern: String) -> [String] {
@@ -173,9 +173,9 @@ extension POSIXCalls {
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
     /// Whether a file can be run.
-    static func isProgram(_ path: String) -> Bool {
-        var facts = stat()
-        return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFREG && access(path, X_OK) == 0
+    static func isExecutable(_ path: String) -> Bool {
+        var info = stat()
+        return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFREG && access(path, X_OK) == 0
     }
 
     static var userID: UInt32 { getuid() }
@@ -193,10 +193,10 @@ extension POSIXCalls {
     static func home(of user: String) -> String? { getpwnam(user).map { String(cString: $0.pointee.pw_dir) } }
 
     /// Whether a file belongs to the user or to root, and nobody else may write to it.
-    static func isGuarded(_ path: String) -> Bool {
-        var facts = stat()
-        guard stat(path, &facts) == 0 else { return true }
-        return (facts.st_uid == 0 || facts.st_uid == getuid()) && facts.st_mode & 0o022 == 0
+    static func hasSafePermissions(_ path: String) -> Bool {
+        var info = stat()
+        guard stat(path, &info) == 0 else { return true }
+        return (info.st_uid == 0 || info.st_uid == getuid()) && info.st_mode & 0o022 == 0
     }
 }
 

@@ -18,7 +18,7 @@ final class ProxyCommandProcess: Sendable {
     private let id: pid_t
 
     /// - Parameter shell: runs the command; the user's own for one that the user has written.
-    init(_ command: String, by shell: String = LocalShellCommand.ownShell) throws(SystemCallError) {
+    init(_ command: String, by shell: String = LocalShellCommand.userShell) throws(SystemCallError) {
         let (toCommand, fromCommand) = (try POSIXCalls.makePipe(), try POSIXCalls.makePipe())
         // A file takes whatever it says without anybody reading along.
         errors = POSIXCalls.temporaryFile()
@@ -42,7 +42,7 @@ final class ProxyCommandProcess: Sendable {
     }
 
     /// The last line that it wrote to its standard error, as the end of a message.
-    var lastWords: String {
+    var lastErrorLine: String {
         var bytes = [UInt8](repeating: 0, count: 4_096)
         let start = max(lseek(errors, 0, SEEK_END) - off_t(bytes.count), 0)
         let count = max(pread(errors, &bytes, bytes.count, start), 0)
@@ -51,24 +51,24 @@ final class ProxyCommandProcess: Sendable {
     }
 
     /// Closes what nobody has taken over.
-    func abandon() {
+    func closePipes() {
         POSIXCalls.closeFile(input)
         POSIXCalls.closeFile(output)
     }
 
     /// Hangs up, as OpenSSH does, and sees to it that nothing is left of the process.
-    func end(on loop: any EventLoop) {
+    func terminate(on loop: any EventLoop) {
         kill(-id, SIGHUP)
-        wait(on: loop, looks: 0)
+        wait(on: loop, polls: 0)
     }
 
-    private func wait(on loop: any EventLoop, looks: Int) {
+    private func wait(on loop: any EventLoop, polls: Int) {
         var status: CInt = 0
         guard waitpid(id, &status, WNOHANG) == 0 else { return POSIXCalls.closeFile(errors) }
-        if looks == Self.patience { kill(-id, SIGKILL) }
-        loop.scheduleTask(in: .milliseconds(50)) { self.wait(on: loop, looks: looks + 1) }
+        if polls == Self.pollsBeforeKill { kill(-id, SIGKILL) }
+        loop.scheduleTask(in: .milliseconds(50)) { self.wait(on: loop, polls: polls + 1) }
     }
 
     /// Looks before a process that does not hang up is killed.
-    private static let patience = 40
+    private static let pollsBeforeKill = 40
 }

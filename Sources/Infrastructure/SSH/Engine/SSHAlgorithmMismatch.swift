@@ -18,13 +18,13 @@ struct KnownHostKeyTypes: Sendable {
     /// The types of the server's listed keys.
     var keyTypes: [String] = []
     /// Whether only an authority is listed that signs the server's keys.
-    var isByAuthority = false
+    var hasOnlyCertAuthority = false
 }
 
 extension LibSSH2 {
     /// What the linked library has of each kind.
     private static let supported: [SSHAlgorithmKind: [String]] = {
-        guard initialisation == 0, let session = libssh2_session_init_ex(nil, nil, nil, nil) else { return [:] }
+        guard initResult == 0, let session = libssh2_session_init_ex(nil, nil, nil, nil) else { return [:] }
         defer { libssh2_session_free(session) }
         var found: [SSHAlgorithmKind: [String]] = [:]
         for kind in SSHAlgorithmKind.allCases {
@@ -46,16 +46,16 @@ extension LibSSH2 {
     ///
     /// - Parameter known: where the server has a key of a listed type, but libssh2 cannot ask for it, the server would show
     ///   another key, which is not known.
-    static func gap(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
+    static func mismatch(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
         for kind in SSHAlgorithmKind.allCases {
-            let own = offer(kind)
-            let needed = needed(of: server, kind, known)
-            guard !needed.contains(where: own.contains) else { continue }
+            let ours = offer(kind)
+            let needed = acceptableAlgorithms(of: server, kind, known)
+            guard !needed.contains(where: ours.contains) else { continue }
             // Such a cipher checks the data itself (RFC 5647; PROTOCOL.chacha20poly1305 in the OpenSSH sources).
             let cipher: SSHAlgorithmKind? =
                 switch kind {
-                case .codeToServer: .cipherToServer
-                case .codeToClient: .cipherToClient
+                case .macToServer: .cipherToServer
+                case .macToClient: .cipherToClient
                 default: nil
                 }
             if let cipher, let agreed = offer(cipher).first(where: server[cipher].contains), isAuthenticating(agreed) {
@@ -65,7 +65,7 @@ extension LibSSH2 {
                 kind: kind.text.name,
                 keyword: kind.text.keyword,
                 offered: needed,
-                supported: own
+                supported: ours
             )
         }
         return nil
@@ -76,7 +76,7 @@ extension LibSSH2 {
     }
 
     /// The server's algorithms of which one has to be chosen.
-    private static func needed(
+    private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,
         _ known: KnownHostKeyTypes
@@ -84,7 +84,7 @@ extension LibSSH2 {
         guard kind == .hostKey else { return server[kind] }
         let names = known.keyTypes.flatMap(OfferedAlgorithms.signatures)
         let wanted = server[kind].filter { name in
-            names.contains(name) || (known.isByAuthority && name.hasSuffix(SSHUserCertificate.suffix))
+            names.contains(name) || (known.hasOnlyCertAuthority && name.hasSuffix(SSHUserCertificate.suffix))
         }
         return wanted.isEmpty ? server[kind] : wanted
     }
@@ -98,8 +98,8 @@ extension SSHAlgorithmKind {
         case .hostKey: LIBSSH2_METHOD_HOSTKEY
         case .cipherToServer: LIBSSH2_METHOD_CRYPT_CS
         case .cipherToClient: LIBSSH2_METHOD_CRYPT_SC
-        case .codeToServer: LIBSSH2_METHOD_MAC_CS
-        case .codeToClient: LIBSSH2_METHOD_MAC_SC
+        case .macToServer: LIBSSH2_METHOD_MAC_CS
+        case .macToClient: LIBSSH2_METHOD_MAC_SC
         }
     }
 }

@@ -25,12 +25,12 @@ final class SSHByteStream: SSHChannelJob {
     }
 
     /// What a stream holds back before it asks its owner to pause.
-    private static let fullAt = 1_048_576
+    private static let highWaterMark = 1_048_576
 
     let id: UInt64
     let isSession: Bool
     var deadline: Scheduled<Void>?
-    var refusals = 0
+    var refusalCount = 0
     private(set) var stage = SSHChannelState.waiting
     private let destination: Destination
     private unowned let engine: SSHSessionDriver
@@ -51,13 +51,13 @@ final class SSHByteStream: SSHChannelJob {
         if case .address = destination { isSession = false } else { isSession = true }
     }
 
-    var isSettled: Bool { consumer == nil }
-    var isFull: Bool { outgoingBytes >= Self.fullAt }
+    var isFinished: Bool { consumer == nil }
+    var isFull: Bool { outgoingBytes >= Self.highWaterMark }
 
     // MARK: The owner's side
 
     func write(_ bytes: ByteBuffer) {
-        guard !isSettled, bytes.readableBytes > 0 else { return }
+        guard !isFinished, bytes.readableBytes > 0 else { return }
         outgoing.append(bytes)
         outgoingBytes += bytes.readableBytes
         if isFull { wasFull = true }
@@ -66,27 +66,27 @@ final class SSHByteStream: SSHChannelJob {
 
     /// Tells the server that nothing follows what was written.
     func endOutgoing() {
-        guard !isSettled else { return }
+        guard !isFinished else { return }
         endsAfterOutgoing = true
         engine.drive()
     }
 
     func resume() {
-        guard isPaused, !isSettled else { return }
+        guard isPaused, !isFinished else { return }
         isPaused = false
         engine.drive()
     }
 
     /// Ends the stream from this side; the consumer hears of it.
     func close(_ error: (any Error)?) {
-        guard !isSettled else { return }
-        settle(error)
+        guard !isFinished else { return }
+        complete(error)
         engine.drive()
     }
 
-    func fail(_ error: any Error) { settle(error) }
+    func fail(_ error: any Error) { complete(error) }
 
-    private func settle(_ error: (any Error)?) {
+    private func complete(_ error: (any Error)?) {
         guard let consumer else { return }
         self.consumer = nil
         deadline?.cancel()
@@ -116,7 +116,7 @@ final class SSHByteStream: SSHChannelJob {
             case .address(let host, let port): session.openConnection(host: host, port: port)
             }
         switch step {
-        case .later: return .later
+        case .wouldBlock: return .wouldBlock
         case .done(let channel):
             stage = .requesting(channel)
             return open(on: session)
@@ -125,24 +125,24 @@ final class SSHByteStream: SSHChannelJob {
             stage = .waiting
             if isSession { return .refused(failure) }
             stage = .ended
-            settle(SSHError.forwardingRefused(engine.endpoint, to: destination.text, reason: failure.message))
+            complete(SSHError.forwardingRefused(engine.endpoint, to: destination.text, reason: failure.message))
             return .done
         }
     }
 
     private func request(in channel: any SessionChannel) -> ChannelOpenResult {
-        if !isSettled {
+        if !isFinished {
             switch start(in: channel) {
-            case .later: return .later
+            case .wouldBlock: return .wouldBlock
             case .done: break
             case .failed(let failure) where failure.endsSession: return .broken(failure)
             case .failed:
                 stage = .closing(channel)
-                settle(SSHError.commandRefused(engine.endpoint))
+                complete(SSHError.commandRefused(engine.endpoint))
                 return .done
             }
         }
-        stage = isSettled ? .closing(channel) : .streaming(channel)
+        stage = isFinished ? .closing(channel) : .streaming(channel)
         deadline?.cancel()
         deadline = nil
         consumer?.streamOpened()
@@ -162,7 +162,7 @@ final class SSHByteStream: SSHChannelJob {
         let sent = try send(to: channel)
         let received = try receive(from: channel)
         guard case .streaming = stage, !isPaused, channel.isAtEnd else { return sent || received }
-        settle(nil)
+        complete(nil)
         return true
     }
 
@@ -183,7 +183,7 @@ final class SSHByteStream: SSHChannelJob {
                 outgoing[outgoing.startIndex] = first
             }
         }
-        if wasFull, outgoingBytes < Self.fullAt / 2 {
+        if wasFull, outgoingBytes < Self.highWaterMark / 2 {
             wasFull = false
             consumer?.streamWritable()
         }
@@ -194,7 +194,7 @@ final class SSHByteStream: SSHChannelJob {
 
     private func receive(from channel: any SessionChannel) throws(LibSSH2Error) -> Bool {
         var moved = false
-        while !isPaused, !isSettled {
+        while !isPaused, !isFinished {
             guard let bytes = try channel.read(upTo: 65_536) else { break }
             moved = true
             consumer?.streamReceived(bytes)

@@ -8,11 +8,11 @@ protocol SSHChannelJob: AnyObject {
     var isSession: Bool { get }
     var stage: SSHChannelState { get }
     /// Its outcome is known; what is open of the channel is still to be closed.
-    var isSettled: Bool { get }
+    var isFinished: Bool { get }
     /// Ends the job when its time is up.
     var deadline: Scheduled<Void>? { get set }
     /// How often the server refused a channel for it.
-    var refusals: Int { get set }
+    var refusalCount: Int { get set }
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult
     /// Moves bytes both ways and notices the end; returns whether anything moved.
@@ -39,7 +39,7 @@ enum SSHChannelState {
 /// What came of an attempt to open a channel.
 enum ChannelOpenResult {
     case done
-    case later
+    case wouldBlock
     /// The server has no channel free.
     case refused(LibSSH2Error)
     case broken(LibSSH2Error)
@@ -52,7 +52,7 @@ extension SSHChannelState {
         case .waiting, .ended: return true
         case .opening, .requesting, .streaming: return false
         case .closing(let channel):
-            if case .later = channel.free() { return false }
+            if case .wouldBlock = channel.free() { return false }
             self = .ended
             return true
         }

@@ -4,7 +4,7 @@ import NIOCore
 /// A session that opens channels, as steps that never block. It stays on one event loop.
 protocol SSHChannelProvider: AnyObject {
     /// Carries the bytes between the session and its transport.
-    var wire: SSHSessionBuffers { get }
+    var buffers: SSHSessionBuffers { get }
     /// Whether the server has introduced itself as an SSH server.
     var hasBanner: Bool { get }
     /// Whether the session has read that introduction.
@@ -52,5 +52,5 @@ protocol SessionChannel {
     /// Closes this side, waits for the other, and frees the channel.
     func free() -> NonBlockingResult<Void>
     /// Reads whatever has arrived for the session; the channel itself is long closed.
-    func serveSession()
+    func processSessionMessages()
 }

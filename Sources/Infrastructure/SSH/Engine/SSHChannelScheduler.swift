@@ -16,7 +16,7 @@ final class SSHChannelScheduler {
     private var keptChannel: (any SessionChannel)?
     private var isPaused = false
 
-    private static let refusalLimit = 6
+    private static let maxRefusals = 6
 
     init(endpoint: SSHEndpoint) { self.endpoint = endpoint }
 
@@ -59,25 +59,25 @@ final class SSHChannelScheduler {
             if try pump(job) { moved = true }
         }
         let count = open.count
-        open.removeAll { $0.isSettled && dispose($0) }
+        open.removeAll { $0.isFinished && dispose($0) }
         if open.count != count { moved = true }
-        if isEmpty, session.wire.inbound.readableBytes > 0 { keptChannel?.serveSession() }
+        if isEmpty, session.buffers.inbound.readableBytes > 0 { keptChannel?.processSessionMessages() }
         return moved
     }
 
     private func openNext(_ session: any SSHChannelProvider, wakeUp: (TimeAmount) -> Void) throws(LibSSH2Error) -> Bool
     {
-        while let dropped = waiting.first, dropped.isSettled, dropped.dispose() { waiting.removeFirst() }
+        while let dropped = waiting.first, dropped.isFinished, dropped.dispose() { waiting.removeFirst() }
         guard let first = waiting.first, !isOverLimit(first) else { return false }
         if first.stage.isWaiting, isPaused { return false }
         switch first.open(on: session) {
-        case .later: return false
+        case .wouldBlock: return false
         case .done:
             if !waiting.isEmpty { open.append(waiting.removeFirst()) }
             return true
         case .broken(let failure): throw failure
         case .refused(let failure):
-            refused(first, failure, wakeUp: wakeUp)
+            handleRefusal(first, failure, wakeUp: wakeUp)
             return true
         }
     }
@@ -88,18 +88,18 @@ final class SSHChannelScheduler {
 
     /// A refusal means too many channels: the job waits for one of ours to end. When none is open, the server may
     /// still be clearing up the last one, so it is asked again after a short pause, a few times.
-    private func refused(_ job: any SSHChannelJob, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
+    private func handleRefusal(_ job: any SSHChannelJob, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isSession)
         guard sessions == 0 else {
             sessionLimit = sessions
             return
         }
-        job.refusals += 1
-        guard job.refusals < Self.refusalLimit else {
+        job.refusalCount += 1
+        guard job.refusalCount < Self.maxRefusals else {
             return job.fail(SSHError.channelRefused(endpoint, reason: failure.message))
         }
         isPaused = true
-        wakeUp(.milliseconds(10 << Int64(job.refusals)))
+        wakeUp(.milliseconds(10 << Int64(job.refusalCount)))
     }
 
     /// Ends the pause after a refusal.

@@ -11,9 +11,9 @@ struct SSHConnectionRoute: Sendable {
 
     /// Opens a connection for a user that `makeUser` makes on the event loop.
     func open<User: SSHTransportDelegate>(
-        _ makeUser: @escaping @Sendable (any EventLoop) throws -> User
+        _ makeClient: @escaping @Sendable (any EventLoop) throws -> User
     ) async throws -> NIOLoopBound<User> {
-        if let jump { return try await jump.dial(endpoint, timeouts: timeouts, makeUser) }
-        return try await SSHDialer(endpoint: endpoint, timeouts: timeouts, makeUser: makeUser).connect(on: loop)
+        if let jump { return try await jump.dial(endpoint, timeouts: timeouts, makeClient) }
+        return try await SSHDialer(endpoint: endpoint, timeouts: timeouts, makeClient: makeClient).connect(on: loop)
     }
 }

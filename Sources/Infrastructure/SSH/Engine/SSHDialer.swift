@@ -15,22 +15,22 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     let endpoint: SSHEndpoint
     let timeouts: SSHTimeouts
     /// Makes the user of a connection, on its event loop.
-    let makeUser: @Sendable (any EventLoop) throws -> User
+    let makeClient: @Sendable (any EventLoop) throws -> User
 
     /// The user of a connection that stands.
     func connect(on loop: any EventLoop) async throws -> NIOLoopBound<User> {
         do {
-            let users = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
-            let opening = endpoint.proxyCommand.map { open(by: $0, on: loop, users: users) }
-            let user = (opening ?? open(on: loop, users: users)).flatMapThrowing { channel in
-                guard let user = users.value?[ObjectIdentifier(channel)] else {
+            let clients = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
+            let opening = endpoint.proxyCommand.map { open(by: $0, on: loop, clients: clients) }
+            let client = (opening ?? open(on: loop, clients: clients)).flatMapThrowing { channel in
+                guard let client = clients.value?[ObjectIdentifier(channel)] else {
                     throw SSHError.connectionClosed(endpoint)
                 }
-                return NIOLoopBound(user, eventLoop: loop)
+                return NIOLoopBound(client, eventLoop: loop)
             }
-            return try await Self.abandonable(user, on: loop)
+            return try await Self.awaitCancellable(client, on: loop)
         } catch {
-            throw explain(error)
+            throw mapError(error)
         }
     }
 
@@ -38,17 +38,19 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     /// closes, and a busy server may close it before anyone could ask.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
-    private func open(on loop: any EventLoop, users: ClientBox) -> EventLoopFuture<any Channel> {
+    private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
         var bootstrap = keepalive(ClientBootstrap(group: loop))
             .connectTimeout(TimeAmount(timeouts.connect))
             .channelOption(.tcpOption(.tcp_nodelay), value: 1)
             .channelOption(.writeBufferWaterMark, value: Self.waterMark)
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try prepare(channel, users) }
+                channel.eventLoop.makeCompletedFuture { try prepare(channel, clients) }
             }
-        if let own = endpoint.bindAddress {
-            guard let address = tryOrLog({ try SocketAddress(ipAddress: own, port: 0) }) else {
-                return loop.makeFailedFuture(SSHError.notDialled(endpoint, reason: "BindAddress \(own) is no address"))
+        if let bindAddress = endpoint.bindAddress {
+            guard let address = tryOrLog({ try SocketAddress(ipAddress: bindAddress, port: 0) }) else {
+                return loop.makeFailedFuture(
+                    SSHError.localSetupFailed(endpoint, reason: "BindAddress \(bindAddress) is no address")
+                )
             }
             bootstrap = bootstrap.bind(to: address)
         }
@@ -61,32 +63,34 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
 
     private static var waterMark: ChannelOptions.Types.WriteBufferWaterMark { .init(low: 131_072, high: 524_288) }
 
-    private func prepare(_ channel: any Channel, _ users: ClientBox, _ proxy: ProxyCommandProcess? = nil) throws {
-        let user = try makeUser(channel.eventLoop)
+    private func prepare(_ channel: any Channel, _ clients: ClientBox, _ proxy: ProxyCommandProcess? = nil) throws {
+        let client = try makeClient(channel.eventLoop)
         if let proxy {
-            user.silence = { [endpoint] in .notDialled(endpoint, reason: "ProxyCommand ended\(proxy.lastWords)") }
+            client.noBannerError = { [endpoint] in
+                .localSetupFailed(endpoint, reason: "ProxyCommand ended\(proxy.lastErrorLine)")
+            }
         }
-        users.value = (users.value ?? [:]).merging([ObjectIdentifier(channel): user]) { $1 }
-        try channel.pipeline.syncOperations.addHandler(TCPTransport(user))
+        clients.value = (clients.value ?? [:]).merging([ObjectIdentifier(channel): client]) { $1 }
+        try channel.pipeline.syncOperations.addHandler(TCPTransport(client))
     }
 
-    private func open(by command: String, on loop: any EventLoop, users: ClientBox) -> EventLoopFuture<any Channel> {
+    private func open(by command: String, on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
         let proxy: ProxyCommandProcess
         do { proxy = try ProxyCommandProcess(command) } catch {
             let reason = "ProxyCommand does not start: \(error.reason)"
-            return loop.makeFailedFuture(SSHError.notDialled(endpoint, reason: reason))
+            return loop.makeFailedFuture(SSHError.localSetupFailed(endpoint, reason: reason))
         }
         let channel = NIOPipeBootstrap(group: loop)
             .channelOption(.writeBufferWaterMark, value: Self.waterMark)
             .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture { try prepare(channel, users, proxy) }
+                channel.eventLoop.makeCompletedFuture { try prepare(channel, clients, proxy) }
             }
             .takingOwnershipOfDescriptors(input: proxy.output, output: proxy.input)
         channel.whenFailure { _ in
-            proxy.abandon()
-            proxy.end(on: loop)
+            proxy.closePipes()
+            proxy.terminate(on: loop)
         }
-        channel.whenSuccess { $0.closeFuture.whenComplete { _ in proxy.end(on: loop) } }
+        channel.whenSuccess { $0.closeFuture.whenComplete { _ in proxy.terminate(on: loop) } }
         return channel
     }
 
@@ -108,7 +112,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     }
 
     /// Waits for a connection. When the task is cancelled first, the connection is closed as soon as it comes.
-    private static func abandonable(
+    private static func awaitCancellable(
         _ opening: EventLoopFuture<NIOLoopBound<User>>,
         on loop: any EventLoop
     ) async throws -> NIOLoopBound<User> {
@@ -116,7 +120,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         let isAbandoned = NIOLoopBoundBox.makeEmptyBox(valueType: Bool.self, eventLoop: loop)
         opening.hop(to: loop).whenComplete { outcome in
             if isAbandoned.value == true {
-                if case .success(let user) = outcome { user.value.leave() }
+                if case .success(let client) = outcome { client.value.disconnect() }
             } else {
                 isAbandoned.value = false
                 promise.completeWith(outcome)
@@ -133,25 +137,25 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    private func explain(_ error: any Error) -> any Error {
+    private func mapError(_ error: any Error) -> any Error {
         switch error {
         case let error as SSHError: error
         case is CancellationError: error
-        case let error as IOError: explain(error)
+        case let error as IOError: mapError(error)
         case let error as ChannelError:
             if case .connectTimeout = error {
                 SSHError.timedOut(endpoint, .connect, after: timeouts.connect)
             } else {
                 SSHError.unreachable(endpoint, reason: String(describing: error))
             }
-        case let error as NIOConnectionError: explain(error)
+        case let error as NIOConnectionError: mapError(error)
         default: SSHError.unreachable(endpoint, reason: String(describing: error))
         }
     }
 
-    private func explain(_ error: IOError) -> SSHError {
-        if let own = endpoint.bindAddress, error.errnoCode == POSIXCalls.addressNotAvailable {
-            return .notDialled(endpoint, reason: "BindAddress \(own) is no address of this machine")
+    private func mapError(_ error: IOError) -> SSHError {
+        if let bindAddress = endpoint.bindAddress, error.errnoCode == POSIXCalls.addressNotAvailable {
+            return .localSetupFailed(endpoint, reason: "BindAddress \(bindAddress) is no address of this machine")
         }
         return error.errnoCode == POSIXCalls.connectionRefused
             ? .connectionRefused(endpoint)
@@ -159,8 +163,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     }
 
     /// A name may stand for several addresses: the last failure speaks for them, or the resolver's.
-    private func explain(_ error: NIOConnectionError) -> any Error {
-        if let last = error.connectionErrors.last { return explain(last.error) }
+    private func mapError(_ error: NIOConnectionError) -> any Error {
+        if let last = error.connectionErrors.last { return mapError(last.error) }
         let resolver = error.dnsAError ?? error.dnsAAAAError
         return SSHError.unreachable(endpoint, reason: resolver.map { _ in "the name does not resolve" } ?? "no address")
     }

@@ -9,10 +9,10 @@ struct SSHHandshakeParser {
     private(set) var hostKey: SSHPublicKey?
     private var rest = ByteBuffer()
     /// Up to where no line ends.
-    private var searched = 0
+    private var searchedUpTo = 0
     private(set) var hasBanner = false
     /// Nothing more can be read: the rest is encrypted, or no SSH.
-    private var isOver = false
+    private var isFinished = false
 
     private enum Message {
         static let algorithms: UInt8 = 20
@@ -20,33 +20,33 @@ struct SSHHandshakeParser {
         /// The server's answer in a key exchange begins with its host key: 31 in most methods, 33 where the server also
         /// chooses the group (RFC 4419).
         static let keyExchangeReplies: ClosedRange<UInt8> = 31...33
-        static let longest = 262_144
-        static let longestLine = 65_536
+        static let maxPacketBytes = 262_144
+        static let maxLineBytes = 65_536
     }
 
     mutating func append(_ bytes: ByteBuffer) {
-        guard !isOver else { return }
+        guard !isFinished else { return }
         rest.writeImmutableBuffer(bytes)
         if !hasBanner { skipBanner() }
-        while hasBanner, !isOver, let packet = nextPacket() { take(packet) }
-        if isOver { rest = ByteBuffer() }
+        while hasBanner, !isFinished, let packet = nextPacket() { handle(packet) }
+        if isFinished { rest = ByteBuffer() }
     }
 
     /// Other lines may come before the banner.
     private mutating func skipBanner() {
-        while !hasBanner, let end = rest.readableBytesView[searched...].firstIndex(of: UInt8(ascii: "\n")) {
+        while !hasBanner, let end = rest.readableBytesView[searchedUpTo...].firstIndex(of: UInt8(ascii: "\n")) {
             let line = rest.readSlice(length: end - rest.readerIndex + 1).map { String(buffer: $0) }
             hasBanner = line?.hasPrefix("SSH-") == true
-            searched = rest.readerIndex
+            searchedUpTo = rest.readerIndex
         }
-        searched = rest.writerIndex
-        if !hasBanner, rest.readableBytes > Message.longestLine { isOver = true }
+        searchedUpTo = rest.writerIndex
+        if !hasBanner, rest.readableBytes > Message.maxLineBytes { isFinished = true }
     }
 
     private mutating func nextPacket() -> ByteBuffer? {
         guard let length = rest.getInteger(at: rest.readerIndex, as: UInt32.self) else { return nil }
-        guard length > 1, length <= Message.longest else {
-            isOver = true
+        guard length > 1, length <= Message.maxPacketBytes else {
+            isFinished = true
             return nil
         }
         guard rest.readableBytes >= Int(length) + 4 else { return nil }
@@ -57,18 +57,18 @@ struct SSHHandshakeParser {
         return packet.readSlice(length: max(packet.readableBytes - Int(padding), 0))
     }
 
-    private mutating func take(_ packet: ByteBuffer) {
+    private mutating func handle(_ packet: ByteBuffer) {
         var packet = packet
         guard let kind = packet.readInteger(as: UInt8.self) else { return }
         switch kind {
         case Message.algorithms: algorithms = SSHServerAlgorithms(packet)
-        case Message.newKeys: isOver = true
+        case Message.newKeys: isFinished = true
         case Message.keyExchangeReplies:
             guard let key = packet.readSSHString().flatMap({ SSHPublicKey(blob: Array($0.readableBytesView)) }) else {
                 return
             }
             hostKey = key
-            isOver = true
+            isFinished = true
         default: break
         }
     }
@@ -80,8 +80,8 @@ enum SSHAlgorithmKind: Int, CaseIterable {
     case hostKey
     case cipherToServer
     case cipherToClient
-    case codeToServer
-    case codeToClient
+    case macToServer
+    case macToClient
 
     /// As messages name it, and the keyword of sshd_config that sets it.
     var text: (name: String, keyword: String) {
@@ -89,7 +89,7 @@ enum SSHAlgorithmKind: Int, CaseIterable {
         case .keyExchange: ("key exchange", "KexAlgorithms")
         case .hostKey: ("host key algorithm", "HostKeyAlgorithms")
         case .cipherToServer, .cipherToClient: ("cipher", "Ciphers")
-        case .codeToServer, .codeToClient: ("MAC", "MACs")
+        case .macToServer, .macToClient: ("MAC", "MACs")
         }
     }
 }

@@ -13,13 +13,13 @@ final class SSHSessionBuffers {
     private(set) var inbound = ByteBuffer()
     private var outbound = ByteBuffer()
     /// Set before the session is freed: libssh2 then sends into the void and waits for nothing.
-    var isCut = false
+    var isDisconnected = false
 
     /// Reads along until the server's algorithms are known.
-    var greeting: SSHHandshakeParser?
+    var handshakeParser: SSHHandshakeParser?
 
     /// The login whose packet is being written.
-    var draft: LibSSH2AuthAlgorithmWorkaround?
+    var loginPatch: LibSSH2AuthAlgorithmWorkaround?
 
     /// Set while the channel asks for a pause in writing.
     var isCongested = false
@@ -27,7 +27,7 @@ final class SSHSessionBuffers {
     var outboundIsFull: Bool { isCongested || outbound.readableBytes >= Self.outboundLimit }
 
     func append(_ bytes: ByteBuffer) {
-        greeting?.append(bytes)
+        handshakeParser?.append(bytes)
         guard inbound.readableBytes > 0 else {
             inbound = bytes
             return
@@ -36,7 +36,7 @@ final class SSHSessionBuffers {
     }
 
     /// Whether the server's banner line waits to be read (RFC 4253, section 4.2: other lines may come before it).
-    var holdsBanner: Bool {
+    var containsBanner: Bool {
         String(buffer: inbound).split(whereSeparator: \.isNewline).contains { $0.hasPrefix("SSH-") }
     }
 
@@ -56,7 +56,7 @@ final class SSHSessionBuffers {
     func write(_ body: (inout ByteBuffer) -> Void) { body(&outbound) }
 
     fileprivate func receive(into target: UnsafeMutableRawBufferPointer) -> Int {
-        if isCut { return -Int(POSIXCalls.connectionReset) }
+        if isDisconnected { return -Int(POSIXCalls.connectionReset) }
         let count = min(target.count, inbound.readableBytes)
         guard count > 0 else { return -Int(POSIXCalls.wouldBlock) }
         inbound.readWithUnsafeReadableBytes { source in
@@ -68,7 +68,7 @@ final class SSHSessionBuffers {
     }
 
     fileprivate func send(_ source: UnsafeRawBufferPointer) -> Int {
-        guard !isCut else { return source.count }
+        guard !isDisconnected else { return source.count }
         // Bulk data comes in many packets; growing to hold them one by one would copy them again and again.
         if outbound.readableBytes == 0, source.count > 16_384 { outbound.reserveCapacity(Self.outboundLimit + 65_536) }
         outbound.writeBytes(source)
@@ -78,16 +78,16 @@ final class SSHSessionBuffers {
     /// Makes the session, created with this object as its context, read and write here.
     static func attachCallbacks(to session: OpaquePointer) {
         evenkeel_set_receive_callback(session) { _, buffer, length, _, context in
-            guard let buffer, let wire = SSHSessionBuffers.from(context) else {
+            guard let buffer, let buffers = SSHSessionBuffers.from(context) else {
                 return -Int(POSIXCalls.connectionReset)
             }
-            return wire.receive(into: UnsafeMutableRawBufferPointer(start: buffer, count: length))
+            return buffers.receive(into: UnsafeMutableRawBufferPointer(start: buffer, count: length))
         }
         evenkeel_set_send_callback(session) { _, buffer, length, _, context in
-            guard let buffer, let wire = SSHSessionBuffers.from(context) else {
+            guard let buffer, let buffers = SSHSessionBuffers.from(context) else {
                 return -Int(POSIXCalls.connectionReset)
             }
-            return wire.send(UnsafeRawBufferPointer(start: buffer, count: length))
+            return buffers.send(UnsafeRawBufferPointer(start: buffer, count: length))
         }
     }
 

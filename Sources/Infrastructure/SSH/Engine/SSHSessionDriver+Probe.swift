@@ -8,34 +8,34 @@ extension SSHSessionDriver {
     /// requests for ever. The connection is given up when no answer comes within three times the silence.
     ///
     /// - Parameter missed: how many silences have passed since a question that is still open, such as a channel's.
-    func probe(every silence: Duration, missed: Int = 0) {
-        let heard = lastArrival
-        probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(silence)) {
-            guard self.end == nil else { return }
-            guard self.lastArrival == heard else { return self.probe(every: silence) }
-            if missed >= 3 { return self.finish(self.noSign(for: silence * 3)) }
-            if !self.isOpening { self.ask(limit: silence * 3) }
-            self.probe(every: silence, missed: self.jobs.isOpeningSession ? missed + 1 : 0)
+    func probe(every interval: Duration, missed: Int = 0) {
+        let arrivalAtStart = lastArrival
+        probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(interval)) {
+            guard self.endError == nil else { return }
+            guard self.lastArrival == arrivalAtStart else { return self.probe(every: interval) }
+            if missed >= 3 { return self.finish(self.noResponseError(for: interval * 3)) }
+            if !self.isOpening { self.sendProbe(limit: interval * 3) }
+            self.probe(every: interval, missed: self.jobs.isOpeningSession ? missed + 1 : 0)
         }
     }
 
-    private func noSign(for duration: Duration) -> SSHError {
+    private func noResponseError(for duration: Duration) -> SSHError {
         .connectionLost(endpoint, reason: "no sign of life for \(duration)")
     }
 
-    private func ask(limit: Duration) {
+    private func sendProbe(limit: Duration) {
         let answer = loop.makePromise(of: Void.self)
         // An answer shows in `lastArrival`; its absence ends the connection, whose users hear of it.
         answer.futureResult.whenComplete { _ in }
         let operation = SSHSetupOperation(answer) { session in
             switch session.openChannel("sign-of-life") {
-            case .later: .later
+            case .wouldBlock: .wouldBlock
             case .failed(let failure) where failure.endsSession: .failed(failure)
             case .done, .failed: .done(.success(()))
             }
-        } explain: { [endpoint] failure, _ in
+        } mapError: { [endpoint] failure, _ in
             .connectionLost(endpoint, reason: failure.message)
         }
-        start(operation, limit: limit) { _ in self.noSign(for: limit) }
+        start(operation, limit: limit) { _ in self.noResponseError(for: limit) }
     }
 }

@@ -11,23 +11,23 @@ final class SSHSessionDriver: SSHTransportDelegate {
     weak var transport: (any SSHTransport)?
     /// Fulfilled when the transport is closed and the session freed.
     let closed: EventLoopPromise<Void>
-    var silence: () -> SSHError
+    var noBannerError: () -> SSHError
     /// Called once, before anybody whose work fails with the connection is told.
     var onEnd: (() -> Void)?
     let jobs: SSHChannelScheduler
     private var session: (any SSHChannelProvider)?
     private var setup: [any SSHSessionOperation] = []
     private var isDriving = false
-    private var isAskedAgain = false
+    private var needsAnotherPass = false
     private var isTransportClosed = false
-    private var isGreeted = false
+    private var hasReadBanner = false
     private var bytesBeforeBanner = 0
     /// When bytes last came from the server.
     private(set) var lastArrival: NIODeadline
     /// The next look at the server's silence.
     var probeTask: Scheduled<Void>?
     /// Why nothing can run here any more.
-    private(set) var end: SSHError?
+    private(set) var endError: SSHError?
 
     init(endpoint: SSHEndpoint, session: any SSHChannelProvider, loop: any EventLoop) {
         self.endpoint = endpoint
@@ -35,21 +35,21 @@ final class SSHSessionDriver: SSHTransportDelegate {
         self.session = session
         self.jobs = SSHChannelScheduler(endpoint: endpoint)
         self.closed = loop.makePromise()
-        self.silence = { .noBanner(endpoint) }
+        self.noBannerError = { .noBanner(endpoint) }
         self.lastArrival = .now()
     }
 
     // MARK: The transport
 
     func append(_ bytes: ByteBuffer) {
-        session?.wire.append(bytes)
-        if !isGreeted { bytesBeforeBanner += bytes.readableBytes }
+        session?.buffers.append(bytes)
+        if !hasReadBanner { bytesBeforeBanner += bytes.readableBytes }
     }
 
     var isCongested: Bool {
-        get { session?.wire.isCongested ?? false }
+        get { session?.buffers.isCongested ?? false }
         set {
-            session?.wire.isCongested = newValue
+            session?.buffers.isCongested = newValue
             if !newValue { drive() }
         }
     }
@@ -59,7 +59,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         isTransportClosed = true
         drive()
         let hasBanner = session?.hasBanner == true
-        finish(hasBanner ? .connectionLost(endpoint, reason: reason ?? "the server closed it") : silence())
+        finish(hasBanner ? .connectionLost(endpoint, reason: reason ?? "the server closed it") : noBannerError())
         closed.succeed()
     }
 
@@ -71,7 +71,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         limit: Duration,
         timeout: @escaping (any SSHChannelProvider) -> SSHError
     ) {
-        if let end { return operation.fail(end) }
+        if let endError { return operation.fail(endError) }
         operation.deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
             guard let session = self.session else { return }
             self.finish(timeout(session))
@@ -82,7 +82,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     /// Queues a job; when `limit` passes before it ends, it ends with `timeout` and its channel is closed.
     func start(_ job: any SSHChannelJob, limit: Duration? = nil, timeout: SSHError? = nil) {
-        if let end { return job.fail(end) }
+        if let endError { return job.fail(endError) }
         if let limit, let timeout {
             job.deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) {
                 self.stop(job.id, timeout)
@@ -98,8 +98,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
         drive()
     }
 
-    func leave() {
-        guard end == nil else { return }
+    func disconnect() {
+        guard endError == nil else { return }
         session?.disconnect()
         flush()
         finish(.connectionClosed(endpoint))
@@ -107,8 +107,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     /// Fails whatever is still under way, frees the session and closes the transport.
     func finish(_ error: SSHError, as cause: (any Error)? = nil) {
-        guard end == nil else { return }
-        end = error
+        guard endError == nil else { return }
+        endError = error
         onEnd?()
         onEnd = nil
         probeTask?.cancel()
@@ -127,35 +127,35 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     /// Moves everything as far as it goes. A call from within asks for another turn.
     func drive() {
-        guard end == nil, let session else { return }
+        guard endError == nil, let session else { return }
         guard !isDriving else {
-            isAskedAgain = true
+            needsAnotherPass = true
             return
         }
         isDriving = true
-        if session.wire.inbound.readableBytes > 0 { lastArrival = .now() }
+        if session.buffers.inbound.readableBytes > 0 { lastArrival = .now() }
         var isMoving = true
-        while isMoving, end == nil {
-            isAskedAgain = false
-            let before = session.wire.inbound.readableBytes
+        while isMoving, endError == nil {
+            needsAnotherPass = false
+            let before = session.buffers.inbound.readableBytes
             let advanced = advanceSetup(session)
             let moved = advanceJobs(session)
             flush()
-            isMoving = advanced || moved || isAskedAgain || session.wire.inbound.readableBytes != before
+            isMoving = advanced || moved || needsAnotherPass || session.buffers.inbound.readableBytes != before
         }
         isDriving = false
-        if !isGreeted { checkGreeting(session) }
-        if end != nil { self.session = nil }
+        if !hasReadBanner { checkBanner(session) }
+        if endError != nil { self.session = nil }
     }
 
     /// A server may say something before its banner (RFC 4253, section 4.2), but not without end.
-    private func checkGreeting(_ session: any SSHChannelProvider) {
-        isGreeted = session.hasReadBanner
-        guard !isGreeted, bytesBeforeBanner > Self.longestGreeting else { return }
-        finish(.handshakeFailed(endpoint, reason: "it sends \(Self.longestGreeting) bytes without an SSH banner"))
+    private func checkBanner(_ session: any SSHChannelProvider) {
+        hasReadBanner = session.hasReadBanner
+        guard !hasReadBanner, bytesBeforeBanner > Self.maxBytesBeforeBanner else { return }
+        finish(.handshakeFailed(endpoint, reason: "it sends \(Self.maxBytesBeforeBanner) bytes without an SSH banner"))
     }
 
-    private static let longestGreeting = 65_536
+    private static let maxBytesBeforeBanner = 65_536
 
     /// Only libssh2's sessions are set up here: `ssh` does that for its own.
     private func advanceSetup(_ session: any SSHChannelProvider) -> Bool {
@@ -183,7 +183,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     }
 
     private func flush() {
-        guard let bytes = session?.wire.takeOutbound() else { return }
+        guard let bytes = session?.buffers.takeOutbound() else { return }
         transport?.send(bytes)
     }
 }

@@ -14,24 +14,24 @@ protocol SSHSessionOperation: AnyObject {
 final class SSHSetupOperation<Value: Sendable>: SSHSessionOperation {
     private let promise: EventLoopPromise<Value>
     private let step: (LibSSH2Session) -> NonBlockingResult<Result<Value, SSHError>>
-    private let explain: (LibSSH2Error, LibSSH2Session) -> SSHError
+    private let mapError: (LibSSH2Error, LibSSH2Session) -> SSHError
     /// Ends the operation when its time is up.
     var deadline: Scheduled<Void>?
 
     init(
         _ promise: EventLoopPromise<Value>,
         step: @escaping (LibSSH2Session) -> NonBlockingResult<Result<Value, SSHError>>,
-        explain: @escaping (LibSSH2Error, LibSSH2Session) -> SSHError
+        mapError: @escaping (LibSSH2Error, LibSSH2Session) -> SSHError
     ) {
         self.promise = promise
         self.step = step
-        self.explain = explain
+        self.mapError = mapError
     }
 
     func advance(_ session: LibSSH2Session) -> Bool {
         switch step(session) {
-        case .later: return false
-        case .failed(let failure): promise.fail(explain(failure, session))
+        case .wouldBlock: return false
+        case .failed(let failure): promise.fail(mapError(failure, session))
         case .done(let outcome): promise.completeWith(outcome.mapError { $0 })
         }
         deadline?.cancel()

@@ -14,7 +14,7 @@ protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     /// Owned by what feeds this user; gone once its bytes have nowhere to go.
     var transport: (any SSHTransport)? { get set }
     /// What it means that the transport ends before the server's banner.
-    var silence: () -> SSHError { get set }
+    var noBannerError: () -> SSHError { get set }
     /// Whether the transport asks for a pause in writing.
     var isCongested: Bool { get set }
 
@@ -24,7 +24,7 @@ protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     /// Ends everything; what has arrived before is still looked at.
     func transportClosed(reason: String?)
     /// Says goodbye to the server and ends everything.
-    func leave()
+    func disconnect()
 }
 
 /// A socket or a pipe as the transport of a session.
@@ -32,13 +32,13 @@ final class TCPTransport: ChannelInboundHandler, SSHTransport {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    private let user: any SSHTransportDelegate
+    private let client: any SSHTransportDelegate
     private var context: ChannelHandlerContext?
     private var failure: (any Error)?
 
-    init(_ user: any SSHTransportDelegate) {
-        self.user = user
-        user.transport = self
+    init(_ client: any SSHTransportDelegate) {
+        self.client = client
+        client.transport = self
     }
 
     func send(_ bytes: ByteBuffer) { context?.writeAndFlush(wrapOutboundOut(bytes), promise: nil) }
@@ -49,15 +49,15 @@ final class TCPTransport: ChannelInboundHandler, SSHTransport {
 
     func handlerRemoved(context: ChannelHandlerContext) {
         self.context = nil
-        user.transportClosed(reason: reason)
+        client.transportClosed(reason: reason)
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) { user.append(unwrapInboundIn(data)) }
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { client.append(unwrapInboundIn(data)) }
 
-    func channelReadComplete(context: ChannelHandlerContext) { user.drive() }
+    func channelReadComplete(context: ChannelHandlerContext) { client.drive() }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
-        user.isCongested = !context.channel.isWritable
+        client.isCongested = !context.channel.isWritable
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -65,7 +65,7 @@ final class TCPTransport: ChannelInboundHandler, SSHTransport {
         context.close(promise: nil)
     }
 
-    func channelInactive(context: ChannelHandlerContext) { user.transportClosed(reason: reason) }
+    func channelInactive(context: ChannelHandlerContext) { client.transportClosed(reason: reason) }
 
     private var reason: String? {
         guard let failure else { return nil }

@@ -50,10 +50,10 @@ final class RemoteShell {
     /// The next bytes as they come, for output that is no reply.
     func receive(within limit: Duration, of start: NIODeadline = .now()) async throws -> ByteBuffer {
         let stall = SSHError.transferStalled(input.connection.endpoint, after: limit)
-        let watch = input.connection.loop.scheduleTask(deadline: start + TimeAmount(limit)) { [input] in
+        let timer = input.connection.loop.scheduleTask(deadline: start + TimeAmount(limit)) { [input] in
             input.close(stall)
         }
-        defer { watch.cancel() }
+        defer { timer.cancel() }
         for try await bytes in output { return bytes }
         throw CancellationError()
     }
@@ -98,33 +98,31 @@ private final class ShellChannel: SSHStreamConsumer {
 
     var stream: SSHByteStream?
     private let endpoint: SSHEndpoint
-    private let arrivals: OutputContinuation
-    private var room: EventLoopPromise<Void>?
+    private let output: OutputContinuation
+    private var writablePromise: EventLoopPromise<Void>?
 
-    init(_ endpoint: SSHEndpoint, _ arrivals: OutputContinuation) {
-        (self.endpoint, self.arrivals) = (endpoint, arrivals)
-    }
+    init(_ endpoint: SSHEndpoint, _ output: OutputContinuation) { (self.endpoint, self.output) = (endpoint, output) }
 
     func write(_ bytes: ByteBuffer, _ room: EventLoopPromise<Void>) {
         stream?.write(bytes)
-        if stream?.isFull == true { self.room = room } else { room.succeed() }
+        if stream?.isFull == true { self.writablePromise = room } else { room.succeed() }
     }
 
     func streamOpened() {}
 
-    func streamReceived(_ bytes: ByteBuffer) { arrivals.yield(bytes) }
+    func streamReceived(_ bytes: ByteBuffer) { output.yield(bytes) }
 
     func streamReadComplete() {}
 
     func streamWritable() {
-        room?.succeed()
-        room = nil
+        writablePromise?.succeed()
+        writablePromise = nil
     }
 
     func streamEnded(_ error: (any Error)?) {
         stream = nil
         let end = error ?? SSHError.connectionLost(endpoint, reason: "the server ended the file transfer")
-        arrivals.finish(throwing: end)
+        output.finish(throwing: end)
         streamWritable()
     }
 }

@@ -23,7 +23,7 @@ extension SSHConnection {
         // Beside the target, so that it can take its place; the digest in its name keeps contents apart.
         let partial = "\(folder).\(String(name.prefix(200))).\(file.sha256.prefix(12)).part"
         let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
-        let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallLimit)
+        let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallTimeout)
         do {
             return try await log.measure("upload", ["sha256": file.sha256]) {
                 try await FileUpload(shell: shell, file: file, options: options).run()
@@ -41,11 +41,11 @@ private struct FileUpload {
     let options: SSHTransferOptions
 
     /// For what goes through a whole file on the server's disk.
-    private static let longLimit = Duration.seconds(3_600)
+    private static let wholeFileTimeout = Duration.seconds(3_600)
 
     func run() async throws -> SSHUploadResult {
-        if try await isThere() { return .alreadyThere }
-        var resumed = try await start()
+        if try await isAlreadyUploaded() { return .alreadyThere }
+        var resumed = try await preparePartialFile()
         var found = try await push(from: resumed)
         if found != file.sha256, resumed > 0 {
             // What was left there was not the beginning of this file.
@@ -57,12 +57,12 @@ private struct FileUpload {
             throw SSHTransferError.digestMismatch(expected: file.sha256, found: found)
         }
         // `sync` of older systems would write everything to the disk, not only this file.
-        try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.longLimit)
+        try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.wholeFileTimeout)
         try await run(#"chmod "$mode" "$partial"; mv -f "$partial" "$target""#)
         return .uploaded(resumedAt: resumed)
     }
 
-    private func isThere() async throws -> Bool {
+    private func isAlreadyUploaded() async throws -> Bool {
         let present = try await run(
             """
             if test ! -e "$target"; then :
@@ -80,12 +80,12 @@ private struct FileUpload {
     /// Makes sure of the folder and of the room.
     ///
     /// - Returns: how many bytes of the file are there already.
-    private func start() async throws -> UInt64 {
+    private func preparePartialFile() async throws -> UInt64 {
         let words = try await run(
             #"mkdir -p "$folder"; umask 077; : >>"$partial"; wc -c <"$partial"; df -Pk "$folder" || :"#
         )
-        let left = words.first.flatMap { UInt64($0) } ?? 0
-        let resumed = left <= file.size ? left : 0
+        let partialSize = words.first.flatMap { UInt64($0) } ?? 0
+        let resumed = partialSize <= file.size ? partialSize : 0
         // The free kibibytes stand before the share that is used.
         let free = zip(words, words.dropFirst()).first { $1.hasSuffix("%") }.flatMap { UInt64($0.0) }
         let needed = file.size - resumed
@@ -98,19 +98,19 @@ private struct FileUpload {
     ///
     /// - Returns: the digest of what the server has then.
     private func push(from start: UInt64) async throws -> String {
-        await shell.input.write(receiving(at: start))
+        await shell.input.write(receiveScript(at: start))
         // A shell reads ahead: no byte of the file may come before it has taken the whole script.
-        _ = try await shell.reply(within: options.stallLimit)
+        _ = try await shell.reply(within: options.stallTimeout)
         report(start)
-        let (file, input, pace) = (file, shell.input, TransferRateLimiter(options))
-        async let sending: Void = Self.send(file, from: start, to: input, pace)
-        var (done, grown) = (start, NIODeadline.now())
+        let (file, input, limiter) = (file, shell.input, TransferRateLimiter(options))
+        async let sending: Void = Self.send(file, from: start, to: input, limiter)
+        var (done, lastGrowth) = (start, NIODeadline.now())
         while true {
-            let reply = try await shell.reply(within: options.stallLimit, of: grown)
+            let reply = try await shell.reply(within: options.stallTimeout, of: lastGrowth)
             if reply.status == 0 { break }
-            if reply.status != nil { throw SSHTransferError(words: reply.text, needed: file.size - start) }
+            if reply.status != nil { throw SSHTransferError(output: reply.text, needed: file.size - start) }
             guard let size = UInt64(reply.text), size > done else { continue }
-            (done, grown) = (size, .now())
+            (done, lastGrowth) = (size, .now())
             report(done)
         }
         await sending
@@ -123,7 +123,7 @@ private struct FileUpload {
     /// It writes at the offset and does not append, as the script of a broken connection may still be writing. Unless all
     /// bytes are in the file the shell must not read on: it would take the rest for commands. Bash 5.2 makes `0<>` of a
     /// `1<>` within `$(…)`, and the `head` of BusyBox does not say that a disk is full.
-    private func receiving(at offset: UInt64) -> String {
+    private func receiveScript(at offset: UInt64) -> String {
         let seek = offset == 0 ? #": >"$partial""# : "dd bs=1 seek=\(offset) count=0 conv=notrunc </dev/null"
         return #"""
             {
@@ -146,15 +146,15 @@ private struct FileUpload {
         _ file: SSHLocalFile,
         from start: UInt64,
         to input: RemoteShellInput,
-        _ pace: TransferRateLimiter
+        _ limiter: TransferRateLimiter
     ) async {
-        var pace = pace
+        var limiter = limiter
         do {
             let reader = try await LocalFileReader.open(file.path)
-            for offset in stride(from: start, to: file.size, by: pace.portion) {
+            for offset in stride(from: start, to: file.size, by: limiter.chunkSize) {
                 try Task.checkCancellation()
-                let count = Int(min(UInt64(pace.portion), file.size - offset))
-                try await pace.admit(count)
+                let count = Int(min(UInt64(limiter.chunkSize), file.size - offset))
+                try await limiter.waitToSend(count)
                 let bytes = try await reader.read(count, at: offset)
                 guard bytes.readableBytes == count else {
                     throw SSHError.fileUnreadable(path: file.path, reason: "it has become shorter")
@@ -166,14 +166,14 @@ private struct FileUpload {
 
     /// The SHA-256 digest of a file of this one's size: by the server's own `sha256sum`, or by reading all of it.
     private func digest(of path: String) async throws -> String {
-        let reply = try await shell.run("sha256sum <\"\(path)\"", within: Self.longLimit)
+        let reply = try await shell.run("sha256sum <\"\(path)\"", within: Self.wholeFileTimeout)
         let digest = reply.text.prefix(64)
         if reply.status == 0, digest.count == 64, digest.allSatisfy(\.isHexDigit) { return digest.lowercased() }
         await shell.input.write("head -c \(file.size) \"\(path)\" || exit\n")
         var hash = SHA256()
         var count = 0
         while count < file.size {
-            let bytes = try await shell.receive(within: options.stallLimit)
+            let bytes = try await shell.receive(within: options.stallTimeout)
             bytes.withUnsafeReadableBytes { hash.update($0) }
             count += bytes.readableBytes
         }
@@ -183,8 +183,8 @@ private struct FileUpload {
     /// - Returns: the words that the script wrote.
     @discardableResult
     private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
-        let reply = try await shell.run(script, within: limit ?? options.stallLimit)
-        guard reply.status == 0 else { throw SSHTransferError(words: reply.text, needed: file.size) }
+        let reply = try await shell.run(script, within: limit ?? options.stallTimeout)
+        guard reply.status == 0 else { throw SSHTransferError(output: reply.text, needed: file.size) }
         return reply.text.split(whereSeparator: \.isWhitespace)
     }
 
@@ -195,9 +195,9 @@ private struct FileUpload {
 
 extension SSHTransferError {
     /// By the complaint of a program, which ends with the words of strerror(3).
-    fileprivate init(words: String, needed: UInt64) {
-        let complaint = words.split(separator: "\n").last { $0.contains(": ") } ?? ""
-        let reason = complaint.split(separator: ": ").last ?? "no reason"
+    fileprivate init(output: String, needed: UInt64) {
+        let errorLine = output.split(separator: "\n").last { $0.contains(": ") } ?? ""
+        let reason = errorLine.split(separator: ": ").last ?? "no reason"
         self =
             switch reason {
             case "Read-only file system": .readOnly

@@ -3,7 +3,7 @@
 /// How a file is transferred.
 package struct SSHTransferOptions: Sendable {
     /// How long the server may be silent, or its file not grow, before the transfer is given up.
-    package var stallLimit: Duration
+    package var stallTimeout: Duration
     /// The most to send in a second; nil for as fast as it goes.
     package var bytesPerSecond: Int?
     /// Measures and waits for the rate.
@@ -12,12 +12,12 @@ package struct SSHTransferOptions: Sendable {
     package var onProgress: (@Sendable (SSHTransferProgress) -> Void)?
 
     package init(
-        stallLimit: Duration = .seconds(60),
+        stallTimeout: Duration = .seconds(60),
         bytesPerSecond: Int? = nil,
         clock: any Clock<Duration> = ContinuousClock(),
         onProgress: (@Sendable (SSHTransferProgress) -> Void)? = nil
     ) {
-        self.stallLimit = stallLimit
+        self.stallTimeout = stallTimeout
         self.bytesPerSecond = bytesPerSecond
         self.clock = clock
         self.onProgress = onProgress
@@ -67,7 +67,7 @@ struct TransferRateLimiter: Sendable {
     }
 
     /// How much goes at a time: no more than a second's worth, so that the file grows steadily.
-    var portion: Int { min(rate ?? .max, 262_144) }
+    var chunkSize: Int { min(rate ?? .max, 262_144) }
 
     private static func stopwatch(_ clock: some Clock<Duration>) -> @Sendable () -> Duration {
         let start = clock.now
@@ -75,7 +75,7 @@ struct TransferRateLimiter: Sendable {
     }
 
     /// Waits until `count` more bytes may go.
-    mutating func admit(_ count: Int) async throws {
+    mutating func waitToSend(_ count: Int) async throws {
         guard let rate else { return }
         let due = Duration.seconds(Double(sent) / Double(rate))
         let early = due - elapsed()

@@ -3,20 +3,20 @@ import NIOCore
 
 /// Lives on the event loop that both sessions share.
 final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
-    private let user: any SSHTransportDelegate
+    private let client: any SSHTransportDelegate
     private var stream: SSHByteStream?
     private var opening: EventLoopPromise<Void>?
 
-    init(_ user: any SSHTransportDelegate, opening: EventLoopPromise<Void>) {
-        self.user = user
+    init(_ client: any SSHTransportDelegate, opening: EventLoopPromise<Void>) {
+        self.client = client
         self.opening = opening
-        user.transport = self
+        client.transport = self
     }
 
     /// Opens the stream on the jump host's session.
     func start(_ stream: SSHByteStream, on jump: SSHSessionDriver, limit: Duration) {
         self.stream = stream
-        let timeout = SSHError.timedOut(user.endpoint, .connect, after: limit)
+        let timeout = SSHError.timedOut(client.endpoint, .connect, after: limit)
         jump.start(stream, limit: limit, timeout: timeout)
     }
 
@@ -25,7 +25,7 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
     func send(_ bytes: ByteBuffer) {
         guard let stream else { return }
         stream.write(bytes)
-        if stream.isFull { user.isCongested = true }
+        if stream.isFull { client.isCongested = true }
     }
 
     func close() { stream?.close(nil) }
@@ -37,17 +37,17 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
         opening = nil
     }
 
-    func streamReceived(_ bytes: ByteBuffer) { user.append(bytes) }
+    func streamReceived(_ bytes: ByteBuffer) { client.append(bytes) }
 
-    func streamReadComplete() { user.drive() }
+    func streamReadComplete() { client.drive() }
 
-    func streamWritable() { user.isCongested = false }
+    func streamWritable() { client.isCongested = false }
 
     func streamEnded(_ error: (any Error)?) {
         stream = nil
-        opening?.fail(error ?? SSHError.connectionClosed(user.endpoint))
+        opening?.fail(error ?? SSHError.connectionClosed(client.endpoint))
         opening = nil
-        user.transportClosed(reason: error.map { "\($0)" })
+        client.transportClosed(reason: error.map { "\($0)" })
     }
 }
 
@@ -56,13 +56,13 @@ extension SSHConnection {
     func dial<User: SSHTransportDelegate>(
         _ endpoint: SSHEndpoint,
         timeouts: SSHTimeouts,
-        _ makeUser: @escaping @Sendable (any EventLoop) throws -> User
+        _ makeClient: @escaping @Sendable (any EventLoop) throws -> User
     ) async throws -> NIOLoopBound<User> {
         let id = nextID()
         let made = loop.makePromise(of: NIOLoopBound<User>.self)
         try await perform { (jump, opening: EventLoopPromise<Void>) in
             let user: User
-            do { user = try makeUser(jump.loop) } catch {
+            do { user = try makeClient(jump.loop) } catch {
                 made.fail(error)
                 return opening.fail(error)
             }

@@ -34,7 +34,7 @@ extension SSHConnection {
         let folder = try PrivateTempFolder()
         do {
             let socket = folder.path("engine.sock")
-            let children = try await openConnections()
+            let children = try await makeConnectionSet()
             let bootstrap = listener(
                 to: .command(command),
                 children,
@@ -42,7 +42,7 @@ extension SSHConnection {
                 onFailure: nil
             )
             let listener = try await bootstrap.bind(unixDomainSocketPath: socket).get()
-            closing.whenComplete { _ in listener.close(promise: nil) }
+            closeFuture.whenComplete { _ in listener.close(promise: nil) }
             return SSHCommandForwarding(
                 SSHPortForwarding(listener, port: 0, children: children),
                 socket: socket,

@@ -5,7 +5,7 @@ extension SSHConnection {
     ///
     /// - Throws: ``SSHError/forwardingRefused(_:to:reason:)`` where it cannot, `.timedOut` after `limit`, or what has
     ///   become of the connection itself.
-    package func knock(at host: String, port: Int, limit: Duration) async throws {
+    package func checkForwarding(to host: String, port: Int, limit: Duration) async throws {
         try await log.measure("tcp-check", ["to": "\(host):\(port)"]) {
             try await openStream(to: host, port: port, limit: limit)
         }
@@ -14,9 +14,9 @@ extension SSHConnection {
     private func openStream(to host: String, port: Int, limit: Duration) async throws {
         let id = nextID()
         try await perform { (engine: SSHSessionDriver, promise: EventLoopPromise<Void>) in
-            let visitor = StreamOpenObserver(promise)
-            let stream = SSHByteStream(id: id, to: .address(host: host, port: port), on: engine, consumer: visitor)
-            visitor.stream = stream
+            let observer = StreamOpenObserver(promise)
+            let stream = SSHByteStream(id: id, to: .address(host: host, port: port), on: engine, consumer: observer)
+            observer.stream = stream
             engine.start(stream, limit: limit, timeout: SSHError.timedOut(engine.endpoint, .forwarding, after: limit))
         } onCancel: { engine in
             engine.stop(id, CancellationError())

@@ -42,14 +42,14 @@ extension SSHConnection {
         onFailure: (@Sendable (any Error) -> Void)? = nil
     ) async throws -> SSHPortForwarding {
         log.record("forward", ["to": "\(host):\(port)"])
-        let children = try await openConnections()
+        let children = try await makeConnectionSet()
         let destination = SSHByteStream.Destination.address(host: host, port: port)
         let bootstrap = listener(to: destination, children, connectLimit: connectLimit, onFailure: onFailure)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
         do {
             let listener = try await bootstrap.bind(host: "127.0.0.1", port: 0).get()
-            closing.whenComplete { _ in listener.close(promise: nil) }
+            closeFuture.whenComplete { _ in listener.close(promise: nil) }
             return SSHPortForwarding(listener, port: listener.localAddress?.port ?? 0, children: children)
         } catch {
             let reason = (error as? IOError).map { POSIXCalls.message(ofErrno: $0.errnoCode) } ?? "\(error)"
@@ -58,7 +58,7 @@ extension SSHConnection {
     }
 
     /// For what a listener is to accept.
-    func openConnections() async throws -> NIOLoopBound<ForwardedConnections> {
+    func makeConnectionSet() async throws -> NIOLoopBound<ForwardedConnections> {
         try await loop.submit { [loop] in NIOLoopBound(ForwardedConnections(), eventLoop: loop) }.get()
     }
 

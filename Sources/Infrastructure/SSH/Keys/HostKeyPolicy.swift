@@ -16,21 +16,21 @@ package enum HostKeyPolicy: Sendable {
     }
 
     /// Returns when the key may be trusted.
-    func admit(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
+    func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         switch self {
-        case .strict(let known): try Self.admit(key, of: endpoint, known) { refusal throws(SSHError) in throw refusal }
-        case .acceptNew(let file): try file.admit(key, of: endpoint)
+        case .strict(let known): try Self.verify(key, of: endpoint, known) { refusal throws(SSHError) in throw refusal }
+        case .acceptNew(let file): try file.verify(key, of: endpoint)
         }
     }
 
     /// - Parameter unknown: decides about a key that is not listed; it is given the error that refuses it.
-    static func admit(
+    static func verify(
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,
         _ known: KnownHosts,
         unknown: (_ refusal: SSHError) throws(SSHError) -> Void
     ) throws(SSHError) {
-        switch known.verdict(on: key, host: endpoint.listedHost, port: endpoint.listedPort) {
+        switch known.verify(on: key, host: endpoint.listedHost, port: endpoint.listedPort) {
         case .trusted: return
         case .mismatch(let expected):
             throw .hostKeyMismatch(endpoint, type: key.type, fingerprint: key.fingerprint, expected: expected)

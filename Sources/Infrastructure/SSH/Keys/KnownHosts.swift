@@ -63,29 +63,29 @@ package struct KnownHosts: Sendable {
     /// Judges the key that the server at this address has shown.
     ///
     /// As in OpenSSH, a key listed for the bare host is also good on another port, but never counts against it.
-    package func verdict(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
+    package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
-        let elsewhere = port == 22 ? [] : entries(for: host)
-        if let revoked = (listed + elsewhere).first(where: { $0.marker == .revoked && $0.key == key }) {
-            return .revoked(pin(revoked))
+        let bareHostEntries = port == 22 ? [] : entries(for: host)
+        if let revoked = (listed + bareHostEntries).first(where: { $0.marker == .revoked && $0.key == key }) {
+            return .revoked(listedKey(revoked))
         }
         let plain = listed.filter { $0.marker == nil }
-        if (plain + elsewhere.filter { $0.marker == nil }).contains(where: { $0.key == key }) { return .trusted }
-        let rivals = plain.filter { $0.key.type == key.type }
-        if !rivals.isEmpty { return .mismatch(expected: rivals.map(pin)) }
+        if (plain + bareHostEntries.filter { $0.marker == nil }).contains(where: { $0.key == key }) { return .trusted }
+        let sameType = plain.filter { $0.key.type == key.type }
+        if !sameType.isEmpty { return .mismatch(expected: sameType.map(listedKey)) }
         if plain.isEmpty, let authority = listed.first(where: { $0.marker == .certificateAuthority }) {
-            return .certificateAuthorityOnly(pin(authority))
+            return .certificateAuthorityOnly(listedKey(authority))
         }
         return .unknown(listedTypes: plain.map(\.key.type))
     }
 
     /// What is listed of a server, before it has shown a key.
-    func server(host: String, port: Int) -> KnownHostKeyTypes {
+    func keyTypes(host: String, port: Int) -> KnownHostKeyTypes {
         let listed = allEntries(host: host, port: port)
         var seen: Set<String> = []
         return KnownHostKeyTypes(
             keyTypes: listed.filter { $0.marker == nil }.map(\.key.type).filter { seen.insert($0).inserted },
-            isByAuthority: listed.contains { $0.marker == .certificateAuthority }
+            hasOnlyCertAuthority: listed.contains { $0.marker == .certificateAuthority }
                 && !listed.contains { $0.marker == nil }
         )
     }
@@ -108,7 +108,7 @@ package struct KnownHosts: Sendable {
         return indices.sorted().map { entries[$0] }
     }
 
-    private func pin(_ entry: Entry) -> ListedKey {
+    private func listedKey(_ entry: Entry) -> ListedKey {
         ListedKey(location: entry.location, type: entry.key.type, fingerprint: entry.key.fingerprint)
     }
 }

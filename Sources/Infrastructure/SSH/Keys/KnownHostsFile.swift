@@ -29,10 +29,10 @@ package final class KnownHostsFile: Sendable {
     /// Returns when the key may be trusted; a new server is on the disk by then.
     ///
     /// Under the lock, so that of two connections to a new server the second is held to the first one's key.
-    func admit(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
+    func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         try state.withLock { state throws(SSHError) in
             let known = state.known
-            try HostKeyPolicy.admit(key, of: endpoint, known) { _ throws(SSHError) in
+            try HostKeyPolicy.verify(key, of: endpoint, known) { _ throws(SSHError) in
                 let line = "\(endpoint.knownHostsName) \(key.text)"
                 do throws(SystemCallError) { try POSIXCalls.appendLine(line, toFile: path) } catch {
                     throw .hostKeyNotRecorded(endpoint, fingerprint: key.fingerprint, reason: error.reason)

@@ -12,7 +12,7 @@ final class LibSSH2AuthAlgorithmWorkaround {
     private let algorithm: [UInt8]
     /// Named before the signature.
     private let signatureAlgorithm: [UInt8]
-    private let shown: [UInt8]
+    private let keyBlob: [UInt8]
     /// What libssh2 takes for the key: at first only the algorithm, from which it takes the name.
     private let memory: UnsafeMutableBufferPointer<UInt8>
     private var hasName = false
@@ -32,11 +32,11 @@ final class LibSSH2AuthAlgorithmWorkaround {
         signatureAlgorithm = Array(name.utf8)
         let isSHA1 = name == "ssh-rsa"
         algorithm = Array((plain == nil ? name : isSHA1 ? key.type : name + SSHUserCertificate.suffix).utf8)
-        shown = key.blob
-        memory = .allocate(capacity: shown.count)
+        keyBlob = key.blob
+        memory = .allocate(capacity: keyBlob.count)
         memory.initialize(repeating: 0)
-        let field = SSHWireReader.field(algorithm)
-        guard field.count <= shown.count else { return nil }
+        let field = SSHWireReader.encodeString(algorithm)
+        guard field.count <= keyBlob.count else { return nil }
         for (index, byte) in field.enumerated() { memory[index] = byte }
     }
 
@@ -52,7 +52,7 @@ final class LibSSH2AuthAlgorithmWorkaround {
     /// Without a length from the second step on: libssh2 then asks for the packet's memory anew before it adds a
     /// signature.
     var key: UnsafeBufferPointer<UInt8> {
-        UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : shown.count)
+        UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
 
     /// The length to tell libssh2, such that the packet gets the one that it has with the right name.
@@ -65,9 +65,9 @@ final class LibSSH2AuthAlgorithmWorkaround {
 
     /// First comes the memory for the name, then that for the packet with the key.
     func willAllocate(_ count: Int) {
-        guard !hasName, count > shown.count else { return }
+        guard !hasName, count > keyBlob.count else { return }
         hasName = true
-        for (index, byte) in shown.enumerated() { memory[index] = byte }
+        for (index, byte) in keyBlob.enumerated() { memory[index] = byte }
     }
 
     func didReallocate(_ address: UnsafeMutableRawPointer?, _ count: Int) {
@@ -78,7 +78,9 @@ final class LibSSH2AuthAlgorithmWorkaround {
     /// The signature's memory is given back once it stands in the packet, at its end.
     func willFree(_ address: UnsafeMutableRawPointer?) {
         guard let signature, let packet, signature.address == address else { return }
-        let end = SSHWireReader.field(SSHWireReader.field(signatureAlgorithm) + SSHWireReader.field(signature.bytes))
+        let end = SSHWireReader.encodeString(
+            SSHWireReader.encodeString(signatureAlgorithm) + SSHWireReader.encodeString(signature.bytes)
+        )
         packet[(packet.count - end.count)...].copyBytes(from: end)
         (self.signature, self.packet) = (nil, nil)
     }
@@ -90,18 +92,18 @@ enum LibSSH2AuthWorkaroundAllocator {
     typealias Context = UnsafeMutablePointer<Address?>?
 
     static let allocate: @Sendable @convention(c) (Int, Context) -> Address? = { count, context in
-        SSHSessionBuffers.from(context)?.draft?.willAllocate(count)
+        SSHSessionBuffers.from(context)?.loginPatch?.willAllocate(count)
         return POSIXCalls.allocate(count)
     }
 
     static let reallocate: @Sendable @convention(c) (Address?, Int, Context) -> Address? = { old, count, context in
         let address = POSIXCalls.reallocate(old, count)
-        SSHSessionBuffers.from(context)?.draft?.didReallocate(address, count)
+        SSHSessionBuffers.from(context)?.loginPatch?.didReallocate(address, count)
         return address
     }
 
     static let free: @Sendable @convention(c) (Address?, Context) -> Void = { address, context in
-        SSHSessionBuffers.from(context)?.draft?.willFree(address)
+        SSHSessionBuffers.from(context)?.loginPatch?.willFree(address)
         POSIXCalls.free(address)
     }
 }

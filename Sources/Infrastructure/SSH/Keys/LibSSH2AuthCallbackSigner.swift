@@ -4,7 +4,7 @@ import CLibSSH2
 /// Makes the signature of one login. Lives on the event loop of the session.
 protocol LibSSH2AuthCallbackSigner: AnyObject {
     /// The public key or certificate that the server is shown.
-    var shown: SSHPublicKey { get }
+    var offeredKey: SSHPublicKey { get }
     /// Signs libssh2's bytes, without the name of the algorithm before the signature.
     ///
     /// - Returns: "later" until it is made; libssh2 then asks again for the same bytes, when the login goes on.
@@ -14,9 +14,9 @@ protocol LibSSH2AuthCallbackSigner: AnyObject {
 /// What the callback finds its signer by.
 private final class LibSSH2AuthCallbackContext {
     let signer: any LibSSH2AuthCallbackSigner
-    let draft: LibSSH2AuthAlgorithmWorkaround?
-    init(_ signer: any LibSSH2AuthCallbackSigner, _ draft: LibSSH2AuthAlgorithmWorkaround?) {
-        (self.signer, self.draft) = (signer, draft)
+    let patch: LibSSH2AuthAlgorithmWorkaround?
+    init(_ signer: any LibSSH2AuthCallbackSigner, _ patch: LibSSH2AuthAlgorithmWorkaround?) {
+        (self.signer, self.patch) = (signer, patch)
     }
 }
 
@@ -26,7 +26,7 @@ extension LibSSH2AuthCallbackSigner {
     /// - Parameter draft: names the algorithms; nil where libssh2 knows them itself.
     func authenticate(_ user: String, _ session: OpaquePointer, _ draft: LibSSH2AuthAlgorithmWorkaround?) -> CInt {
         guard let draft else {
-            return shown.blob.withUnsafeBufferPointer {
+            return offeredKey.blob.withUnsafeBufferPointer {
                 authenticate(user, session, $0, LibSSH2AuthCallbackContext(self, nil))
             }
         }
@@ -54,7 +54,7 @@ extension LibSSH2AuthCallbackSigner {
                         }
                         let box = Unmanaged<LibSSH2AuthCallbackContext>.fromOpaque(pointer).takeUnretainedValue()
                         let bytes = UnsafeRawBufferPointer(start: data, count: count)
-                        return box.answer(bytes, &signature.pointee, &length.pointee)
+                        return box.signCallback(bytes, &signature.pointee, &length.pointee)
                     },
                     context
                 )
@@ -64,19 +64,19 @@ extension LibSSH2AuthCallbackSigner {
 }
 
 extension LibSSH2AuthCallbackContext {
-    fileprivate func answer(
+    fileprivate func signCallback(
         _ data: UnsafeRawBufferPointer,
         _ signature: inout UnsafeMutablePointer<UInt8>?,
         _ length: inout Int
     ) -> CInt {
         switch signer.sign(data) {
-        case .later: return LIBSSH2_ERROR_EAGAIN
+        case .wouldBlock: return LIBSSH2_ERROR_EAGAIN
         case .failed(let failure): return failure.code
         case .done(let bytes):
             // libssh2 frees it with the session's own `free`, which is C's.
             guard let memory = POSIXCalls.allocate(bytes) else { return LIBSSH2_ERROR_ALLOC }
             signature = memory
-            length = draft?.length(of: bytes, at: memory) ?? bytes.count
+            length = patch?.length(of: bytes, at: memory) ?? bytes.count
             return 0
         }
     }

@@ -57,18 +57,18 @@ struct SSHSigningKey: Sendable {
             }
         guard let signature = key.signature(of: data, hash: hash) else { return nil }
         if algorithm == .ed25519 || algorithm == .rsa { return signature }
-        return ECDSASignature(der: signature).map { SSHWireReader.number($0.r) + SSHWireReader.number($0.s) }
+        return ECDSASignature(der: signature).map { SSHWireReader.encodeMPInt($0.r) + SSHWireReader.encodeMPInt($0.s) }
     }
 }
 
 /// Signs at once.
 final class PrivateKeySigner: LibSSH2AuthCallbackSigner {
-    let shown: SSHPublicKey
+    let offeredKey: SSHPublicKey
     private let secret: SSHSigningKey
 
     /// - Parameter shown: the public half, or a certificate for it.
-    init(_ shown: SSHPublicKey, _ secret: SSHSigningKey) {
-        self.shown = shown
+    init(_ offeredKey: SSHPublicKey, _ secret: SSHSigningKey) {
+        self.offeredKey = offeredKey
         self.secret = secret
     }
 

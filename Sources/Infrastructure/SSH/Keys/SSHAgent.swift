@@ -25,9 +25,9 @@ extension SSHPrivateKey {
     /// The public half that belongs to a file: of the private key in it, of the public one in it, or of the one beside
     /// it. An agent may hold the private key of a file that is not there.
     package static func publicKey(of path: String) -> SSHPublicKey? {
-        if let key = tryOrLog({ try outside(path).publicKey }) { return key }
+        if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {
-            guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: file, limit: sizeLimit) }) else { continue }
+            guard let bytes = tryOrLog({ try POSIXCalls.contents(ofFile: file, limit: maxFileBytes) }) else { continue }
             let fields = String(decoding: bytes, as: UTF8.self).split(whereSeparator: \.isWhitespace)
             if fields.count > 1, let key = SSHPublicKey(base64: fields[1]), key.type == fields[0] { return key }
         }
@@ -35,7 +35,7 @@ extension SSHPrivateKey {
     }
 
     /// What a key's file shows without its passphrase; the public half only in OpenSSH's own format.
-    package static func outside(_ path: String) throws(SSHError) -> (publicKey: SSHPublicKey?, isEncrypted: Bool) {
+    package static func publicInfo(_ path: String) throws(SSHError) -> (publicKey: SSHPublicKey?, isEncrypted: Bool) {
         let key = try SSHPrivateKey(path: path, passphrase: "")
         return (key.publicKey, key.isEncrypted)
     }

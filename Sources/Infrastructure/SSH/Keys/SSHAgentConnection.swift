@@ -21,13 +21,13 @@ struct SSHAgentKey: Sendable, Hashable {
 enum SSHAgentError: Error, CustomStringConvertible {
     case unreachable(String)
     case refused
-    case garbled
+    case malformedResponse
 
     var description: String {
         switch self {
         case .unreachable(let reason): reason
         case .refused: "it refused"
-        case .garbled: "its answer makes no sense"
+        case .malformedResponse: "its answer makes no sense"
         }
     }
 }
@@ -42,11 +42,11 @@ final class SSHAgentConnection: ChannelInboundHandler {
         static let identitiesAnswer: UInt8 = 12
         static let signRequest: UInt8 = 13
         static let signResponse: UInt8 = 14
-        static let longest = 262_144
+        static let maxBytes = 262_144
     }
 
     private var context: ChannelHandlerContext?
-    private var waiting: Deque<EventLoopPromise<ByteBuffer>> = []
+    private var pendingRequests: Deque<EventLoopPromise<ByteBuffer>> = []
     private var inbound = ByteBuffer()
 
     /// - Parameter limit: until the agent has to be connected.
@@ -80,11 +80,11 @@ final class SSHAgentConnection: ChannelInboundHandler {
         request(Message.identitiesRequest) { _ in }?.flatMapThrowing { answer in
             var answer = answer
             guard answer.readInteger(as: UInt8.self) == Message.identitiesAnswer else { throw SSHAgentError.refused }
-            guard let count = answer.readInteger(as: UInt32.self) else { throw SSHAgentError.garbled }
+            guard let count = answer.readInteger(as: UInt32.self) else { throw SSHAgentError.malformedResponse }
             var keys: [SSHAgentKey] = []
             for _ in 0..<min(count, 4_096) {
                 guard let blob = answer.readSSHString(), let comment = answer.readSSHString() else {
-                    throw SSHAgentError.garbled
+                    throw SSHAgentError.malformedResponse
                 }
                 guard let key = SSHPublicKey(blob: Array(blob.readableBytesView)) else { continue }
                 keys.append(SSHAgentKey(publicKey: key, comment: String(buffer: comment)))
@@ -105,7 +105,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
             guard answer.readInteger(as: UInt8.self) == Message.signResponse else { throw SSHAgentError.refused }
             var blob = answer.readSSHString()
             guard blob?.readSSHString() != nil, let signature = blob?.readSSHString() else {
-                throw SSHAgentError.garbled
+                throw SSHAgentError.malformedResponse
             }
             return Array(signature.readableBytesView)
         }
@@ -127,7 +127,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
         body(&message)
         message.setInteger(UInt32(message.readableBytes - 4), at: 0)
         let promise = context.eventLoop.makePromise(of: ByteBuffer.self)
-        waiting.append(promise)
+        pendingRequests.append(promise)
         context.writeAndFlush(wrapOutboundOut(message), promise: nil)
         return promise.futureResult
     }
@@ -142,9 +142,9 @@ final class SSHAgentConnection: ChannelInboundHandler {
 
     private func end() {
         context = nil
-        let left = waiting
-        waiting = []
-        for promise in left { promise.fail(SSHAgentError.unreachable("it closed the connection")) }
+        let pending = pendingRequests
+        pendingRequests = []
+        for promise in pending { promise.fail(SSHAgentError.unreachable("it closed the connection")) }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
@@ -152,10 +152,10 @@ final class SSHAgentConnection: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         inbound.writeImmutableBuffer(unwrapInboundIn(data))
         while let length = inbound.getInteger(at: inbound.readerIndex, as: UInt32.self) {
-            guard length > 0, length <= Message.longest else { return context.close(promise: nil) }
+            guard length > 0, length <= Message.maxBytes else { return context.close(promise: nil) }
             guard inbound.readableBytes >= Int(length) + 4 else { return }
             inbound.moveReaderIndex(forwardBy: 4)
-            guard let answer = inbound.readSlice(length: Int(length)), let promise = waiting.popFirst() else {
+            guard let answer = inbound.readSlice(length: Int(length)), let promise = pendingRequests.popFirst() else {
                 return context.close(promise: nil)
             }
             promise.succeed(answer)

@@ -9,14 +9,14 @@ import NIOCore
 final class SSHAgentSigner: LibSSH2AuthCallbackSigner {
     private enum State {
         case idle
-        case asked
+        case requested
         case answered(Result<[UInt8], any Error>)
     }
 
     let key: SSHAgentKey
-    let shown: SSHPublicKey
+    let offeredKey: SSHPublicKey
     private let agent: SSHAgentConnection
-    private let goOn: () -> Void
+    private let onSigned: () -> Void
     private var state = State.idle
 
     /// - Parameters:
@@ -26,31 +26,34 @@ final class SSHAgentSigner: LibSSH2AuthCallbackSigner {
         _ key: SSHAgentKey,
         _ agent: SSHAgentConnection,
         as certificate: SSHUserCertificate? = nil,
-        goOn: @escaping () -> Void
+        onSigned: @escaping () -> Void
     ) {
         self.key = key
-        shown = certificate?.shown ?? key.publicKey
+        offeredKey = certificate?.certificate ?? key.publicKey
         self.agent = agent
-        self.goOn = goOn
+        self.onSigned = onSigned
     }
 
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]> {
         switch state {
-        case .asked: return .later
+        case .requested: return .wouldBlock
         case .answered(.success(let signature)): return .done(signature)
-        case .answered(.failure): return .failed(Self.refusal)
+        case .answered(.failure): return .failed(Self.signingError)
         case .idle:
             guard let answer = agent.sign(ByteBuffer(bytes: data), with: key.publicKey) else {
-                return .failed(Self.refusal)
+                return .failed(Self.signingError)
             }
-            state = .asked
+            state = .requested
             answer.assumeIsolated().whenComplete { outcome in
                 self.state = .answered(outcome)
-                self.goOn()
+                self.onSigned()
             }
-            return .later
+            return .wouldBlock
         }
     }
 
-    private static let refusal = LibSSH2Error(code: LIBSSH2_ERROR_AGENT_PROTOCOL, message: "the agent did not sign")
+    private static let signingError = LibSSH2Error(
+        code: LIBSSH2_ERROR_AGENT_PROTOCOL,
+        message: "the agent did not sign"
+    )
 }

@@ -20,7 +20,7 @@ final class SSHAuthenticator {
         /// - Returns: nil where the key is another one, or cannot sign without libssh2.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
             guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
-            self = .key(key, PrivateKeySigner(certificate.shown, secret))
+            self = .key(key, PrivateKeySigner(certificate.certificate, secret))
         }
     }
 
@@ -28,7 +28,7 @@ final class SSHAuthenticator {
     private let candidates: [CandidateKey]
     private let notes: [String]
     private var next = 0
-    private var unopened: SSHPrivateKey?
+    private var undecryptedKey: SSHPrivateKey?
 
     /// - Parameter notes: what could not even be tried, for the message.
     init(endpoint: SSHEndpoint, candidates: [CandidateKey], notes: [String]) {
@@ -40,36 +40,36 @@ final class SSHAuthenticator {
     func step(_ session: LibSSH2Session) -> NonBlockingResult<Result<Void, SSHError>> {
         while next < candidates.count {
             switch session.authenticate(user: endpoint.user, with: candidates[next]) {
-            case .later: return .later
+            case .wouldBlock: return .wouldBlock
             case .done: return .done(.success(()))
             case .failed(let failure) where failure.endsSession: return .failed(failure)
             case .failed(let failure):
-                note(failure)
+                recordFailure(failure)
                 next += 1
             }
         }
-        if let unopened { return .done(.failure(.wrongPassphrase(path: unopened.path))) }
+        if let undecryptedKey { return .done(.failure(.wrongPassphrase(path: undecryptedKey.path))) }
         switch session.offeredMethods(user: endpoint.user) {
-        case .later: return .later
+        case .wouldBlock: return .wouldBlock
         case .done where session.isAuthenticated: return .done(.success(()))
-        case .done(let offered): return .done(.failure(refusal(offered: offered)))
-        case .failed: return .done(.failure(refusal(offered: [])))
+        case .done(let offered): return .done(.failure(authenticationError(offered: offered)))
+        case .failed: return .done(.failure(authenticationError(offered: [])))
         }
     }
 
-    private func note(_ failure: LibSSH2Error) {
-        guard case .file(let key) = candidates[next], key.isEncrypted, unopened == nil else { return }
+    private func recordFailure(_ failure: LibSSH2Error) {
+        guard case .file(let key) = candidates[next], key.isEncrypted, undecryptedKey == nil else { return }
         // The server wanted this key, and then no valid signature came: the passphrase did not open it.
-        let means = [LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, LIBSSH2_ERROR_FILE]
-        if means.contains(failure.code) { unopened = key }
+        let passphraseErrors = [LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, LIBSSH2_ERROR_FILE]
+        if passphraseErrors.contains(failure.code) { undecryptedKey = key }
     }
 
-    private func refusal(offered: [String]) -> SSHError {
+    private func authenticationError(offered: [String]) -> SSHError {
         .authenticationRefused(
             endpoint,
             tried: candidates.map(\.text) + notes,
             offered: offered,
-            rsaSignatureTooOld: !LibSSH2.signsRSAWithSHA2 && candidates.contains(where: \.leavesRSAToLibrary)
+            rsaSignatureTooOld: !LibSSH2.signsRSAWithSHA2 && candidates.contains(where: \.isRSASignedByLibSSH2)
         )
     }
 }
@@ -84,7 +84,7 @@ extension SSHAuthenticator.CandidateKey {
         }
     }
 
-    var leavesRSAToLibrary: Bool { if case .file(let key) = self { key.isRSA } else { false } }
+    var isRSASignedByLibSSH2: Bool { if case .file(let key) = self { key.isRSA } else { false } }
 
     /// As messages name it.
     var text: String {
@@ -98,7 +98,7 @@ extension SSHAuthenticator.CandidateKey {
 
 extension SSHAuthenticator.CandidateKey {
     private static func kind(of signer: some LibSSH2AuthCallbackSigner) -> String {
-        signer.shown.type.hasSuffix(SSHUserCertificate.suffix) ? "certificate" : "publickey"
+        signer.offeredKey.type.hasSuffix(SSHUserCertificate.suffix) ? "certificate" : "publickey"
     }
 }
 

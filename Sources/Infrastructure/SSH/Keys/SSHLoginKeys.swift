@@ -6,9 +6,9 @@ struct SSHLoginKeys: Sendable {
     /// An agent that answers.
     private struct ConnectedAgent: Sendable {
         let connection: NIOLoopBound<SSHAgentConnection>
-        var held: [SSHAgentKey] = []
+        var allKeys: [SSHAgentKey] = []
         /// Those that may be offered by themselves, in this order.
-        var offered: [SSHAgentKey] = []
+        var offeredKeys: [SSHAgentKey] = []
     }
 
     private let credentials: LoadedSSHCredentials
@@ -26,8 +26,8 @@ struct SSHLoginKeys: Sendable {
             do throws(SSHAgentError) {
                 var agent = ConnectedAgent(connection: try await SSHAgentConnection.open(path, on: loop, limit: limit))
                 agents.append(agent)
-                agent.held = try await Self.identities(of: agent.connection, on: loop, limit: limit)
-                agent.offered = Self.choice(agent.held, only: only, known: credentials.keys)
+                agent.allKeys = try await Self.identities(of: agent.connection, on: loop, limit: limit)
+                agent.offeredKeys = Self.keysToOffer(agent.allKeys, only: only, known: credentials.keys)
                 agents[agents.count - 1] = agent
             } catch { notes.append("agent (\(path): \(error))") }
         }
@@ -38,10 +38,14 @@ struct SSHLoginKeys: Sendable {
     }
 
     /// Keys that were asked for by name come first: servers take few attempts (`MaxAuthTries`, sshd_config(5)).
-    private static func choice(_ held: [SSHAgentKey], only: [SSHPublicKey]?, known: [SSHPrivateKey]) -> [SSHAgentKey] {
+    private static func keysToOffer(
+        _ held: [SSHAgentKey],
+        only: [SSHPublicKey]?,
+        known: [SSHPrivateKey]
+    ) -> [SSHAgentKey] {
         let usable = held.filter { key in key.isSupported && only?.contains(key.subject) ?? true }
-        let asked = known.compactMap(\.publicKey)
-        return usable.filter { asked.contains($0.subject) } + usable.filter { !asked.contains($0.subject) }
+        let configured = known.compactMap(\.publicKey)
+        return usable.filter { configured.contains($0.subject) } + usable.filter { !configured.contains($0.subject) }
     }
 
     private static func identities(
@@ -49,8 +53,8 @@ struct SSHLoginKeys: Sendable {
         on loop: any EventLoop,
         limit: Duration
     ) async throws(SSHAgentError) -> [SSHAgentKey] {
-        let tooLate = loop.scheduleTask(in: TimeAmount(limit)) { agent.value.close() }
-        defer { tooLate.cancel() }
+        let timer = loop.scheduleTask(in: TimeAmount(limit)) { agent.value.close() }
+        defer { timer.cancel() }
         do {
             return try await loop.flatSubmit {
                 agent.value.identities() ?? loop.makeFailedFuture(SSHAgentError.unreachable("it closed the connection"))
@@ -61,23 +65,23 @@ struct SSHLoginKeys: Sendable {
     /// The keys in the order in which they are tried. To be called on the event loop.
     ///
     /// - Parameter goOn: called when an agent has signed.
-    func candidates(goOn: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
+    func candidates(onSigned: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
         var candidates: [SSHAuthenticator.CandidateKey] = []
         var offered: Set<SSHPublicKey> = []
-        for certificate in credentials.certificates where offered.insert(certificate.shown).inserted {
+        for certificate in credentials.certificates where offered.insert(certificate.certificate).inserted {
             let files = credentials.keys.lazy.compactMap { SSHAuthenticator.CandidateKey(certificate, for: $0) }
             let held = agents.lazy.flatMap { agent in
-                agent.held.filter { $0.publicKey == certificate.subject }.map { key in
+                agent.allKeys.filter { $0.publicKey == certificate.subject }.map { key in
                     SSHAuthenticator.CandidateKey.agent(
-                        SSHAgentSigner(key, agent.connection.value, as: certificate, goOn: goOn)
+                        SSHAgentSigner(key, agent.connection.value, as: certificate, onSigned: onSigned)
                     )
                 }
             }
             if let candidate = files.first ?? held.first { candidates.append(candidate) }
         }
         for agent in agents {
-            for key in agent.offered where offered.insert(key.publicKey).inserted {
-                candidates.append(.agent(SSHAgentSigner(key, agent.connection.value, goOn: goOn)))
+            for key in agent.offeredKeys where offered.insert(key.publicKey).inserted {
+                candidates.append(.agent(SSHAgentSigner(key, agent.connection.value, onSigned: onSigned)))
             }
         }
         for key in credentials.keys where key.publicKey.map({ offered.insert($0).inserted }) ?? true {

@@ -32,7 +32,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
     /// The public half as an `authorized_keys` line.
     var publicLine: String? { publicKey?.text }
 
-    static let sizeLimit = 65_536
+    static let maxFileBytes = 65_536
 
     /// Reads a key once, for many connections.
     ///
@@ -43,14 +43,14 @@ package struct SSHPrivateKey: Sendable, Hashable {
         passphrase: (_ path: String) async throws -> String?
     ) async throws -> SSHPrivateKey {
         do { return try SSHPrivateKey(path: path, passphrase: nil) } catch SSHError.keyNeedsPassphrase {
-            guard let given = try await passphrase(path) else { throw SSHError.keyNeedsPassphrase(path: path) }
-            return try SSHPrivateKey(path: path, passphrase: given)
+            guard let entered = try await passphrase(path) else { throw SSHError.keyNeedsPassphrase(path: path) }
+            return try SSHPrivateKey(path: path, passphrase: entered)
         }
     }
 
     init(path: String, passphrase: String?) throws(SSHError) {
         let bytes: [UInt8]
-        do { bytes = try POSIXCalls.contents(ofFile: path, limit: Self.sizeLimit) } catch {
+        do { bytes = try POSIXCalls.contents(ofFile: path, limit: Self.maxFileBytes) } catch {
             throw .keyUnreadable(path: path, reason: error.reason)
         }
         try self.init(text: String(decoding: bytes, as: UTF8.self), path: path, passphrase: passphrase)
@@ -62,20 +62,20 @@ package struct SSHPrivateKey: Sendable, Hashable {
             throw .keyUnusable(path: path, reason: "it holds no private key")
         }
         let isPEM = !begin.contains("OPENSSH")
-        let facts = isPEM ? Self.pemFacts(begin, lines, text, passphrase) : Self.openSSHFacts(lines, passphrase)
-        guard let facts else { throw .keyUnusable(path: path, reason: "its content is damaged") }
-        if let type = facts.publicKey?.type, !LibSSH2.OfferedAlgorithms.hostKeys.contains(type) {
+        let parsed = isPEM ? Self.parsePEM(begin, lines, text, passphrase) : Self.parseOpenSSH(lines, passphrase)
+        guard let parsed else { throw .keyUnusable(path: path, reason: "its content is damaged") }
+        if let type = parsed.publicKey?.type, !LibSSH2.OfferedAlgorithms.hostKeys.contains(type) {
             throw .keyUnusable(path: path, reason: "libssh2 cannot sign with a key of the type \(type)")
         }
-        if facts.isEncrypted, passphrase == nil { throw .keyNeedsPassphrase(path: path) }
-        if facts.isShut, passphrase?.isEmpty == false { throw .wrongPassphrase(path: path) }
+        if parsed.isEncrypted, passphrase == nil { throw .keyNeedsPassphrase(path: path) }
+        if parsed.hasWrongPassphrase, passphrase?.isEmpty == false { throw .wrongPassphrase(path: path) }
         self.path = path
         self.text = text
         self.passphrase = passphrase
-        self.type = facts.publicKey?.type ?? facts.type
-        self.publicKey = facts.publicKey
-        self.isEncrypted = facts.isEncrypted
-        self.secret = facts.secret
+        self.type = parsed.publicKey?.type ?? parsed.type
+        self.publicKey = parsed.publicKey
+        self.isEncrypted = parsed.isEncrypted
+        self.secret = parsed.secret
     }
 
     var isRSA: Bool { type == "ssh-rsa" }
@@ -85,13 +85,13 @@ package struct SSHPrivateKey: Sendable, Hashable {
         var publicKey: SSHPublicKey?
         var isEncrypted: Bool
         /// The passphrase does not open it.
-        var isShut = false
+        var hasWrongPassphrase = false
         var secret: SSHSigningKey?
     }
 
     /// OpenSSH's own format: magic, cipher, key derivation, its options, number of keys, public key, private part
     /// (PROTOCOL.key in the OpenSSH sources).
-    private static func openSSHFacts(_ lines: [Substring], _ passphrase: String?) -> ParsedKey? {
+    private static func parseOpenSSH(_ lines: [Substring], _ passphrase: String?) -> ParsedKey? {
         let body = lines.filter { !$0.hasPrefix("-") }.joined()
         guard let data = Data(base64Encoded: body) else { return nil }
         var reader = SSHWireReader(data)
@@ -100,9 +100,9 @@ package struct SSHPrivateKey: Sendable, Hashable {
             let blob = reader.string(), let publicKey = SSHPublicKey(blob: blob), let section = reader.string()
         else { return nil }
         let name = String(decoding: cipher, as: UTF8.self)
-        var facts = ParsedKey(publicKey: publicKey, isEncrypted: name != "none")
-        if !facts.isEncrypted {
-            facts.secret = SSHSigningKey(section: section)
+        var parsed = ParsedKey(publicKey: publicKey, isEncrypted: name != "none")
+        if !parsed.isEncrypted {
+            parsed.secret = SSHSigningKey(section: section)
         } else if let passphrase, !passphrase.isEmpty, derivation == Array("bcrypt".utf8) {
             var options = SSHWireReader(options)
             guard let salt = options.string(), let rounds = options.uint32() else { return nil }
@@ -113,14 +113,14 @@ package struct SSHPrivateKey: Sendable, Hashable {
                 salt: salt,
                 rounds: rounds
             )
-            facts.secret = plain.flatMap(SSHSigningKey.init)
+            parsed.secret = plain.flatMap(SSHSigningKey.init)
             // A section begins with the same number twice.
-            facts.isShut = plain.map { $0.prefix(4) != $0.dropFirst(4).prefix(4) } ?? false
+            parsed.hasWrongPassphrase = plain.map { $0.prefix(4) != $0.dropFirst(4).prefix(4) } ?? false
         }
-        return facts
+        return parsed
     }
 
-    private static func pemFacts(
+    private static func parsePEM(
         _ begin: Substring,
         _ lines: [Substring],
         _ text: String,
@@ -128,12 +128,12 @@ package struct SSHPrivateKey: Sendable, Hashable {
     ) -> ParsedKey {
         let isEncrypted =
             begin.contains("ENCRYPTED") || lines.contains { $0.hasPrefix("Proc-Type:") && $0.contains("ENCRYPTED") }
-        var facts = ParsedKey(type: begin.contains("RSA") ? "ssh-rsa" : nil, isEncrypted: isEncrypted)
+        var parsed = ParsedKey(type: begin.contains("RSA") ? "ssh-rsa" : nil, isEncrypted: isEncrypted)
         if let key = RSAKey(pem: text, passphrase: passphrase) {
-            let numbers = SSHWireReader.number(key.exponent) + SSHWireReader.number(key.modulus)
-            facts.publicKey = SSHPublicKey(blob: SSHWireReader.field(Array("ssh-rsa".utf8)) + numbers)
-            facts.secret = SSHSigningKey(key)
+            let numbers = SSHWireReader.encodeMPInt(key.exponent) + SSHWireReader.encodeMPInt(key.modulus)
+            parsed.publicKey = SSHPublicKey(blob: SSHWireReader.encodeString(Array("ssh-rsa".utf8)) + numbers)
+            parsed.secret = SSHSigningKey(key)
         }
-        return facts
+        return parsed
     }
 }

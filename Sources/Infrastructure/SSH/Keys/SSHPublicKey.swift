@@ -57,13 +57,13 @@ struct SSHWireReader {
     }
 
     /// A field as it stands on the wire.
-    static func field(_ bytes: [UInt8]) -> [UInt8] {
+    static func encodeString(_ bytes: [UInt8]) -> [UInt8] {
         withUnsafeBytes(of: UInt32(bytes.count).bigEndian) { Array($0) } + bytes
     }
 
     /// A number that is not negative; a high bit needs a zero before it.
-    static func number(_ digits: [UInt8]) -> [UInt8] {
-        field((digits.first ?? 0) & 0x80 != 0 ? [0] + digits : digits)
+    static func encodeMPInt(_ digits: [UInt8]) -> [UInt8] {
+        encodeString((digits.first ?? 0) & 0x80 != 0 ? [0] + digits : digits)
     }
 
     mutating func skip(count: Int) -> Bool {

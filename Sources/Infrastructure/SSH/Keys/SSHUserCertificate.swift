@@ -3,7 +3,7 @@ struct SSHUserCertificate: Sendable, Hashable {
     static let suffix = "-cert-v01@openssh.com"
 
     /// What the server is shown.
-    let shown: SSHPublicKey
+    let certificate: SSHPublicKey
     /// The key that the certificate is about.
     let subject: SSHPublicKey
 
@@ -18,16 +18,16 @@ struct SSHUserCertificate: Sendable, Hashable {
         }
         var reader = SSHWireReader(key.blob)
         guard reader.string() != nil, reader.string() != nil else { return nil }
-        var plain = SSHWireReader.field(Array(plainType.utf8))
+        var plain = SSHWireReader.encodeString(Array(plainType.utf8))
         for _ in 0..<count {
             guard let field = reader.string() else { return nil }
-            plain += SSHWireReader.field(field)
+            plain += SSHWireReader.encodeString(field)
         }
         // A serial number of two words, then 1 for a user's certificate.
         guard reader.uint32() != nil, reader.uint32() != nil, reader.uint32() == 1,
             let subject = SSHPublicKey(blob: plain)
         else { return nil }
-        (shown, self.subject) = (key, subject)
+        (certificate, self.subject) = (key, subject)
     }
 
     /// - Parameter path: a file with one line, as `ssh-keygen -s` writes it.

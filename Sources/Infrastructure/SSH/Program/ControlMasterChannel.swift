@@ -4,8 +4,8 @@ import NIOCore
 
 struct ControlMasterChannel: SessionChannel {
     /// How much the server may send before this side has read it.
-    static let window = 2 * 1_024 * 1_024
-    static let longestPacket = 32_768
+    static let windowSize = 2 * 1_024 * 1_024
+    static let maxPacketBytes = 32_768
 
     let session: ControlMasterSession
     let state: State
@@ -17,15 +17,15 @@ struct ControlMasterChannel: SessionChannel {
         private(set) var remoteID: UInt32 = 0
         private(set) var isOpen = false
         /// Why the server has not opened it.
-        private(set) var refusal: String?
+        private(set) var openFailureReason: String?
         /// How much the server takes now, and in one message.
         fileprivate var remoteWindow = 0
-        fileprivate var remoteLimit = 0
+        fileprivate var remoteMaxPacketBytes = 0
         fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
         /// What was read since the server heard of it.
-        fileprivate var unreported = 0
-        fileprivate var isAsking = false
-        fileprivate var answer: Bool?
+        fileprivate var unacknowledgedBytes = 0
+        fileprivate var isRequestPending = false
+        fileprivate var requestSucceeded: Bool?
         fileprivate var hasSentEnd = false
         fileprivate var hasSentClose = false
         /// Nobody reads what still comes.
@@ -37,7 +37,7 @@ struct ControlMasterChannel: SessionChannel {
         init(id: UInt32) { self.id = id }
     }
 
-    var isCongested: Bool { session.wire.outboundIsFull }
+    var isCongested: Bool { session.buffers.outboundIsFull }
 
     var isAtEnd: Bool {
         session.receive()
@@ -52,21 +52,21 @@ struct ControlMasterChannel: SessionChannel {
     /// Asks once; the next calls look for the answer.
     func execute(_ command: String) -> NonBlockingResult<Void> {
         session.receive()
-        do throws(LibSSH2Error) { try session.check() } catch { return .failed(error) }
-        if let answer = state.answer {
-            (state.answer, state.isAsking) = (nil, false)
+        do throws(LibSSH2Error) { try session.throwIfFailed() } catch { return .failed(error) }
+        if let answer = state.requestSucceeded {
+            (state.requestSucceeded, state.isRequestPending) = (nil, false)
             return answer ? .done(()) : .failed(Self.denied)
         }
         if state.isClosed { return .failed(Self.denied) }
-        guard !state.isAsking else { return .later }
-        state.isAsking = true
+        guard !state.isRequestPending else { return .wouldBlock }
+        state.isRequestPending = true
         session.send(.request) { message in
             message.writeInteger(state.remoteID)
             message.writeSSHString("exec")
             message.writeInteger(UInt8(1))
             message.writeSSHString(command)
         }
-        return .later
+        return .wouldBlock
     }
 
     private static let denied = LibSSH2Error(
@@ -78,7 +78,7 @@ struct ControlMasterChannel: SessionChannel {
 
     func drain(_ stream: CommandOutputStream, _ body: (UnsafeRawBufferPointer) -> Void) throws(LibSSH2Error) -> Int {
         session.receive()
-        try session.check()
+        try session.throwIfFailed()
         guard let bytes = take(stream, upTo: .max) else { return 0 }
         bytes.withUnsafeReadableBytes(body)
         return bytes.readableBytes
@@ -86,7 +86,7 @@ struct ControlMasterChannel: SessionChannel {
 
     func read(upTo limit: Int) throws(LibSSH2Error) -> ByteBuffer? {
         session.receive()
-        try session.check()
+        try session.throwIfFailed()
         return take(.output, upTo: limit)
     }
 
@@ -94,13 +94,13 @@ struct ControlMasterChannel: SessionChannel {
         guard let waiting = state.received[stream]?.readableBytes, waiting > 0 else { return nil }
         let bytes = state.received[stream]?.readSlice(length: min(waiting, limit))
         if waiting <= limit { state.received[stream] = ByteBuffer() }
-        state.unreported += min(waiting, limit)
-        if state.unreported >= Self.window / 2, !state.hasSentClose {
+        state.unacknowledgedBytes += min(waiting, limit)
+        if state.unacknowledgedBytes >= Self.windowSize / 2, !state.hasSentClose {
             session.send(.windowAdjust) { message in
                 message.writeInteger(state.remoteID)
-                message.writeInteger(UInt32(state.unreported))
+                message.writeInteger(UInt32(state.unacknowledgedBytes))
             }
-            state.unreported = 0
+            state.unacknowledgedBytes = 0
         }
         return bytes
     }
@@ -109,8 +109,8 @@ struct ControlMasterChannel: SessionChannel {
 
     func write(_ bytes: UnsafeRawBufferPointer) throws(LibSSH2Error) -> Int? {
         session.receive()
-        try session.check()
-        let count = min(bytes.count, state.remoteWindow, state.remoteLimit)
+        try session.throwIfFailed()
+        let count = min(bytes.count, state.remoteWindow, state.remoteMaxPacketBytes)
         guard count > 0, !state.hasSentClose else { return nil }
         state.remoteWindow -= count
         session.send(.data) { message in
@@ -133,7 +133,7 @@ struct ControlMasterChannel: SessionChannel {
 
     func waitUntilClosed() -> NonBlockingResult<Void> {
         session.receive()
-        return state.isClosed ? .done(()) : .later
+        return state.isClosed ? .done(()) : .wouldBlock
     }
 
     func close() -> NonBlockingResult<Void> {
@@ -141,7 +141,7 @@ struct ControlMasterChannel: SessionChannel {
             state.hasSentClose = true
             session.send(.close) { $0.writeInteger(state.remoteID) }
         }
-        guard case .done = waitUntilClosed() else { return .later }
+        guard case .done = waitUntilClosed() else { return .wouldBlock }
         session.forget(state)
         return .done(())
     }
@@ -152,14 +152,14 @@ struct ControlMasterChannel: SessionChannel {
         return close()
     }
 
-    func serveSession() { session.receive() }
+    func processSessionMessages() { session.receive() }
 }
 
 extension ControlMasterChannel.State {
     /// Takes what the server says on the channel.
     ///
     /// - Returns: false for a damaged message.
-    func take(
+    func handle(
         _ kind: ControlMasterSession.Message,
         _ message: inout ByteBuffer,
         on session: ControlMasterSession
@@ -170,37 +170,37 @@ extension ControlMasterChannel.State {
                 let limit = message.readInteger(as: UInt32.self)
             else { return false }
             (remoteID, remoteWindow, isOpen) = (id, Int(window), true)
-            remoteLimit = min(Int(limit), ControlMasterChannel.longestPacket)
+            remoteMaxPacketBytes = min(Int(limit), ControlMasterChannel.maxPacketBytes)
         case .openFailure:
             guard message.readInteger(as: UInt32.self) != nil, let reason = message.readSSHString() else {
                 return false
             }
-            refusal = String(buffer: reason)
+            openFailureReason = String(buffer: reason)
         case .windowAdjust:
             guard let count = message.readInteger(as: UInt32.self) else { return false }
             remoteWindow += Int(count)
         case .data:
             guard let bytes = message.readSSHString() else { return false }
-            keep(bytes, of: .output)
+            buffer(bytes, of: .output)
         case .extendedData:
             guard message.readInteger(as: UInt32.self) != nil, let bytes = message.readSSHString() else { return false }
-            keep(bytes, of: .errors)
+            buffer(bytes, of: .errors)
         case .endOfFile: hasEnded = true
         case .close: isClosed = true
-        case .request: return takeRequest(&message, on: session)
-        case .success: answer = true
-        case .failure: answer = false
+        case .request: return handleRequest(&message, on: session)
+        case .success: requestSucceeded = true
+        case .failure: requestSucceeded = false
         case .open: return false
         }
         return true
     }
 
-    private func keep(_ bytes: ByteBuffer, of stream: CommandOutputStream) {
+    private func buffer(_ bytes: ByteBuffer, of stream: CommandOutputStream) {
         if !isAbandoned { received[stream]?.writeImmutableBuffer(bytes) }
     }
 
     /// How the command ended, or a question whether this side is alive: any answer will do.
-    private func takeRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
+    private func handleRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
         guard let kind = message.readSSHString().map({ String(buffer: $0) }),
             let wantsAnswer = message.readInteger(as: UInt8.self)
         else { return false }

@@ -5,7 +5,7 @@ import NIOCore
 /// Speaks the connection protocol (RFC 4254) with a multiplexing master of `ssh`, which encrypts it for the server: the
 /// "proxy mode" of PROTOCOL.mux in the OpenSSH sources.
 final class ControlMasterSession: SSHChannelProvider {
-    let wire = SSHSessionBuffers()
+    let buffers = SSHSessionBuffers()
     let hasBanner = true
     let hasReadBanner = true
     private var channels: [UInt32: ControlMasterChannel.State] = [:]
@@ -13,7 +13,7 @@ final class ControlMasterSession: SSHChannelProvider {
     private var opening: ControlMasterChannel.State?
     private var rest = ByteBuffer()
     /// The master's answers that come before the first message of the server.
-    private var answersToCome = [MuxProtocol.hello, MuxProtocol.isProxy]
+    private var expectedReplies = [MuxProtocol.hello, MuxProtocol.proxyReply]
     /// Why nothing more can be understood.
     private var failure: LibSSH2Error?
 
@@ -21,13 +21,13 @@ final class ControlMasterSession: SSHChannelProvider {
         static let hello: UInt32 = 0x0000_0001
         static let version: UInt32 = 4
         static let proxy: UInt32 = 0x1000_000f
-        static let isProxy: UInt32 = 0x8000_000f
-        static let longest = 1_048_576
+        static let proxyReply: UInt32 = 0x8000_000f
+        static let maxMessageBytes = 1_048_576
     }
 
     /// Asks for the proxy mode right away; the master answers in order.
     init() {
-        wire.write { bytes in
+        buffers.write { bytes in
             for message in [[MuxProtocol.hello, MuxProtocol.version], [MuxProtocol.proxy, 0]] {
                 bytes.writeInteger(UInt32(8))
                 for number in message { bytes.writeInteger(number) }
@@ -60,18 +60,18 @@ final class ControlMasterSession: SSHChannelProvider {
             send(.open) { message in
                 message.writeSSHString(kind)
                 message.writeInteger(channel.id)
-                message.writeInteger(UInt32(ControlMasterChannel.window))
-                message.writeInteger(UInt32(ControlMasterChannel.longestPacket))
+                message.writeInteger(UInt32(ControlMasterChannel.windowSize))
+                message.writeInteger(UInt32(ControlMasterChannel.maxPacketBytes))
                 details(&message)
             }
-            return .later
+            return .wouldBlock
         }
-        if let refusal = opening.refusal {
+        if let refusal = opening.openFailureReason {
             self.opening = nil
             forget(opening)
             return .failed(LibSSH2Error(code: LIBSSH2_ERROR_CHANNEL_FAILURE, message: refusal))
         }
-        guard opening.isOpen else { return .later }
+        guard opening.isOpen else { return .wouldBlock }
         self.opening = nil
         return .done(ControlMasterChannel(session: self, state: opening))
     }
@@ -100,7 +100,7 @@ final class ControlMasterSession: SSHChannelProvider {
 
     /// In the form that the master takes: without encryption and padding.
     func send(_ message: Message, _ body: (inout ByteBuffer) -> Void) {
-        wire.write { bytes in
+        buffers.write { bytes in
             let start = bytes.writerIndex
             bytes.writeInteger(UInt32(0))
             bytes.writeInteger(UInt8(0))
@@ -112,32 +112,32 @@ final class ControlMasterSession: SSHChannelProvider {
 
     /// Takes in whatever has arrived.
     func receive() {
-        guard failure == nil, wire.inbound.readableBytes > 0 else { return }
-        let bytes = wire.takeInbound()
+        guard failure == nil, buffers.inbound.readableBytes > 0 else { return }
+        let bytes = buffers.takeInbound()
         if rest.readableBytes == 0 { rest = bytes } else { rest.writeImmutableBuffer(bytes) }
         while let length = rest.getInteger(at: rest.readerIndex, as: UInt32.self), failure == nil {
-            guard length <= MuxProtocol.longest else { return fail("a message of \(length) bytes") }
+            guard length <= MuxProtocol.maxMessageBytes else { return fail("a message of \(length) bytes") }
             guard rest.readableBytes >= Int(length) + 4 else { return }
             rest.moveReaderIndex(forwardBy: 4)
             guard let message = rest.readSlice(length: Int(length)) else { return }
-            if answersToCome.isEmpty { take(message) } else { takeAnswer(message) }
+            if expectedReplies.isEmpty { handle(message) } else { handleMuxReply(message) }
         }
     }
 
-    private func takeAnswer(_ answer: ByteBuffer) {
-        let expected = answersToCome.removeFirst()
+    private func handleMuxReply(_ answer: ByteBuffer) {
+        let expected = expectedReplies.removeFirst()
         let kind = answer.getInteger(at: answer.readerIndex, as: UInt32.self)
         if kind != expected { fail("no proxy mode") }
     }
 
-    private func take(_ message: ByteBuffer) {
+    private func handle(_ message: ByteBuffer) {
         var message = message
         guard message.readInteger(as: UInt8.self) != nil, let number = message.readInteger(as: UInt8.self),
             let id = message.readInteger(as: UInt32.self)
         else { return fail("a damaged message") }
         // A channel that this side has forgotten is closed at both ends.
         guard let kind = Message(rawValue: number), let channel = channels[id] else { return }
-        if !channel.take(kind, &message, on: self) { fail("a damaged message") }
+        if !channel.handle(kind, &message, on: self) { fail("a damaged message") }
     }
 
     private func fail(_ reason: String) {
@@ -145,5 +145,5 @@ final class ControlMasterSession: SSHChannelProvider {
     }
 
     /// - Throws: why the session can no longer be understood.
-    func check() throws(LibSSH2Error) { if let failure { throw failure } }
+    func throwIfFailed() throws(LibSSH2Error) { if let failure { throw failure } }
 }

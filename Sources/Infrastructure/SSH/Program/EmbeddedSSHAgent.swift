@@ -19,14 +19,14 @@ final class EmbeddedSSHAgent {
 
     init(_ keys: SSHLoginKeys) {
         notes = keys.notes
-        candidates = keys.candidates { [weak self] in self?.goOn() }
+        candidates = keys.candidates { [weak self] in self?.answerPendingRequests() }
     }
 
     /// Everything that is tried, and what cannot be, for messages.
-    var tried: [String] { candidates.map(\.text) + notes }
+    var triedCredentials: [String] { candidates.map(\.text) + notes }
 
     /// The files of keys that cannot sign here, and have to be read by `ssh` itself.
-    var files: [String] {
+    var keyFiles: [String] {
         candidates.compactMap { candidate in
             if case .file(let key) = candidate, !key.isEncrypted { key.path } else { nil }
         }
@@ -37,7 +37,7 @@ final class EmbeddedSSHAgent {
     }
 
     /// Goes on with requests for which a signature has arrived.
-    private func goOn() { for connection in connections.values { connection.answerAll() } }
+    private func answerPendingRequests() { for connection in connections.values { connection.answerAll() } }
 
     /// - Returns: the listening socket.
     static func listen(
@@ -67,13 +67,13 @@ final class EmbeddedSSHAgent {
             answer.writeInteger(Message.identitiesAnswer)
             answer.writeInteger(UInt32(signers.count))
             for (signer, comment) in signers {
-                answer.writeSSHString(ByteBuffer(bytes: signer.shown.blob))
+                answer.writeSSHString(ByteBuffer(bytes: signer.offeredKey.blob))
                 answer.writeSSHString(comment)
             }
         case Message.signRequest:
             guard let key = request.readSSHString(), let data = request.readSSHString() else { fallthrough }
             switch signature(of: data, by: Array(key.readableBytesView)) {
-            case .later: return nil
+            case .wouldBlock: return nil
             case .failed: answer.writeInteger(Message.failure)
             case .done(let signature):
                 answer.writeInteger(Message.signResponse)
@@ -86,7 +86,9 @@ final class EmbeddedSSHAgent {
 
     /// The signature behind the name of its algorithm, which is never that of a certificate.
     private func signature(of data: ByteBuffer, by key: [UInt8]) -> NonBlockingResult<ByteBuffer> {
-        guard let signer = signers.first(where: { $0.signer.shown.blob == key })?.signer else { return .failed(.noKey) }
+        guard let signer = signers.first(where: { $0.signer.offeredKey.blob == key })?.signer else {
+            return .failed(.noKey)
+        }
         return data.withUnsafeReadableBytes { bytes in
             guard let name = SSHLoginRequest.algorithm(in: bytes) else { return .failed(.noKey) }
             let isCertificate = name.hasSuffix(SSHUserCertificate.suffix)
@@ -111,7 +113,7 @@ private final class AgentRequestHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
-    private static let longest = 262_144
+    private static let maxMessageBytes = 262_144
     private let agent: EmbeddedSSHAgent
     private var context: ChannelHandlerContext?
     private var inbound = ByteBuffer()
@@ -134,7 +136,7 @@ private final class AgentRequestHandler: ChannelInboundHandler {
 
     func answerAll() {
         while let context, let length = inbound.getInteger(at: inbound.readerIndex, as: UInt32.self) {
-            guard length <= Self.longest else { return context.close(promise: nil) }
+            guard length <= Self.maxMessageBytes else { return context.close(promise: nil) }
             guard let request = inbound.getSlice(at: inbound.readerIndex + 4, length: Int(length)),
                 let answer = agent.answer(request)
             else { return }

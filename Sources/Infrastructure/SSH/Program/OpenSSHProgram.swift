@@ -14,15 +14,17 @@ package struct OpenSSHProgram: Sendable, Hashable {
 
     /// The first `ssh` in `PATH`; nil where there is none.
     package static var installed: OpenSSHProgram? {
-        let folders = POSIXCalls.variable("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
-        return folders.split(separator: ":").lazy.map { "\($0)/ssh" }.first(where: POSIXCalls.isProgram)
+        let folders = POSIXCalls.environmentVariable("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
+        return folders.split(separator: ":").lazy.map { "\($0)/ssh" }.first(where: POSIXCalls.isExecutable)
             .map(OpenSSHProgram.init)
     }
 
     /// The version of the installed program; nil where there is none.
     static let installedVersion: String? = installed.flatMap { program in
-        let words = LocalShellCommand.errors(of: "\(program.quotedPath) -V").prefix { $0 != "," && !$0.isNewline }
-        return words.isEmpty ? nil : String(words)
+        let version = LocalShellCommand.standardError(of: "\(program.quotedPath) -V").prefix {
+            $0 != "," && !$0.isNewline
+        }
+        return version.isEmpty ? nil : String(version)
     }
 
     private var quotedPath: String {
@@ -40,22 +42,22 @@ struct OpenSSHTempFiles: Sendable {
     var configuration: String { folder.path("config") }
     var knownHosts: String { folder.path("known_hosts") }
     /// The socket on which ``LoginAgent`` listens.
-    var agent: String { folder.path("agent") }
+    var agentSocket: String { folder.path("agent") }
     /// The socket on which `ssh` listens once it is logged in.
-    var master: String { folder.path("master") }
+    var controlSocket: String { folder.path("master") }
 
     /// Writes the configuration of one connection. `ssh -F` reads no other file, neither the user's nor the system's.
     ///
     /// - Parameter identities: files of private keys that ``LoginAgent`` cannot sign with.
     /// - Throws: ``SSHError/notDialled(_:reason:)`` for a name that would be more than a name there.
     func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration) throws {
-        for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.ends) {
-            throw SSHError.notDialled(
+        for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.endsQuotedValue) {
+            throw SSHError.localSetupFailed(
                 endpoint,
                 reason: "the program ssh does not take the name \(name.debugDescription)"
             )
         }
-        let own = [
+        let options = [
             // The connection stands already, at the program's own input and output.
             "ProxyCommand -",
             "User \(Self.quoted(endpoint.user))",
@@ -66,14 +68,16 @@ struct OpenSSHTempFiles: Sendable {
             "UpdateHostKeys no",
             "BatchMode yes",
             "PreferredAuthentications publickey",
-            "IdentityAgent \(agent)",
+            "IdentityAgent \(agentSocket)",
             "ControlMaster yes",
-            "ControlPath \(master)",
+            "ControlPath \(controlSocket)",
             "ServerAliveInterval \(max(keepalive.components.seconds, 1))",
             "LogLevel INFO",
         ]
-        let keys = identities.isEmpty ? ["none"] : identities.filter { !$0.contains(where: Self.ends) }.map(Self.quoted)
-        let lines = own + keys.map { "IdentityFile \($0)" }
+        let keys =
+            identities.isEmpty
+            ? ["none"] : identities.filter { !$0.contains(where: Self.endsQuotedValue) }.map(Self.quoted)
+        let lines = options + keys.map { "IdentityFile \($0)" }
         try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: URL(filePath: configuration))
     }
 
@@ -84,7 +88,7 @@ struct OpenSSHTempFiles: Sendable {
     }
 
     /// Whether a quoted value would end here.
-    private static func ends(_ character: Character) -> Bool { character == "\"" || character.isNewline }
+    private static func endsQuotedValue(_ character: Character) -> Bool { character == "\"" || character.isNewline }
 
     private static func quoted(_ text: String) -> String { "\"\(text)\"" }
 }

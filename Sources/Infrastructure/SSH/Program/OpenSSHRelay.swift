@@ -11,17 +11,17 @@ final class OpenSSHRelay: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
     weak var transport: (any SSHTransport)?
-    var silence: () -> SSHError
+    var noBannerError: () -> SSHError
     /// What `ssh` writes is bounded by the windows of its channels.
     var isCongested = false
     /// Fulfilled when the program has ended.
     let ended: EventLoopPromise<Void>
     /// Decides about the server's key.
-    private let admit: (SSHPublicKey) throws -> Void
-    private var greeting = SSHHandshakeParser()
-    private var isAdmitted = false
+    private let verifyHostKey: (SSHPublicKey) throws -> Void
+    private var handshakeParser = SSHHandshakeParser()
+    private var isHostKeyVerified = false
     /// Bytes of the server for which there is no program yet.
-    private var waiting = ByteBuffer()
+    private var bufferedBytes = ByteBuffer()
     private var process: ProxyCommandProcess?
     private var program: (any Channel)?
     private var isTransportClosed = false
@@ -30,29 +30,29 @@ final class OpenSSHRelay: SSHTransportDelegate {
     /// Why the login has failed, where this side knows it.
     private var cause: (any Error)?
 
-    init(_ endpoint: SSHEndpoint, on loop: any EventLoop, admit: @escaping (SSHPublicKey) throws -> Void) {
+    init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
         self.endpoint = endpoint
         self.loop = loop
-        self.admit = admit
-        silence = { .noBanner(endpoint) }
+        self.verifyHostKey = verifyHostKey
+        noBannerError = { .noBanner(endpoint) }
         ended = loop.makePromise()
     }
 
     // MARK: The server's side
 
     func append(_ bytes: ByteBuffer) {
-        greeting.append(bytes)
-        waiting.writeImmutableBuffer(bytes)
+        handshakeParser.append(bytes)
+        bufferedBytes.writeImmutableBuffer(bytes)
     }
 
     func drive() {
-        if !isAdmitted, let key = greeting.hostKey {
-            do { try admit(key) } catch { return leave(error) }
-            isAdmitted = true
+        if !isHostKeyVerified, let key = handshakeParser.hostKey {
+            do { try verifyHostKey(key) } catch { return abort(error) }
+            isHostKeyVerified = true
         }
-        guard let program, waiting.readableBytes > 0 else { return }
-        program.writeAndFlush(waiting, promise: nil)
-        waiting = ByteBuffer()
+        guard let program, bufferedBytes.readableBytes > 0 else { return }
+        program.writeAndFlush(bufferedBytes, promise: nil)
+        bufferedBytes = ByteBuffer()
     }
 
     /// The program then says what it makes of that, and ends.
@@ -60,14 +60,14 @@ final class OpenSSHRelay: SSHTransportDelegate {
         guard !isTransportClosed else { return }
         isTransportClosed = true
         drive()
-        if !greeting.hasBanner { cause = cause ?? silence() }
+        if !handshakeParser.hasBanner { cause = cause ?? noBannerError() }
         if let program { program.close(mode: .output, promise: nil) } else { end() }
     }
 
-    func leave() { leave(SSHError.connectionClosed(endpoint)) }
+    func disconnect() { abort(SSHError.connectionClosed(endpoint)) }
 
     /// Ends the program and the connection.
-    func leave(_ error: any Error) {
+    func abort(_ error: any Error) {
         cause = cause ?? error
         transport?.close()
         if let program { program.close(promise: nil) } else { end() }
@@ -81,10 +81,10 @@ final class OpenSSHRelay: SSHTransportDelegate {
         login = promise
         let process: ProxyCommandProcess
         do { process = try ProxyCommandProcess(command, by: "/bin/sh") } catch {
-            return leave(SSHError.notDialled(endpoint, reason: "the program ssh does not start: \(error.reason)"))
+            return abort(SSHError.localSetupFailed(endpoint, reason: "the program ssh does not start: \(error.reason)"))
         }
         self.process = process
-        limit(timeouts.handshake) { self.greeting.hasBanner ? .keyExchange : .banner }
+        setTimeout(timeouts.handshake) { self.handshakeParser.hasBanner ? .keyExchange : .banner }
         NIOPipeBootstrap(group: loop)
             .channelInitializer { [bound = NIOLoopBound(self, eventLoop: loop)] channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -99,23 +99,23 @@ final class OpenSSHRelay: SSHTransportDelegate {
                     self.program = channel
                     self.drive()
                     if self.isTransportClosed { channel.close(mode: .output, promise: nil) }
-                    self.await(master, timeouts.authenticate)
+                    self.waitForControlSocket(master, timeouts.authenticate)
                 case .failure(let error):
-                    process.abandon()
-                    self.leave(error)
+                    process.closePipes()
+                    self.abort(error)
                 }
             }
     }
 
-    private func limit(_ limit: Duration, _ phase: @escaping () -> SSHConnectionPhase) {
+    private func setTimeout(_ limit: Duration, _ phase: @escaping () -> SSHConnectionPhase) {
         deadline?.cancel()
         deadline = loop.assumeIsolated().scheduleTask(in: TimeAmount(limit)) { [endpoint] in
-            self.leave(SSHError.timedOut(endpoint, phase(), after: limit))
+            self.abort(SSHError.timedOut(endpoint, phase(), after: limit))
         }
     }
 
     /// `ssh` makes its socket when it is logged in, and says so to nobody.
-    private func await(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
+    private func waitForControlSocket(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
         guard login != nil else { return }
         if POSIXCalls.exists(master) {
             deadline?.cancel()
@@ -123,10 +123,10 @@ final class OpenSSHRelay: SSHTransportDelegate {
             login = nil
             return
         }
-        if isAdmitted, !isLoggingIn { self.limit(limit) { .authentication } }
-        let isLoggingIn = isAdmitted
+        if isHostKeyVerified, !isLoggingIn { self.setTimeout(limit) { .authentication } }
+        let isLoggingIn = isHostKeyVerified
         loop.assumeIsolated().scheduleTask(in: .milliseconds(5)) {
-            self.await(master, limit, isLoggingIn: isLoggingIn)
+            self.waitForControlSocket(master, limit, isLoggingIn: isLoggingIn)
         }
     }
 
@@ -138,23 +138,24 @@ final class OpenSSHRelay: SSHTransportDelegate {
         transport?.close()
         let login = login
         self.login = nil
-        login?.fail(cause ?? explanation)
-        process?.end(on: loop)
+        login?.fail(cause ?? exitError)
+        process?.terminate(on: loop)
         process = nil
         program = nil
         ended.succeed()
     }
 
     /// What the program's last words mean.
-    private var explanation: SSHError {
-        let words = process?.lastWords ?? ""
-        if let methods = words.firstRange(of: "Permission denied (") {
-            let offered = words[methods.upperBound...].prefix { $0 != ")" }.split(separator: ",").map(String.init)
+    private var exitError: SSHError {
+        let errorLine = process?.lastErrorLine ?? ""
+        if let methods = errorLine.firstRange(of: "Permission denied (") {
+            let offered = errorLine[methods.upperBound...].prefix { $0 != ")" }.split(separator: ",").map(String.init)
             return .authenticationRefused(endpoint, tried: [], offered: offered, rsaSignatureTooOld: false)
         }
-        if words.isEmpty, isTransportClosed { return .connectionLost(endpoint, reason: "the server closed it") }
-        let reason = "the program ssh ended\(words)"
-        return isAdmitted ? .connectionLost(endpoint, reason: reason) : .handshakeFailed(endpoint, reason: reason)
+        if errorLine.isEmpty, isTransportClosed { return .connectionLost(endpoint, reason: "the server closed it") }
+        let reason = "the program ssh ended\(errorLine)"
+        return isHostKeyVerified
+            ? .connectionLost(endpoint, reason: reason) : .handshakeFailed(endpoint, reason: reason)
     }
 }
 

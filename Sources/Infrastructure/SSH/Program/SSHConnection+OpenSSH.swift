@@ -14,8 +14,8 @@ extension SSHConnection {
         defer { keys.close() }
         do {
             let relay = try await logIn(by: program, route, files, keys, hostKeys)
-            do { return try await open(files.master, of: relay) } catch {
-                route.loop.execute { relay.value.leave() }
+            do { return try await open(files.controlSocket, of: relay) } catch {
+                route.loop.execute { relay.value.disconnect() }
                 throw error
             }
         } catch {
@@ -33,28 +33,28 @@ extension SSHConnection {
     ) async throws -> NIOLoopBound<OpenSSHRelay> {
         let (endpoint, loop, timeouts) = (route.endpoint, route.loop, route.timeouts)
         let agent = try await loop.submit { NIOLoopBound(EmbeddedSSHAgent(keys), eventLoop: loop) }.get()
-        let (tried, identities) = try await loop.submit { (agent.value.tried, agent.value.files) }.get()
+        let (tried, identities) = try await loop.submit { (agent.value.triedCredentials, agent.value.keyFiles) }.get()
         try files.write(endpoint, identities: identities, keepalive: timeouts.keepalive)
         try files.write(hostKeys.knownHosts, about: endpoint)
-        let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agent, on: loop)
+        let listener = try await EmbeddedSSHAgent.listen(agent, at: files.agentSocket, on: loop)
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
             let relay = OpenSSHRelay(endpoint, on: loop) { key in
                 // An authority's signature is for `ssh` to check.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
-                try hostKeys.admit(key, of: endpoint)
+                try hostKeys.verify(key, of: endpoint)
                 try files.write(hostKeys.knownHosts, about: endpoint)
             }
             relay.ended.futureResult.whenComplete { _ in files.folder.remove() }
             return relay
         }
         let promise = loop.makePromise(of: Void.self)
-        loop.execute { relay.value.logIn(program.command(files), master: files.master, timeouts, promise) }
+        loop.execute { relay.value.logIn(program.command(files), master: files.controlSocket, timeouts, promise) }
         do {
             try await withTaskCancellationHandler {
                 try await promise.futureResult.get()
             } onCancel: {
-                loop.execute { relay.value.leave(CancellationError()) }
+                loop.execute { relay.value.abort(CancellationError()) }
             }
         } catch SSHError.authenticationRefused(endpoint, _, let offered, _) {
             throw SSHError.authenticationRefused(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: false)
@@ -83,7 +83,7 @@ extension SSHConnection {
         }.get()
         return try await loop.submit {
             let ended = engine.value.closed.futureResult.flatMap {
-                relay.value.leave()
+                relay.value.disconnect()
                 return relay.value.ended.futureResult
             }
             return SSHConnection(engine.value, closed: ended)

@@ -8,33 +8,37 @@ struct ManualDrainClusterClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
     let node: String
     /// Whose cordon it is.
-    let person: String
+    let user: String
     /// The node was cordoned before.
     let wasCordoned: Bool
 
     func cordon(node: String, owner: String) async throws -> CordonOutcome {
-        let outcome = try await base.cordon(node: node, owner: person)
+        let outcome = try await base.cordon(node: node, owner: user)
         if case .foreign = outcome { return .alreadyOurs }
         return outcome
     }
 
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
-        if !wasCordoned { return try await base.uncordon(node: node, owner: person) }
-        try await base.recall(node: node)
+        if !wasCordoned { return try await base.uncordon(node: node, owner: user) }
+        try await base.revertDrain(node: node)
         return .nothingToDo
     }
 
-    func vacate(node: String, owner: String) async throws { try await base.vacate(node: node, owner: person) }
-    func settle() async throws { try await base.settle() }
-    func returning() async throws -> [String] { try await base.returning() }
-    func hurry() { base.hurry() }
+    func closeForMaintenance(node: String, owner: String) async throws {
+        try await base.closeForMaintenance(node: node, owner: user)
+    }
+    func waitForReturningNodes() async throws { try await base.waitForReturningNodes() }
+    func returningNodes() async throws -> [String] { try await base.returningNodes() }
+    func cancelWaits() { base.cancelWaits() }
 
     func snapshot() async throws -> Cluster { try await base.snapshot() }
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> { base.observe() }
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome { try await base.evict(pod: pod, uid: uid) }
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await base.delete(pod: pod, uid: uid) }
-    func mark(node: String, owner: String) async throws { try await base.mark(node: node, owner: owner) }
-    func unmark(node: String) async throws { try await base.unmark(node: node) }
+    func addSteeringTaint(node: String, owner: String) async throws {
+        try await base.addSteeringTaint(node: node, owner: owner)
+    }
+    func removeSteeringTaint(node: String) async throws { try await base.removeSteeringTaint(node: node) }
 
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
         try await base.acquireLease(holder: holder, duration: duration)
@@ -48,9 +52,9 @@ struct ManualDrainValidator: WaveValidator {
     let node: String
     let proof: LiveWaveValidator
 
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {
-        proof.verdict(on: wave, remaining: remaining, settled: settled, in: cluster.uncordoning(node))
+        proof.validate(wave, remaining: remaining, settled: settled, in: cluster.uncordoning(node))
     }
 }
 

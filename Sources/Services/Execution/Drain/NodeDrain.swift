@@ -9,25 +9,25 @@ package import Support
 package struct NodeDrain: Sendable {
     package let record: RunRecord
     /// What the rollout is told of it.
-    package let outline: RunSpec
+    package let spec: RunSpec
     private let node: String
     private let plan: Plan
-    private let limit: Duration
+    private let timeout: Duration
 
     /// - Parameters:
     ///   - record: made by ``Ports/RunRecord/init(drainOf:_:cluster:by:process:at:)`` of the same plan.
     ///   - limit: for all of its pods to leave and to run elsewhere.
     ///   - podLimit: for one pod to end; nil for as long as all of them may take.
-    package init(_ node: String, _ plan: Plan, as record: RunRecord, limit: Duration, podLimit: Duration?) {
-        (self.node, self.plan, self.record, self.limit) = (node, plan, record, limit)
-        outline = RunSpec(
+    package init(_ node: String, _ plan: Plan, as record: RunRecord, timeout: Duration, podLimit: Duration?) {
+        (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
+        spec = RunSpec(
             waves: [plan.wave(emptying: node)],
             steps: [:],
             defaultBudget: plan.policy.defaultBudget,
             jobs: plan.policy.jobs,
             waivers: plan.policy.waivers,
             returnsNodes: false,
-            deadlines: RunTimeouts(drain: limit, pod: podLimit, nodeReady: limit, recover: limit)
+            timeouts: RunTimeouts(drain: timeout, pod: podLimit, nodeReady: timeout, recover: timeout)
         )
     }
 
@@ -41,23 +41,23 @@ package struct NodeDrain: Sendable {
     ) -> RunExecutor {
         let proof = LiveWaveValidator(
             policy: plan.policy,
-            campaign: plan.campaign,
+            planRequest: plan.request,
             run: record.id,
             time: time,
-            drainLimit: limit
+            drainLimit: timeout
         )
         return RunExecutor(
-            RunSetup(run: record, outline: outline, jobs: [:]),
+            RunSetup(run: record, spec: spec, jobs: [:]),
             control: ManualDrainClusterClient(
                 base: control,
                 node: node,
-                person: record.startedBy,
+                user: record.startedBy,
                 wasCordoned: wasCordoned
             ),
             shell: NoOpNodeShell(),
             journal: journal,
             time: time,
-            judge: ManualDrainValidator(node: node, proof: proof),
+            validator: ManualDrainValidator(node: node, proof: proof),
             report: report
         )
     }
@@ -101,11 +101,11 @@ extension Plan {
 
 /// Nothing is done on the machine itself.
 private struct NoOpNodeShell: NodeShell {
-    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
         StepReport(name: "needed", outcome: .done)
     }
 
-    func reach(_ node: NodeSSHTarget) async throws {}
+    func checkConnection(_ node: NodeSSHTarget) async throws {}
 
     func perform(
         _ step: PlaybookStep,

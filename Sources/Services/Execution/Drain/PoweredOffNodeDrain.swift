@@ -35,7 +35,7 @@ package struct PoweredOffNodeDrain: Sendable {
         (self.node, self.backend, self.control, self.proof) = (node, backend, control, proof)
         (self.deletesNode, self.journal, self.time) = (deletesNode, journal, time)
         let plan = Plan(
-            campaign: PlanRequest(purpose: .replace(node: node.name, with: nil), deletesNode: deletesNode),
+            request: PlanRequest(purpose: .replace(node: node.name, with: nil), deletesNode: deletesNode),
             policy: MaintenancePolicy(),
             createdAt: time.now,
             waves: [Wave(number: 1, rounds: 1, nodes: [node.name], moves: [])],
@@ -50,7 +50,7 @@ package struct PoweredOffNodeDrain: Sendable {
     ///   - note: told of the member that was taken out of etcd.
     /// - Throws: ``OffNodeDrainStop`` where it was given up, and what the ports throw.
     package func run(
-        while goesOn: () async throws -> Bool,
+        while shouldContinue: () async throws -> Bool,
         note: (String) -> Void
     ) async throws -> PoweredOffNodeDrainResult {
         try await journal.begin(record)
@@ -61,8 +61,8 @@ package struct PoweredOffNodeDrain: Sendable {
                 try await write(.memberRemoved(node: node.name, member: member))
                 note(member)
             }
-            let pods = try await empty(while: goesOn)
-            if deletesNode { try await backend.offNodes?.deleteNode(node.name, uid: node.uid) }
+            let pods = try await empty(while: shouldContinue)
+            if deletesNode { try await backend.poweredOffNodes?.deleteNode(node.name, uid: node.uid) }
             try await write(deletesNode ? .deleted(node: node.name) : .retired(node: node.name))
             try await write(.finished)
             return PoweredOffNodeDrainResult(
@@ -81,19 +81,19 @@ package struct PoweredOffNodeDrain: Sendable {
     private func write(_ event: RunEvent) async throws { try await journal.record(event, run: record.id, at: time.now) }
 
     /// - Returns: the pods that are gone.
-    private func empty(while goesOn: () async throws -> Bool) async throws -> [Pod] {
+    private func empty(while shouldContinue: () async throws -> Bool) async throws -> [Pod] {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {
             try await write(.cordoned(node: node.name))
         }
         let evacuation = DeadNodeEvacuation(of: node.name, owner: record.startedBy, control: control, time: time)
-        guard let pods = try await evacuation.run(while: goesOn) else { throw await stop() }
+        guard let pods = try await evacuation.run(while: shouldContinue) else { throw await makeStopError() }
         for pod in pods { try await write(.podGone(node: node.name, pod: pod.id, uid: pod.uid)) }
         try await write(.evacuated(node: node.name))
         return pods
     }
 
-    private func stop() async -> PoweredOffNodeDrainError {
-        let (left, volumes) = await tryOrLog { try await control.remains(on: node.name) } ?? ([], 0)
+    private func makeStopError() async -> PoweredOffNodeDrainError {
+        let (left, volumes) = await tryOrLog { try await control.remainingResources(on: node.name) } ?? ([], 0)
         let names = left.prefix(5).map { "\($0.id)" }.joined(separator: ", ")
         let what =
             left.isEmpty ? "\(volumes.counted("volume")) still attached" : "\(left.count.counted("pod")) left: \(names)"

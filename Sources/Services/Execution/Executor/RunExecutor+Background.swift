@@ -5,36 +5,36 @@ import Support
 
 /// What goes on beside the loop: following the cluster, and keeping the lease.
 extension RunExecutor {
-    func follow() async throws {
+    func watchCluster() async throws {
         do {
-            for try await observation in control.observe(asking: ask, time: time) {
+            for try await observation in control.observe(asking: livenessCheck, time: time) {
                 switch observation {
                 case .snapshot(let cluster):
-                    try await observe(meter.samples(of: cluster, at: time.now))
-                    tell(.seen(cluster))
+                    try await recordSamples(healthSampler.samples(of: cluster, at: time.now))
+                    enqueue(.snapshot(cluster))
                 case .change(let change):
-                    try await observe(meter.samples(after: [change], at: time.now))
-                    tell(.changed(change))
+                    try await recordSamples(healthSampler.samples(after: [change], at: time.now))
+                    enqueue(.changed(change))
                 case .relisted(let changes):
-                    try await observe(meter.samples(after: changes, at: time.now))
-                    for change in changes { tell(.changed(change)) }
+                    try await recordSamples(healthSampler.samples(after: changes, at: time.now))
+                    for change in changes { enqueue(.changed(change)) }
                 case .interrupted(let reason, let since):
                     let since = since ?? time.now
-                    try await observe(meter.blind(at: since))
-                    tell(.blind(reason: reason, since: since))
-                case .answered(let asked):
-                    if sight.extend(askedAt: asked, answeredAt: time.now) { tell(.answered) }
+                    try await recordSamples(healthSampler.beginGap(at: since))
+                    enqueue(.watchLost(reason: reason, since: since))
+                case .upToDate(let requestedAt):
+                    if watchFreshness.recordResponse(sentAt: requestedAt, receivedAt: time.now) { enqueue(.upToDate) }
                 }
             }
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            tell(.failed(error))
+            enqueue(.failed(error))
         }
     }
 
-    private func observe(_ samples: [RunHealthSample]) async throws {
-        if !samples.isEmpty { try await journal.observe(samples, run: setup.run.id) }
+    private func recordSamples(_ samples: [RunHealthSample]) async throws {
+        if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
     }
 
     func takeLease() async throws {
@@ -52,8 +52,8 @@ extension RunExecutor {
 
     /// Without a token, machines cannot tell this run from one that it has taken over.
     private func readToken() async {
-        leaseProven = time.now
-        token = await tryOrLog { try await control.leaseTaken() }?.milliseconds
+        leaseConfirmedAt = time.now
+        token = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
     }
 
     /// Whether the run may do something in the cluster: it has the lease, or needs none for now.
@@ -63,18 +63,18 @@ extension RunExecutor {
     func hasLease() async throws -> Bool {
         switch lease {
         case .held: return true
-        case .givingBack: return false
-        case .givenBack:
-            if rollout.rests(at: time.now, for: .zero) { return true }
-            if rollout.stopping != nil {
+        case .releasing: return false
+        case .released:
+            if stateMachine.isIdle(at: time.now, for: .zero) { return true }
+            if stateMachine.stopReason != nil {
                 // Nothing of this run is in the cluster that anybody could take over.
-                keeper = nil
+                stateWriter = nil
                 return true
             }
         }
         let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
         if case .heldBy(let holder, _) = outcome {
-            tellWaiting(.taken(by: holder))
+            reportWait(.leaseHeld(by: holder))
             return false
         }
         lease = .held
@@ -87,34 +87,36 @@ extension RunExecutor {
     ///
     /// While nobody answers the run goes on: without the lease it writes nothing, and it finds out whose that is before it
     /// does.
-    func keepLease() async throws {
-        var awaySince: Instant?
+    func renewLeaseRepeatedly() async throws {
+        var unreachableSince: Instant?
         while true {
             try await time.sleep(until: time.now + setup.leaseDuration / 3)
-            if lease == .held, rollout.rests(at: time.now, for: setup.leaseDuration * 4),
-                await tryOrLog({ try await control.returning() })?.isEmpty == true
+            if lease == .held, stateMachine.isIdle(at: time.now, for: setup.leaseDuration * 4),
+                await tryOrLog({ try await control.returningNodes() })?.isEmpty == true
             {
-                lease = .givingBack
+                lease = .releasing
                 // One that cannot be released runs out.
                 await tryOrLog { try await control.releaseLease(holder: setup.holder) }
-                lease = .givenBack
+                lease = .released
             }
             if lease != .held { continue }
             do {
-                let asked = time.now
+                let requestedAt = time.now
                 let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
-                if case .heldBy(let holder, _) = outcome { tell(.failed(ExecutionError.leaseLost(to: holder))) }
-                (awaySince, leaseProven) = (nil, max(leaseProven, asked))
+                if case .heldBy(let holder, _) = outcome { enqueue(.failed(ExecutionError.leaseLost(to: holder))) }
+                (unreachableSince, leaseConfirmedAt) = (nil, max(leaseConfirmedAt, requestedAt))
             } catch is CancellationError {
                 throw CancellationError()
             } catch ClusterAPIError.unreachable(let reason) {
-                let since = awaySince ?? time.now
-                awaySince = since
-                if time.now.since(since) > APIServerWait.limit { tell(.failed(ClusterAPIError.unreachable(reason))) }
+                let since = unreachableSince ?? time.now
+                unreachableSince = since
+                if time.now.since(since) > APIServerWait.timeout {
+                    enqueue(.failed(ClusterAPIError.unreachable(reason)))
+                }
             } catch let error as ClusterAPIError {
                 stop(because: error)
             } catch {
-                tell(.failed(error))
+                enqueue(.failed(error))
             }
         }
     }

@@ -12,10 +12,10 @@ extension RunExecutor {
         }
         do {
             if let member = try await deadNodes.removeMember(of: node) {
-                try await note(.memberRemoved(node: node, member: member))
+                try await recordEvent(.memberRemoved(node: node, member: member))
             }
             let evacuation = DeadNodeEvacuation(of: node, owner: setup.run.id, control: deadNodes, time: time)
-            guard let pods = try await evacuation.run(while: { rollout.isEvacuating(node) }) else { return [] }
+            guard let pods = try await evacuation.run(while: { stateMachine.isEvacuating(node) }) else { return [] }
             return pods.map { .podGone(node: node, pod: $0.id, uid: $0.uid) } + [.evacuated(node: node)]
         } catch ClusterAPIError.unexpected(let reason) {
             return [.nodeFailed(node: node, phase: .draining, reason: reason)]
@@ -25,8 +25,8 @@ extension RunExecutor {
     /// A process that died while it emptied a node has left word that the machine is off.
     func endEvacuations() async throws {
         guard let deadNodes else { return }
-        for (node, progress) in rollout.nodes where progress.isOff {
-            try await deadNodes.unmarkOff(node, owner: setup.run.id)
+        for (node, progress) in stateMachine.nodes where progress.isPoweredOff {
+            try await deadNodes.unmarkOutOfService(node, owner: setup.run.id)
         }
     }
 }

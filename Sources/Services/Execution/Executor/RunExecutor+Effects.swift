@@ -10,8 +10,8 @@ extension RunExecutor {
     func perform(_ effect: RunEffect) async throws -> [RunEvent] {
         switch effect {
         case .prove(let wave): try await prove(wave)
-        case .invite(let nodes, _): try await invite(nodes)
-        case .knock(let gate, let place): try await knock(gate, place)
+        case .proveEarlyStart(let nodes, _): try await proveEarlyStarts(nodes)
+        case .checkGate(let gate, let position): try await awaitGate(gate, position)
         case .prepare(let node): try await prepare(node)
         case .cordon(let node): try await cordon(node)
         case .evict(let node, let pod, let uid): try await evict(pod, uid, from: node)
@@ -20,62 +20,64 @@ extension RunExecutor {
         case .undo(let node, let step): try await undo(step, on: node)
         case .probe(let node): try await probe(node)
         case .uncordon(let node): try await uncordon(node)
-        case .inherit(let node, let heir): try await inherit(from: node, by: heir)
+        case .inherit(let node, let replacementNode): try await copyNodeMetadata(from: node, to: replacementNode)
         case .evacuate(let node): try await evacuate(node)
         case .deleteNode(let node): try await delete(node)
         case .steer(let nodes, let mark, let unmark): try await steer(nodes, mark: mark, unmark: unmark)
         case .rebalance(let mayMove):
-            await aside { [rollout] in [rollout.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
+            await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
         case .record, .wake, .conclude: []
         }
     }
 
     /// No event where nothing can be proven now.
     private func prove(_ number: Int) async throws -> [RunEvent] {
-        doubt = nil
-        guard let view = rollout.view, let wave = rollout.waveToProve, wave.number == number else { return [] }
-        if wave.nodes.isEmpty { return [admission(of: number, in: view, [])] }
-        let settled = Set(rollout.nodes.filter { $0.value.phase == .recovered }.map(\.key))
-        let remaining = wave.nodes + rollout.outline.waves[(rollout.waveIndex + 1)...].flatMap(\.nodes)
+        proofFailure = nil
+        guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToProve, wave.number == number else {
+            return []
+        }
+        if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
+        let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
+        let remaining = wave.nodes + stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
         let question = CachedWaveValidationFailure.ValidationInput(
             wave: wave,
             remaining: remaining,
             settled: settled,
-            cluster: view.picture
+            cluster: cluster.snapshot
         )
-        if let refutation, refutation.answers(question, at: time.now) {
-            return doubt(number, refutation.reason, fix: refutation.fix)
+        if let failedProof, failedProof.isValid(question, at: time.now) {
+            return reportUnproven(number, failedProof.reason, fix: failedProof.fix)
         }
-        let verdict = await aside { [judge] in
-            judge.verdict(on: wave, remaining: remaining, settled: settled, in: view.picture)
+        let verdict = await inBackground { [validator] in
+            validator.validate(wave, remaining: remaining, settled: settled, in: cluster.snapshot)
         }
         switch verdict {
-        case .holds(let waiting):
-            if let reason = try await quorum?.obstacle(toLeaving: wave.nodes, in: view.picture) {
-                return try await beginElsewhere(than: wave, reason) ?? doubt(number, reason)
+        case .safe(let waiting):
+            if let reason = try await quorum?.obstacle(toLeaving: wave.nodes, in: cluster.snapshot) {
+                return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason)
             }
-            return [admission(of: number, in: view, waiting)]
+            return [admission(of: number, in: cluster, waiting)]
         case .replaced(let reason, let waves):
             let difference = difference(from: waves)
-            if rollout.outline.haltsOnDrift {
+            if stateMachine.spec.haltsOnDrift {
                 return [.drifted(reason: "\(reason), and the policy is to halt on drift: \(difference)")]
             }
             return [.replanned(reason: "\(reason): \(difference)", waves: waves)]
-        case .refuted(let reason, let fix):
-            refutation = CachedWaveValidationFailure(question: question, reason: reason, fix: fix, at: time.now)
-            return try await beginElsewhere(than: wave, reason) ?? doubt(number, reason, fix: fix)
+        case .blocked(let reason, let fix):
+            failedProof = CachedWaveValidationFailure(input: question, reason: reason, fix: fix, at: time.now)
+            return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
         }
     }
 
-    private func doubt(_ wave: Int, _ reason: String, fix: String? = nil) -> [RunEvent] {
-        doubt = reason
-        tellWaiting(.unproven(wave: wave, reason: reason, until: rollout.proofDeadline, fix: fix))
+    private func reportUnproven(_ wave: Int, _ reason: String, fix: String? = nil) -> [RunEvent] {
+        proofFailure = reason
+        reportWait(.unproven(wave: wave, reason: reason, until: stateMachine.proofDeadline, fix: fix))
         return []
     }
 
     /// What a new plan changes, for people.
     private func difference(from waves: [PlannedWave]) -> String {
-        let before = rollout.outline.waves[rollout.waveIndex...]
+        let before = stateMachine.spec.waves[stateMachine.waveIndex...]
         var parts: [String] = []
         if before.count != waves.count { parts.append("\(waves.count) waves are left, not \(before.count)") }
         for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
@@ -91,13 +93,13 @@ extension RunExecutor {
     }
 
     /// Runs beside everything else: the proof of a big wave takes seconds, in which the lease has to be kept.
-    @concurrent nonisolated func aside<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
+    @concurrent nonisolated func inBackground<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
 
     private func admission(of number: Int, in cluster: LiveCluster, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
-        let waiting = podsWaitingForNode(on: rollout.wave?.nodes ?? [], in: cluster, waiting)
+        let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
         // What an earlier process of the run has begun to move is missed all the same.
-        let before = rollout.cordonedNodes.isEmpty ? [:] : rollout.baseline
+        let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.baseline
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
         }
@@ -111,11 +113,11 @@ extension RunExecutor {
         in cluster: LiveCluster,
         _ proven: Set<PodID>
     ) -> [WorkloadID: Int] {
-        let waivers = rollout.outline.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
+        let waivers = stateMachine.spec.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
         let accepted = Set(waivers.map(\.subject))
         let pods = nodes.flatMap { cluster.pods(on: $0) }.filter { pod in
             if !pod.isEvictable { return false }
-            if pod.role == .leavesWithNode || proven.contains(pod.id) { return true }
+            if pod.drainBehavior == .leavesWithNode || proven.contains(pod.id) { return true }
             return !accepted.isEmpty && !accepted.isDisjoint(with: pod.waiverSubjects)
         }
         return pods.reduce(into: [:]) { counts, pod in
@@ -124,8 +126,9 @@ extension RunExecutor {
     }
 
     private func cordon(_ node: String) async throws -> [RunEvent] {
-        let wasOut = rollout.nodes[node]?.isCordoned == true
-        if !wasOut, rollout.nodes[node]?.hasFailedInService != true, let reason = try await objectionOfMachine(of: node)
+        let wasOut = stateMachine.nodes[node]?.isCordoned == true
+        if !wasOut, stateMachine.nodes[node]?.hasFailedInService != true,
+            let reason = try await machineSkipReason(for: node)
         {
             return [.skipped(node: node, because: reason)]
         }
@@ -136,11 +139,12 @@ extension RunExecutor {
                 return [.foundOpen(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
                 // It goes on without that where annotations may not be written.
-                if rollout.outline.returnsNodes { await tryOrLog { try await control.keepFromScaleDown(node: node) } }
-                if let wait = rollout.wordsOfWork(on: node) { report(.notice(wait)) }
+                if stateMachine.spec.returnsNodes { await tryOrLog { try await control.disableScaleDown(node: node) } }
+                if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]
-            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner): return [.cordoned(node: node)]
+            case .foreign(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
+                return [.cordoned(node: node)]
             case .foreign(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
             }
         } catch ClusterAPIError.denied(let reason) {
@@ -151,7 +155,7 @@ extension RunExecutor {
     /// A machine that refuses the login, or is another node's, is found out before its pods leave.
     ///
     /// - Returns: nil where the node's maintenance can begin, or needs no machine.
-    private func objectionOfMachine(of node: String) async throws -> SkipReason? {
+    private func machineSkipReason(for node: String) async throws -> SkipReason? {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
             _ = try await requireMachine(of: node, at: job.target)
@@ -168,25 +172,26 @@ extension RunExecutor {
         do {
             switch try await control.uncordon(node: node, owner: setup.run.id) {
             case .uncordoned:
-                if let job = setup.jobs[node] { await shell.leave(job.target) }
+                if let job = setup.jobs[node] { await shell.disconnect(job.target) }
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundOpen(node: node), .uncordoned(node: node)]
-            case .foreign(let owner) where rollout.acceptsCordon(of: node, by: owner):
+            case .foreign(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
                 return [.left(node: node, reason: "as before, by \(owner ?? "somebody else")")]
-            case .foreign(let owner) where !rollout.isAborting && rollout.nodes[node]?.needsNoReturn == true:
+            case .foreign(let owner)
+            where !stateMachine.isAborting && stateMachine.nodes[node]?.isSafeToUncordon == true:
                 return [.skipped(node: node, because: .cordoned(by: owner))]
             case .foreign(let owner): reason = "is cordoned by \(owner ?? "somebody else") now and is left as it is"
             }
-        } catch ClusterAPIError.denied(let words) {
-            reason = "may not be uncordoned: \(words)"
+        } catch ClusterAPIError.denied(let message) {
+            reason = "may not be uncordoned: \(message)"
         }
-        if rollout.isAborting { return [.left(node: node, reason: reason)] }
+        if stateMachine.isAborting { return [.left(node: node, reason: reason)] }
         return [.nodeFailed(node: node, phase: .returning, reason: reason)]
     }
 
     private func evict(_ pod: PodID, _ uid: String, from node: String) async throws -> [RunEvent] {
         let admitted = RunEvent.evictionAdmitted(node: node, pod: pod, uid: uid)
-        if let reason = try await handOver(pod, uid) {
+        if let reason = try await switchPrimary(pod, uid) {
             return outcome(of: .denied(message: reason), node, pod, uid, ifAdmitted: admitted)
         }
         return outcome(of: try await control.evict(pod: pod, uid: uid), node, pod, uid, ifAdmitted: admitted)
@@ -217,18 +222,18 @@ extension RunExecutor {
         case .admitted, .namespaceTerminating: return [admitted]
         case .gone: return [.podGone(node: node, pod: pod, uid: uid)]
         case .budgetSpent(let message), .denied(let message):
-            return refused(message, after: pause(before: uid, on: node))
+            return refused(message, after: retryDelay(for: uid, on: node))
         case .budgetNotCounted(let pause): return refused("its budget has not been counted", after: pause)
         case .overloaded(let pause): return refused("the API server is overloaded", after: pause)
-        case .impossible(let message) where rollout.isRelocating(uid): return refused(message, after: .zero)
+        case .impossible(let message) where stateMachine.isRelocating(uid): return refused(message, after: .zero)
         case .impossible(let message):
             return [.nodeFailed(node: node, phase: .draining, reason: "\(pod) can never be evicted: \(message)")]
         }
     }
 
     /// The longer a pod has been refused, the more rarely it is asked for.
-    private func pause(before uid: String, on node: String) -> Duration {
-        let since = rollout.nodes[node]?.refusedSince[uid] ?? time.now
+    private func retryDelay(for uid: String, on node: String) -> Duration {
+        let since = stateMachine.nodes[node]?.refusedSince[uid] ?? time.now
         return min(max(.seconds(5), time.now.since(since) / 8), .seconds(30))
     }
 
@@ -236,70 +241,71 @@ extension RunExecutor {
         guard let job = setup.jobs[node], step < job.steps.count else {
             return [.skipped(node: node, because: .gone)]
         }
-        let version = rollout.wave?.version
-        let pass = pass(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
+        let version = stateMachine.wave?.version
+        let stepGuard = makeStepGuard(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
         do {
             var before = MachineIdentity(bootID: rebootedFrom ?? "")
             if rebootedFrom == nil {
-                try await pass.admit()
+                try await stepGuard.admit()
                 before = try await requireMachine(of: node, at: job.target)
-                if let events = stepsOfAnotherMachine(before, on: node) { return events }
-                if step == 0 { try await control.vacate(node: node, owner: setup.run.id) }
+                if let events = resetIfMachineReplaced(before, on: node) { return events }
+                if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }
             }
             guard isWanted(on: node) else { return [] }
-            rollout.take(.began(node: node), at: time.now)
-            let variables = job.variables(towards: version, from: rollout.view?.node(node)?.kubeletVersion)
-            var report = try await atWork(job.steps[step], on: node, at: job.target) { [shell] in
+            stateMachine.receive(.stepStarted(node: node), at: time.now)
+            let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
+            var report = try await runSkippableStep(job.steps[step], on: node, at: job.target) { [shell] in
                 try await shell.perform(
                     job.steps[step],
                     on: job.target,
                     variables: variables,
                     rebootTimeout: job.rebootTimeout,
                     rebootedFrom: rebootedFrom,
-                    pass: pass
+                    pass: stepGuard
                 )
             }
             guard report.outcome != .failed else {
-                let skip = rollout.nodes[node]?.skippedBy.map(SkipReason.wanted)
-                let reason = skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.trouble
+                let skip = stateMachine.nodes[node]?.skippedBy.map(SkipReason.requested)
+                let reason =
+                    skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.failureMessage
                 return [
                     .stepFinished(node: node, step: step, report: report),
-                    .nodeFailed(node: node, phase: .servicing, reason: reason),
+                    .nodeFailed(node: node, phase: .inMaintenance, reason: reason),
                 ]
             }
-            report.note(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
+            report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
             return [.stepFinished(node: node, step: step, report: report)]
         } catch let refusal as StepRefusedError {
             return refusal.events
         } catch is StepSkippedError {
             return []
         } catch is StepSupersededError {
-            return try await outbid(on: node)
+            return try await handleLargerToken(on: node)
         } catch let error where error is CancellationError || error is ExecutionError || error is ClusterAPIError {
             throw error
         } catch {
-            return [.nodeFailed(node: node, phase: .servicing, reason: "\(error)")]
+            return [.nodeFailed(node: node, phase: .inMaintenance, reason: "\(error)")]
         }
     }
 
     /// What was done on a machine is not done on the one that has taken its place since.
     ///
     /// - Returns: nil where it is the same one.
-    private func stepsOfAnotherMachine(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
-        guard let progress = rollout.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
+    private func resetIfMachineReplaced(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
+        guard let progress = stateMachine.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
             !identity.machineID.isEmpty, identity.machineID != known
         else { return nil }
         report(.notice("\(node) is now a different machine: its maintenance starts again"))
-        return Set(progress.changed + [0]).sorted(by: >).map { step in
+        return Set(progress.changedSteps + [0]).sorted(by: >).map { step in
             .undone(node: node, step: step, report: StepReport(name: "gone with its machine", outcome: .alreadyDone))
         }
     }
 
     /// A machine has seen a larger token than this run's. Either the run has lost the cluster, or somebody has set a clock
     /// back: then the run, which has the lease, takes the next token.
-    private func outbid(on node: String) async throws -> [RunEvent] {
-        leaseProven = Instant(milliseconds: 0)
-        do { try await pass(for: "", step: 0, on: node, isInService: true).admit() } catch let refusal
+    private func handleLargerToken(on node: String) async throws -> [RunEvent] {
+        leaseConfirmedAt = Instant(milliseconds: 0)
+        do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusal
             as StepRefusedError
         {
             return refusal.events
@@ -309,7 +315,7 @@ extension RunExecutor {
         guard next - last > 1000 else {
             let reason =
                 "its machine has served a later run, by the record in .evenkeel-locks there: \(StepSupersededError())"
-            return [.nodeFailed(node: node, phase: .servicing, reason: reason)]
+            return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
         }
         token = next
         return []
@@ -329,24 +335,24 @@ extension RunExecutor {
         guard let script = done.undo else {
             return [.undone(node: node, step: step, report: StepReport(name: name, outcome: .alreadyDone))]
         }
-        let pass = pass(for: "\(step)/undo", step: step, on: node)
+        let stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
         do {
-            try await pass.admit()
+            try await stepGuard.admit()
             _ = try await requireMachine(of: node, at: job.target)
-            try await note(.undoing(node: node, step: step))
+            try await recordEvent(.undoing(node: node, step: step))
             let undo = PlaybookStep(name: name, run: script, timeout: done.timeout, become: done.become)
             let variables = job.variables(
-                towards: rollout.wave?.version,
-                from: rollout.view?.node(node)?.kubeletVersion
+                towards: stateMachine.wave?.version,
+                from: stateMachine.cluster?.node(node)?.kubeletVersion
             )
-            let report = try await atWork(undo, on: node, at: job.target) { [shell] in
+            let report = try await runSkippableStep(undo, on: node, at: job.target) { [shell] in
                 try await shell.perform(
                     undo,
                     on: job.target,
                     variables: variables,
                     rebootTimeout: job.rebootTimeout,
                     rebootedFrom: nil,
-                    pass: pass
+                    pass: stepGuard
                 )
             }
             let undone = RunEvent.undone(node: node, step: step, report: report)
@@ -368,7 +374,7 @@ extension StepReport {
     /// Keeps who the machine is once a step has ended on it.
     ///
     /// - Parameter before: who it was when the step began; another boot id since is a reboot.
-    fileprivate mutating func note(_ identity: MachineIdentity?, after before: MachineIdentity) {
+    fileprivate mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {
         guard let identity else { return }
         if !identity.machineID.isEmpty { machineID = identity.machineID }
         if !before.bootID.isEmpty, !identity.bootID.isEmpty, identity.bootID != before.bootID {

@@ -9,9 +9,9 @@ extension RunExecutor {
 
     /// An effect that the cluster did not answer is asked for again. One that it refuses is a reason to stop, as nobody knows
     /// what else it will refuse: nodes that are at work end that, and the others go back.
-    func bear(_ error: ClusterAPIError, of effect: RunEffect) async throws {
+    func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
-            tellWaiting(.unreadable(reason: reason))
+            reportWait(.unreadable(reason: reason))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
@@ -19,23 +19,23 @@ extension RunExecutor {
             let outcome = await tryOrLog {
                 try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             }
-            if case .heldBy(let holder, _) = outcome { return tell(.failed(ExecutionError.leaseLost(to: holder))) }
-            tell(.outcome(consequences(of: error, for: effect), of: nil))
+            if case .heldBy(let holder, _) = outcome { return enqueue(.failed(ExecutionError.leaseLost(to: holder))) }
+            enqueue(.outcome(consequences(of: error, for: effect), of: nil))
         }
-        tell(.outcome([], of: effect))
+        enqueue(.outcome([], of: effect))
     }
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
-        if rollout.stopping == nil { return [.drifted(reason: "\(error)")] }
+        if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
         // On the way to its halt the run asks once for each thing.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, trouble: "\(error)")] }
         guard let node = effect.node else { return [] }
-        if rollout.isAborting { return [.left(node: node, reason: "\(error)")] }
+        if stateMachine.isAborting { return [.left(node: node, reason: "\(error)")] }
         return [.nodeFailed(node: node, phase: .returning, reason: "\(error)")]
     }
 
     /// The lease cannot be renewed, and no write passes without it.
     func stop(because error: ClusterAPIError) {
-        if rollout.stopping == nil { tell(.outcome([.drifted(reason: "\(error)")], of: nil)) }
+        if stateMachine.stopReason == nil { enqueue(.outcome([.drifted(reason: "\(error)")], of: nil)) }
     }
 }

@@ -7,14 +7,14 @@ import Rollout
 extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
-        tellOfPreparation()
+        reportPreparationStart()
         var reports: [StepReport] = []
         do {
             _ = try await requireMachine(of: node, at: job.target)
             for version in versions(of: node) {
-                let variables = job.variables(towards: version, from: rollout.view?.node(node)?.kubeletVersion)
+                let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
                 if reports.isEmpty, let script = job.needed {
-                    let answer = try await shell.ask(needed: script, on: job.target, variables: variables)
+                    let answer = try await shell.checkNeeded(script: script, on: job.target, variables: variables)
                     if answer.outcome == .alreadyDone { return [.skipped(node: node, because: .notNeeded)] }
                     reports.append(answer)
                 }
@@ -28,25 +28,25 @@ extension RunExecutor {
         } catch let error where error is CancellationError || error is ExecutionError {
             throw error
         } catch {
-            return [.nodeFailed(node: node, phase: .waiting, reason: "\(error)")]
+            return [.nodeFailed(node: node, phase: .pending, reason: "\(error)")]
         }
         guard let last = reports.last, last.outcome == .failed else { return [.prepared(node: node, steps: reports)] }
-        return [.nodeFailed(node: node, phase: .waiting, reason: last.trouble)]
+        return [.nodeFailed(node: node, phase: .pending, reason: last.failureMessage)]
     }
 
-    private func tellOfPreparation() {
-        guard !hasToldOfPreparation else { return }
-        hasToldOfPreparation = true
+    private func reportPreparationStart() {
+        guard !hasReportedPreparation else { return }
+        hasReportedPreparation = true
         report(
             .notice(
-                "evenkeel: preparing \(rollout.outline.prepares.count.counted("node")), before the first leaves service"
+                "evenkeel: preparing \(stateMachine.spec.nodesToPrepare.count.counted("node")), before the first leaves service"
             )
         )
     }
 
     /// The versions that the node comes to on its way, each of which may need images and packages of its own.
     private func versions(of node: String) -> [Version?] {
-        let versions = rollout.outline.waves.filter { $0.nodes.contains(node) }.map(\.version)
+        let versions = stateMachine.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)
         return versions.isEmpty ? [nil] : versions
     }
 
@@ -62,7 +62,7 @@ extension RunExecutor {
             variables: variables,
             rebootTimeout: job.rebootTimeout,
             rebootedFrom: nil,
-            pass: pass(for: work, step: 0, on: job.target.node, isInService: true)
+            pass: makeStepGuard(for: work, step: 0, on: job.target.node, isInService: true)
         )
     }
 }

@@ -28,17 +28,17 @@ extension RunExecutor {
 
     private func awaitStart(of pod: PodID, on node: String, _ probePods: any ProbePodAPI) async throws -> [RunEvent] {
         let start = time.now
-        while rollout.wantsProbe(on: node) {
+        while stateMachine.wantsProbe(on: node) {
             let waited = time.now.since(start)
             switch try await probePods.status(ofProbePod: pod, explain: waited >= Self.explanationDelay) {
             case .started: return [.podStarted(node: node, pod: nil)]
             case .removed(let reason): return [.probeUnavailable(node: node, reason: reason)]
             case .waiting(let reason):
-                let isVerifying = rollout.nodes[node]?.phase == .verifying && !rollout.isAborting
-                if !isVerifying, waited >= min(Self.undoTimeout, rollout.outline.deadlines.nodeReady) {
+                let isVerifying = stateMachine.nodes[node]?.phase == .verifying && !stateMachine.isAborting
+                if !isVerifying, waited >= min(Self.undoTimeout, stateMachine.spec.timeouts.nodeReady) {
                     return [.left(node: node, reason: "no pod starts there: \(reason)")]
                 }
-                tell(.probeWaits(node: node, reason: reason))
+                enqueue(.probeWaits(node: node, reason: reason))
             }
             let interval = min(max(Self.shortestPollInterval, waited / 8), Self.longestPollInterval)
             try await time.sleep(until: time.now + interval)

@@ -7,11 +7,11 @@ extension RunExecutor {
     /// Does what has to be done before an event is true.
     ///
     /// - Returns: what is true in its place, where that fails.
-    func fulfil(_ event: RunEvent) async throws -> RunEvent {
+    func finalize(_ event: RunEvent) async throws -> RunEvent {
         switch event {
         case .retired(let node): return try await retire(node)
-        case .left(let node, let reason) where rollout.isAborting:
-            guard let script = await scriptLeft(on: node) else { return event }
+        case .left(let node, let reason) where stateMachine.isAborting:
+            guard let script = await leftoverScript(on: node) else { return event }
             return .left(node: node, reason: "\(reason), and its script still runs there (\(script.text))")
         case .finished, .aborted:
             guard let reason = try await awaitReturns() else { return event }
@@ -21,13 +21,13 @@ extension RunExecutor {
     }
 
     /// A step of an earlier process may still be at work on a node that an abort leaves as it is.
-    private func scriptLeft(on node: String) async -> RunningScript? {
-        guard rollout.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
+    private func leftoverScript(on node: String) async -> RunningScript? {
+        guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
         }
         return await tryOrLog {
-            try await within(.seconds(15)) { [shell] in
-                try await shell.scriptAtWork(like: step, on: job.target, isToEnd: false)
+            try await withTimeout(.seconds(15)) { [shell] in
+                try await shell.runningScript(like: step, on: job.target, terminate: false)
             }
         }
     }
@@ -35,7 +35,7 @@ extension RunExecutor {
     /// Closes a node that leaves for good, as no step on its machine may have seen to that.
     private func retire(_ node: String) async throws -> RunEvent {
         do {
-            try await control.vacate(node: node, owner: setup.run.id)
+            try await control.closeForMaintenance(node: node, owner: setup.run.id)
             return .retired(node: node)
         } catch let error as ClusterAPIError {
             return .nodeFailed(node: node, phase: .returning, reason: "\(error)")
@@ -43,7 +43,7 @@ extension RunExecutor {
     }
 
     /// Tells of nodes that are not back when a run ends early.
-    func seeNodesHome() async throws {
+    func reportMissingNodes() async throws {
         if let reason = try await awaitReturns() { report(.notice(reason)) }
     }
 
@@ -53,12 +53,12 @@ extension RunExecutor {
     private func awaitReturns() async throws -> String? {
         guard lease == .held else { return nil }
         do {
-            if try await settles() { return nil }
+            if try await waitForReturnsOrStop() { return nil }
         } catch ClusterAPIError.unexpected(let reason) {
             return reason
         }
         try Task.checkCancellation()
-        let nodes = try await control.returning()
+        let nodes = try await control.returningNodes()
         guard let first = nodes.first else { return nil }
         let verb = nodes.count == 1 ? "is" : "are"
         return "\(nodes.joined(separator: ", ")) \(verb) not back in service yet: the next run sees to that, "
@@ -66,11 +66,11 @@ extension RunExecutor {
     }
 
     /// - Returns: false where somebody had no time for it.
-    private func settles() async throws -> Bool {
-        let count = rollout.isHurried ? 0 : stop.count
+    private func waitForReturnsOrStop() async throws -> Bool {
+        let count = stateMachine.isHurried ? 0 : stop.count
         return try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask { [control] in
-                try await control.settle()
+                try await control.waitForReturningNodes()
                 return true
             }
             group.addTask { [stop] in

@@ -6,18 +6,18 @@ import Support
 /// A person may let the run do without a node. What is at work on its machine ends then, and the others go on.
 extension RunExecutor {
     /// So long a machine may take to answer that its script has to end.
-    private static let patience: Duration = .seconds(15)
+    private static let endScriptTimeout: Duration = .seconds(15)
 
     /// Lets the run do without the node from now on.
     ///
     /// - Parameter who: USER@HOST.
     package nonisolated func skip(_ node: String, by who: String) {
-        tell(.outcome([.skipWanted(node: node, by: who)], of: nil))
+        enqueue(.outcome([.skipWanted(node: node, by: who)], of: nil))
     }
 
     /// Whether anybody still wants the step that is next or at work on the node.
     func isWanted(on node: String) -> Bool {
-        rollout.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
+        stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
     /// Does a step until it ends or a person wants the run to do without the node.
@@ -26,13 +26,13 @@ extension RunExecutor {
     /// reboots, or the machine does not answer, nothing is waited for.
     ///
     /// - Throws: ``StepSkipped`` in that case, and what `body` throws.
-    func atWork(
+    func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
         at target: NodeSSHTarget,
         _ body: @escaping @Sendable () async throws -> StepReport
     ) async throws -> StepReport {
-        let known = wishes[node, default: 0]
+        let known = skipRequests[node, default: 0]
         steps.begin(step.name, on: node, at: time.now)
         var isDone = false
         defer { steps.end(on: node, isDone: isDone, at: time.now) }
@@ -61,21 +61,21 @@ extension RunExecutor {
         var known = known
         while true {
             let count = skips.count
-            if wishes[node, default: 0] <= known {
+            if skipRequests[node, default: 0] <= known {
                 await skips.next(after: count)
                 try Task.checkCancellation()
                 continue
             }
-            known = wishes[node, default: 0]
-            let script = try await within(Self.patience) { [shell] in
-                try await shell.scriptAtWork(like: step, on: target, isToEnd: true)
+            known = skipRequests[node, default: 0]
+            let script = try await withTimeout(Self.endScriptTimeout) { [shell] in
+                try await shell.runningScript(like: step, on: target, terminate: true)
             }
             if script == nil { return }
         }
     }
 
     /// - Returns: nil where it took too long, or failed.
-    func within<Value: Sendable>(
+    func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ body: @escaping @Sendable () async throws -> Value?
     ) async throws -> Value? {

@@ -5,46 +5,46 @@ import Support
 /// What the run tells whoever watches it.
 extension RunExecutor {
     /// As long as the cluster still shows whose pod it is.
-    func tellDeparture(_ event: RunEvent, at instant: Instant) {
+    func reportEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
-            guard let workload = rollout.view?.pod(pod)?.workload else { return }
+            guard let workload = stateMachine.cluster?.pod(pod)?.workload else { return }
             report(.leaving(pod, of: workload, from: node, at: instant))
         default: break
         }
     }
 
     /// How the run stands at this moment.
-    package func standing() -> RunStatus {
-        let numbers = rollout.waveNumbers
-        let census = rollout.count()
+    package func status() -> RunStatus {
+        let numbers = stateMachine.waveNumbers
+        let counts = stateMachine.nodeCounts()
         return RunStatus(
             at: time.now,
             startedAt: setup.run.startedAt,
             wave: numbers.present,
             waves: numbers.last,
-            done: census.done,
-            total: rollout.nodes.count,
-            nodes: census.unrecovered.compactMap(standing),
+            done: counts.done,
+            total: stateMachine.nodes.count,
+            nodes: counts.unrecovered.compactMap(status),
             wait: waits.run,
             start: start
         )
     }
 
-    private func standing(of node: String) -> NodeRunStatus? {
-        guard let progress = rollout.nodes[node] else { return nil }
+    private func status(of node: String) -> NodeRunStatus? {
+        guard let progress = stateMachine.nodes[node] else { return nil }
         let isLeaving = progress.phase == .admitted || progress.phase == .draining
-        let steps = rollout.outline.steps[node, default: []]
-        let isServed = progress.phase == .servicing && progress.stepsDone < steps.count
+        let steps = stateMachine.spec.steps[node, default: []]
+        let isInStep = progress.phase == .inMaintenance && progress.stepsDone < steps.count
         return NodeRunStatus(
             node: node,
             phase: progress.phase,
-            step: isServed ? steps[progress.stepsDone] : nil,
+            step: isInStep ? steps[progress.stepsDone] : nil,
             isCordoned: progress.isCordoned,
-            podsLeft: isLeaving ? rollout.podsToLeave(node) : nil,
-            since: progress.phase == .waiting ? nil : progress.since,
+            podsLeft: isLeaving ? stateMachine.podsToLeave(node) : nil,
+            since: progress.phase == .pending ? nil : progress.since,
             wait: waits.nodes[node],
-            work: stepWaits[node] == nil ? self.steps.atWork(on: node) : nil
+            runningStep: stepWaits[node] == nil ? self.steps.runningStep(on: node) : nil
         )
     }
 }

@@ -14,19 +14,21 @@ extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
     /// - Parameter isInService: the node still has its pods, and keeps them.
-    func pass(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
+    func makeStepGuard(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
         StepGuard(
-            ticket: token.map { ScriptFencingToken(token: $0, work: "\(setup.run.id)/\(work)", isOnce: true) },
+            ticket: token.map {
+                ScriptFencingToken(token: $0, stepID: "\(setup.run.id)/\(work)", skipsIfSucceeded: true)
+            },
             admit: {
                 try await self.requireLease(on: node)
                 if !isInService { try await self.requireReadiness(of: node) }
                 await self.endStepWait(on: node)
             },
-            rebooting: { bootID in try await self.note(.rebooting(node: node, step: step, bootID: bootID)) },
+            willReboot: { bootID in try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID)) },
             mayRetry: { await self.isWanted(on: node) },
-            tell: { [steps, time] activity in
-                steps.note(activity, on: node, at: time.now)
-                if let event = Self.event(for: activity, on: node) { self.tell(.outcome([event], of: nil)) }
+            onActivity: { [steps, time] activity in
+                steps.record(activity, on: node, at: time.now)
+                if let event = Self.event(for: activity, on: node) { self.enqueue(.outcome([event], of: nil)) }
             }
         )
     }
@@ -45,62 +47,64 @@ extension RunExecutor {
     ///
     /// - Throws: `ExecutionError.leaseLost`, or `StepRefusal` where nobody wants to wait any more.
     private func requireLease(on node: String) async throws {
-        let stoodStill = time.now.since(leaseProven) > setup.leaseDuration
-        while time.now.since(leaseProven) > Self.freshness {
-            let asked = time.now
+        let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
+        while time.now.since(leaseConfirmedAt) > Self.freshness {
+            let requestedAt = time.now
             do {
                 let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
                 if case .heldBy(let holder, _) = outcome { throw ExecutionError.leaseLost(to: holder) }
-                leaseProven = asked
+                leaseConfirmedAt = requestedAt
             } catch ClusterAPIError.unreachable(let reason) {
                 try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
             }
         }
         // What has happened meanwhile is still on its way.
-        if stoodStill { try await time.sleep(until: time.now + Self.pause) }
+        if wasSuspended { try await time.sleep(until: time.now + Self.pause) }
     }
 
     /// - Throws: `StepRefusal`, with what is to be done first.
     private func requireReadiness(of node: String) async throws {
         var deadline: Instant?
         while let reason = try await obstacle(toWorkOn: node) {
-            deadline = deadline ?? time.now + rollout.outline.deadlines.recover
+            deadline = deadline ?? time.now + stateMachine.spec.timeouts.recover
             try await wait(on: node, because: reason, until: deadline)
         }
     }
 
     /// - Returns: what has to pass by itself; nil where the machine may go down now.
     private func obstacle(toWorkOn node: String) async throws -> String? {
-        guard let view = rollout.view, ask == nil || !sight.isDoubtful(at: time.now) else {
+        guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
         // One that a step has taken out of the cluster, or that is down, has nothing to lose.
-        guard let seen = view.node(node) else { return nil }
-        if !rollout.isOwn(seen), !rollout.isWaived(node), !rollout.hasAcceptedCordon(seen),
-            let events = try await takeBack(node)
+        guard let liveNode = cluster.node(node) else { return nil }
+        if !stateMachine.ownsCordon(liveNode), !stateMachine.isWaived(node), !stateMachine.hasAcceptedCordon(liveNode),
+            let events = try await restoreCordon(node)
         {
             throw StepRefusedError(events: events)
         }
-        if let pods = rollout.podsToLeave(node), pods > 0, seen.ready {
+        if let pods = stateMachine.podsToLeave(node), pods > 0, liveNode.ready {
             report(
                 .notice("\(node): \(pods.counted("pod")) came to it since it was drained: it is drained again first")
             )
             throw StepRefusedError(events: [.cordoned(node: node)])
         }
-        let picture = view.picture
-        if let fault = await aside({ [judge] in judge.quorumFault(without: node, in: picture) }) { return fault }
-        return seen.ready ? try await quorum?.obstacle(toLeaving: [node], in: picture) : nil
+        let snapshot = cluster.snapshot
+        if let problem = await inBackground({ [validator] in validator.quorumProblem(without: node, in: snapshot) }) {
+            return problem
+        }
+        return liveNode.ready ? try await quorum?.obstacle(toLeaving: [node], in: snapshot) : nil
     }
 
     /// Somebody may have given the node back since it was emptied: then it is emptied again before anything is done to it.
     ///
     /// - Returns: nil where it is still out of service.
-    private func takeBack(_ node: String) async throws -> [RunEvent]? {
+    private func restoreCordon(_ node: String) async throws -> [RunEvent]? {
         switch try await control.cordon(node: node, owner: setup.run.id) {
         case .alreadyOurs, .gone: return nil
         case .foreign(let owner):
             let reason = "was given back meanwhile, and is cordoned by \(owner ?? "somebody else") now"
-            return [.nodeFailed(node: node, phase: .servicing, reason: reason)]
+            return [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)]
         case .cordoned:
             report(.notice("\(node) was uncordoned before its maintenance had ended: it is drained again first"))
             return [.foundOpen(node: node), .cordoned(node: node)]
@@ -111,15 +115,15 @@ extension RunExecutor {
 
     /// - Throws: `StepRefusal` where a run that is to stop need not wait, and past the deadline.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
-        let isNeedless = rollout.nodes[node]?.isUntouched ?? true
-        let isOver = rollout.isHurried || rollout.stopping != nil && isNeedless
+        let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
+        let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
         if isOver || !isWanted(on: node) { throw StepRefusedError(events: []) }
         if let deadline, time.now > deadline {
             let reason = "its next step would do harm: \(reason)"
-            throw StepRefusedError(events: [.nodeFailed(node: node, phase: .servicing, reason: reason)])
+            throw StepRefusedError(events: [.nodeFailed(node: node, phase: .inMaintenance, reason: reason)])
         }
         stepWaits[node] = WaitDescription(reason, since: stepWaits[node]?.since ?? time.now, until: deadline)
-        tellWaiting(.step(node: node, reason: reason))
+        reportWait(.step(node: node, reason: reason))
         try await time.sleep(until: time.now + Self.pause)
     }
 
@@ -128,9 +132,9 @@ extension RunExecutor {
     /// - Throws: `WrongMachine`.
     func requireMachine(of node: String, at target: NodeSSHTarget) async throws -> MachineIdentity {
         let identity = try await shell.identity(of: target)
-        guard let cluster = rollout.view?.picture, let seen = cluster.node(node) else { return identity }
-        let isFresh = rollout.nodes[node]?.isUntouched ?? true
-        if identity.isMachine(of: seen, in: cluster, sinceBoot: isFresh) { return identity }
+        guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
+        let isFresh = stateMachine.nodes[node]?.isUntouched ?? true
+        if identity.isMachine(of: liveNode, in: cluster, sinceBoot: isFresh) { return identity }
         throw WrongMachineError(
             node: node,
             host: target.ssh.host,

@@ -10,11 +10,11 @@ extension RunExecutor {
     /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run, `.journalCutOff` where this
     ///   one has lost entries.
     func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
-        guard let store, let stored = await tryOrLog({ try await store.storedCampaign() }) else { return }
-        try await refuse(stored, past)
+        guard let store, let stored = await tryOrLog({ try await store.loadRunState() }) else { return }
+        try await rejectIfStale(stored, past)
     }
 
-    private func refuse(_ stored: StoredRunState, _ past: [RecordedEvent]) async throws {
+    private func rejectIfStale(_ stored: StoredRunState, _ past: [RecordedEvent]) async throws {
         if setup.takesOver { return }
         guard let state = tryOrLog({ try SharedRunState(text: stored.text) }) else {
             throw ExecutionError.unreadableCopy
@@ -27,11 +27,11 @@ extension RunExecutor {
         }
         guard state.run.id == setup.run.id else { return }
         guard state.isWritten(by: setup.holder) else {
-            throw ExecutionError.takenOver(by: state.who, at: state.savedAt)
+            throw ExecutionError.takenOver(by: state.user, at: state.savedAt)
         }
         // Whatever is kept was in the journal before, with the same time.
         guard past.contains(where: { $0.at >= state.savedAt }) else {
-            throw ExecutionError.journalCutOff(keptAt: state.savedAt)
+            throw ExecutionError.journalTruncated(keptAt: state.savedAt)
         }
     }
 
@@ -39,11 +39,11 @@ extension RunExecutor {
     func openStore(_ past: [RecordedEvent]) async throws {
         guard let store else { return }
         do {
-            let stored = try await store.storedCampaign()
-            if let stored { try await refuse(stored, past) }
+            let stored = try await store.loadRunState()
+            if let stored { try await rejectIfStale(stored, past) }
             let last = stored.flatMap { stored in tryOrLog { try SharedRunState(text: stored.text) } }
             endedRuns = last?.run.id == setup.run.id ? last?.ended ?? [] : last?.endedRuns ?? []
-            keeper = SharedRunStateWriter(store, time: time, version: stored?.version)
+            stateWriter = SharedRunStateWriter(store, time: time, version: stored?.version)
         } catch let error as ClusterAPIError {
             report(
                 .notice(
@@ -53,19 +53,19 @@ extension RunExecutor {
         }
     }
 
-    func keep(_ event: RunEvent, at instant: Instant) async throws {
-        guard let keeper, SharedRunState.mustHold(event) else { return }
+    func saveSharedState(_ event: RunEvent, at instant: Instant) async throws {
+        guard let stateWriter, SharedRunState.mustStore(event) else { return }
         var state = SharedRunState(
             run: setup.storedRun,
             holder: setup.holder,
-            who: setup.hand?.who ?? setup.run.startedBy,
+            user: setup.session?.user ?? setup.run.startedBy,
             savedAt: instant
         )
-        state.term = term
+        state.ownershipID = ownershipID
         state.ended = endedRuns.isEmpty ? nil : endedRuns
-        state = state.standing(as: rollout, planned: setup.outline.waves).holding(digest)
+        state = state.withWaves(of: stateMachine, planned: setup.spec.waves).withCheckpoint(checkpoint)
         do {
-            try await keeper.keep(state, after: event)
+            try await stateWriter.save(state, after: event)
         } catch ClusterAPIError.unreachable(let reason) {
             // A later event brings all that is missing there.
             report(
@@ -75,7 +75,7 @@ extension RunExecutor {
                 )
             )
         } catch let error as ClusterAPIError {
-            self.keeper = nil
+            self.stateWriter = nil
             report(.notice("the state of the run is no longer stored in the cluster: \(error)"))
         }
     }

@@ -5,57 +5,62 @@ import Support
 /// What the run and its nodes wait for, so that people see it while it lasts.
 extension RunExecutor {
     /// Shorter waits are ordinary, and worth no line.
-    private static let patience: Duration = .seconds(5)
+    private static let minReportedWait: Duration = .seconds(5)
 
     /// Says why nothing new starts, unless it was said just before.
-    func tellWaiting(_ wait: RunWaitReason) {
+    func reportWait(_ wait: RunWaitReason) {
         let now = time.now
-        guard notice.isDue(wait, at: now) else { return }
+        guard waitThrottle.isDue(wait, at: now) else { return }
         report(.waiting(wait, at: now))
         if case .node = wait { return }
         if case .run = wait { return }
-        if rollout.holding != wait.words { tell(.outcome([.held(reason: wait.words)], of: nil)) }
+        if stateMachine.pauseReason != wait.text { enqueue(.outcome([.held(reason: wait.text)], of: nil)) }
     }
 
     /// Repeats what is waited for while nothing else would, and looks every few seconds what nodes wait for.
     func watchWaits() async throws {
         while true {
-            try await time.sleep(until: time.now + (setup.isWatched ? Self.patience : WaitReportThrottle.interval))
-            for wait in notice.current.values.sorted(by: { $0.object < $1.object }) { tellWaiting(wait) }
-            if setup.isWatched { lookAtWaits() }
+            try await time.sleep(
+                until: time.now + (setup.isWatched ? Self.minReportedWait : WaitReportThrottle.interval)
+            )
+            for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
+            if setup.isWatched { refreshWaits() }
         }
     }
 
-    private func lookAtWaits() {
+    private func refreshWaits() {
         let now = time.now
         let before = waits
         waits = CurrentWaits()
-        waits.run = rollout.wait().map { wait in
+        waits.run = stateMachine.wait().map { wait in
             // The state does not know since when the run waits where it is the cluster that changed.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
-        for node in rollout.count().unrecovered { waits.nodes[node] = stepWaits[node] ?? rollout.wait(of: node) }
-        for (node, wait) in waits.nodes.sorted(by: { $0.key < $1.key }) where now.since(wait.since) >= Self.patience {
+        for node in stateMachine.nodeCounts().unrecovered {
+            waits.nodes[node] = stepWaits[node] ?? stateMachine.wait(of: node)
+        }
+        for (node, wait) in waits.nodes.sorted(by: { $0.key < $1.key })
+        where now.since(wait.since) >= Self.minReportedWait {
             var reason = wait.reason
-            if let work = steps.atWork(on: node), work.isSlow(at: now) || work.isBlocked {
+            if let work = steps.runningStep(on: node), work.isSlow(at: now) || work.isBlocked {
                 reason = "\(work.text(at: now)); end it, and continue without the node, with `evenkeel skip \(node)`"
             }
-            tellWaiting(.node(node, reason: reason, until: wait.until))
+            reportWait(.node(node, reason: reason, until: wait.until))
         }
-        if let wait = waits.run, now.since(wait.since) >= Self.patience, notice.current.isEmpty {
-            tellWaiting(.run(reason: wait.reason, until: wait.until))
+        if let wait = waits.run, now.since(wait.since) >= Self.minReportedWait, waitThrottle.current.isEmpty {
+            reportWait(.run(reason: wait.reason, until: wait.until))
         }
-        report(.standing(standing()))
+        report(.status(status()))
     }
 
     /// Forgets what is over.
     func endWait(after event: RunEvent) {
-        if case .gateOpened(let gate, _) = event { notice.opened(gate) }
+        if case .gateOpened(let gate, _) = event { waitThrottle.gateOpened(gate) }
         guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
-        waits.nodes[node] = event.isAboutPod ? rollout.wait(of: node) : nil
-        if event.isAboutPod { return }
+        waits.nodes[node] = event.isEvictionEvent ? stateMachine.wait(of: node) : nil
+        if event.isEvictionEvent { return }
         stepWaits[node] = nil
-        notice.advanced(node)
+        waitThrottle.nodeAdvanced(node)
     }
 }
 

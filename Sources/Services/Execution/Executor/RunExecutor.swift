@@ -8,53 +8,53 @@ package actor RunExecutor {
     let setup: RunSetup
     let control: any ClusterMaintenanceAPI
     /// Whether the cluster still answers; nil where it cannot go silent.
-    let ask: (@Sendable () async throws -> Void)?
+    let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
     var time: any WallClock
-    let judge: any WaveValidator
+    let validator: any WaveValidator
     let store: (any RunStateStore)?
     let gates: (any GateChecker)?
-    let register: (any NodeReplacementAPI)?
+    let nodeReplacement: (any NodeReplacementAPI)?
     let deadNodes: (any DeadNodeCleanupOperations)?
     let quorum: (any QuorumChecker)?
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunUpdate) -> Void
     /// Returns once all that happens at this moment has been told, so that one decision covers it.
-    private let settle: @Sendable () async -> Void
+    private let waitForPendingInputs: @Sendable () async -> Void
 
-    var rollout: RunStateMachine
-    var meter = HealthSampler()
+    var stateMachine: RunStateMachine
+    var healthSampler = HealthSampler()
     private var readiness = ReadinessTracker()
-    var notice = WaitReportThrottle()
-    private var signs: MaintenanceConditions
+    var waitThrottle = WaitReportThrottle()
+    private var conditions: MaintenanceConditions
     /// What the cluster keeps of the journal.
-    var digest = RunCheckpoint()
+    var checkpoint = RunCheckpoint()
     var waits = CurrentWaits()
     /// Why the next step on a node does not begin yet.
     var stepWaits: [String: WaitDescription] = [:]
     /// Where the run stood when this process took it up.
     var start: RunStatus.SessionStart?
     nonisolated let steps = RunningStepTracker()
-    var keeper: SharedRunStateWriter?
+    var stateWriter: SharedRunStateWriter?
     /// Of the wave that waits for its proof.
-    var refutation: CachedWaveValidationFailure?
+    var failedProof: CachedWaveValidationFailure?
     /// Why that wave cannot start yet.
-    var doubt: String?
-    var hasToldOfPreparation = false
+    var proofFailure: String?
+    var hasReportedPreparation = false
     /// Pods that lead no more, by UID, whatever their labels still say.
-    var succeeded: Set<String> = []
+    var formerPrimaries: Set<String> = []
     /// Nodes that the cluster has, as somebody was told.
     var knownNodes: Set<String>?
-    var sight = WatchFreshness()
+    var watchFreshness = WatchFreshness()
     var lease = RunLeaseState.held
     /// When the cluster was asked last and said that the lease is this run's.
-    var leaseProven = Instant(milliseconds: 0)
+    var leaseConfirmedAt = Instant(milliseconds: 0)
     /// Larger than that of every run that had the cluster before; nil where its backend keeps none.
     var token: Int64?
     /// What the journal calls its part in the run.
-    var term: String?
+    var ownershipID: String?
     /// Runs before this one that are over, as the cluster knows.
     var endedRuns: [String] = []
     /// When the ticks are due that have been arranged, the next one first.
@@ -63,52 +63,52 @@ package actor RunExecutor {
     package init(
         _ setup: RunSetup,
         control: any ClusterMaintenanceAPI,
-        ask: (@Sendable () async throws -> Void)? = nil,
+        livenessCheck: (@Sendable () async throws -> Void)? = nil,
         shell: any NodeShell,
         journal: any RunJournal,
         time: any WallClock,
-        judge: any WaveValidator,
+        validator: any WaveValidator,
         store: (any RunStateStore)? = nil,
         gates: (any GateChecker)? = nil,
-        register: (any NodeReplacementAPI)? = nil,
+        nodeReplacement: (any NodeReplacementAPI)? = nil,
         deadNodes: (any DeadNodeCleanupOperations)? = nil,
         quorum: (any QuorumChecker)? = nil,
         probePods: (any ProbePodAPI)? = nil,
         switchOver: PrimarySwitchover? = nil,
-        settle: @escaping @Sendable () async -> Void = {},
+        waitForPendingInputs: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunUpdate) -> Void
     ) {
-        self.settle = settle
+        self.waitForPendingInputs = waitForPendingInputs
         self.setup = setup
         self.control = control
-        self.ask = ask
+        self.livenessCheck = livenessCheck
         self.shell = shell
         self.journal = journal
         self.time = time
-        self.judge = judge
+        self.validator = validator
         self.store = store
         self.gates = gates
-        self.register = register
+        self.nodeReplacement = nodeReplacement
         self.deadNodes = deadNodes
         self.quorum = quorum
         self.probePods = probePods
         self.switchOver = switchOver
         self.report = report
-        var outline = setup.outline
-        outline.run = setup.run.id
-        rollout = RunStateMachine(outline)
-        signs = MaintenanceConditions(of: setup.run.id)
+        var spec = setup.spec
+        spec.run = setup.run.id
+        stateMachine = RunStateMachine(spec)
+        conditions = MaintenanceConditions(of: setup.run.id)
     }
 
-    private let mailbox = InputQueue()
+    private let inputQueue = InputQueue()
     /// Each Ctrl-C.
     let stop = StopSignal()
     /// Each time that a person wants the run to do without a node.
     let skips = StopSignal()
     /// How often that was so, by node.
-    var wishes: [String: Int] = [:]
+    var skipRequests: [String: Int] = [:]
     /// Before a lease that somebody else has is asked for again.
-    private static let leasePause: Duration = .seconds(5)
+    private static let leaseRetryDelay: Duration = .seconds(5)
 
     /// Runs to the end, or takes up a run that its journal knows already.
     ///
@@ -117,17 +117,17 @@ package actor RunExecutor {
         let past = try await journal.events(of: setup.run.id)
         try await refuseStaleJournal(past)
         try await takeLease()
-        keepTime(after: past)
+        useMonotonicTime(after: past)
         if past.isEmpty {
             try await journal.begin(setup.run)
         } else {
-            meter = HealthSampler(after: try await journal.samples(of: setup.run.id))
+            healthSampler = HealthSampler(after: try await journal.samples(of: setup.run.id))
         }
-        term = try await journal.term(of: setup.run.id)
-        for entry in past { fold(entry) }
+        ownershipID = try await journal.ownershipID(of: setup.run.id)
+        for entry in past { applyToState(entry) }
         do {
             try await openStore(past)
-            try await takeUp(isNew: past.isEmpty)
+            try await beginSession(isNew: past.isEmpty)
             let conclusion = try await drive()
             try await control.releaseLease(holder: setup.holder)
             return conclusion
@@ -135,27 +135,27 @@ package actor RunExecutor {
             if case .takenOver = error { await tryOrLog { try await control.releaseLease(holder: setup.holder) } }
             throw error
         } catch let error as ClusterAPIError {
-            return try await breakOff(because: error)
+            return try await halt(because: error)
         } catch {
-            await tryOrLog { try await seeNodesHome() }
+            await tryOrLog { try await reportMissingNodes() }
             await tryOrLog { try await control.releaseLease(holder: setup.holder) }
             throw error
         }
     }
 
     /// The cluster does not answer any more, or not this run: what it has out is named, and a later process goes on.
-    private func breakOff(because error: ClusterAPIError) async throws -> RunConclusion {
+    private func halt(because error: ClusterAPIError) async throws -> RunConclusion {
         let code: HaltCode = if case .unreachable = error { .clusterUnreachable } else { .other }
-        try await note(.halted(reason: "\(error)", code: code))
+        try await recordEvent(.halted(reason: "\(error)", code: code))
         await tryOrLog { try await control.releaseLease(holder: setup.holder) }
         return .halted(reason: "\(error)")
     }
 
     /// The record's time never goes back. Windows and waivers are read by the clock all the same.
-    private func keepTime(after past: [RecordedEvent]) {
+    private func useMonotonicTime(after past: [RecordedEvent]) {
         let steady = MonotonicRunClock(time, notBefore: past.map(\.at).max())
         time = steady
-        rollout = RunStateMachine(rollout.outline.ahead(by: steady.ahead))
+        stateMachine = RunStateMachine(stateMachine.spec.ahead(by: steady.ahead))
         if steady.ahead <= .seconds(60) { return }
         report(
             .notice(
@@ -165,58 +165,58 @@ package actor RunExecutor {
         )
     }
 
-    private func takeUp(isNew: Bool) async throws {
-        if rollout.conclusion == .finished || rollout.conclusion == .aborted { return }
-        if let hand = setup.hand { try await note(.takenUp(by: hand)) }
+    private func beginSession(isNew: Bool) async throws {
+        if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
+        if let session = setup.session { try await recordEvent(.takenUp(by: session)) }
         try await endEvacuations()
-        if let (node, proof) = setup.off { try await note(.declaredOff(node: node, proof: proof)) }
+        if let (node, proof) = setup.poweredOffNode { try await recordEvent(.declaredOff(node: node, proof: proof)) }
         if setup.abortsRun {
-            try await note(.aborting(by: setup.hand?.who ?? setup.run.startedBy))
+            try await recordEvent(.aborting(by: setup.session?.user ?? setup.run.startedBy))
         } else if !isNew {
-            try await note(.resumed)
+            try await recordEvent(.resumed)
         }
-        for (node, reason) in setup.unreached.sorted(by: { $0.key < $1.key })
-        where rollout.nodes[node]?.phase == .waiting {
-            try await note(.skipped(node: node, because: .unreachable(reason)))
+        for (node, reason) in setup.unreachableNodes.sorted(by: { $0.key < $1.key })
+        where stateMachine.nodes[node]?.phase == .pending {
+            try await recordEvent(.skipped(node: node, because: .unreachable(reason)))
         }
     }
 
     /// Asks the run to come to a safe halt.
     package nonisolated func interrupt() {
-        mailbox.put(.outcome([.interrupted], of: nil))
-        stop.give()
+        inputQueue.put(.outcome([.interrupted], of: nil))
+        stop.send()
     }
 
     /// Records who has asked the run to stop.
-    package nonisolated func noteStopRequest(by source: StopRequestSource, who: String?) {
-        mailbox.put(.outcome([.stopRequested(by: source, who: who)], of: nil))
+    package nonisolated func recordStopRequest(by source: StopRequestSource, who: String?) {
+        inputQueue.put(.outcome([.stopRequested(by: source, who: who)], of: nil))
     }
 
     /// Asks a run that comes to its halt to stop after the present step of each node.
     package nonisolated func hurry() {
-        mailbox.put(.outcome([.hurried], of: nil))
-        stop.give()
-        control.hurry()
+        inputQueue.put(.outcome([.hurried], of: nil))
+        stop.send()
+        control.cancelWaits()
     }
 
     /// Nodes that an abort left cordoned, each with the reason.
-    package var leftNodes: [(node: String, reason: String)] {
-        rollout.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
+    package var nodesLeftCordoned: [(node: String, reason: String)] {
+        stateMachine.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
             progress.isCordoned ? progress.remark.map { (name, $0) } : nil
         }
     }
 
     /// The gate that stopped the run, and why; nil where none did.
-    package var brokenGate: String? { rollout.brokenGate }
+    package var failedGate: String? { stateMachine.failedGate }
 
     /// The run has ended after the wave that it was to end after.
-    package var isDoneForNow: Bool { rollout.isDoneForNow }
+    package var isDoneForNow: Bool { stateMachine.isDoneForNow }
 
     /// The run has ended its process until the next maintenance window.
-    package var awaitsWindow: Bool { rollout.awaitsWindow }
+    package var awaitsWindow: Bool { stateMachine.awaitsWindow }
 
     /// Nodes that this run keeps from the scheduler at present.
-    package var cordonedNodes: [String] { rollout.cordonedNodes }
+    package var cordonedNodes: [String] { stateMachine.cordonedNodes }
 
     // MARK: The loop
 
@@ -224,8 +224,8 @@ package actor RunExecutor {
     /// the end would need half a mebibyte for each node.
     private func drive() async throws -> RunConclusion {
         try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
-            group.addTask { await tryOrLog { try await self.follow() } }
-            group.addTask { await tryOrLog { try await self.keepLease() } }
+            group.addTask { await tryOrLog { try await self.watchCluster() } }
+            group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
             group.addTask { await tryOrLog { try await self.watchWaits() } }
             defer { group.cancelAll() }
             do { return .success(try await loop(in: &group)) } catch { return .failure(error) }
@@ -233,24 +233,26 @@ package actor RunExecutor {
     }
 
     private func loop(in group: inout DiscardingTaskGroup) async throws -> RunConclusion {
-        start = RunStatus.SessionStart(at: time.now, done: rollout.count().done)
-        var pending = rollout.handle(.tick, at: time.now)
+        start = RunStatus.SessionStart(at: time.now, done: stateMachine.nodeCounts().done)
+        var pending = stateMachine.handle(.tick, at: time.now)
         while true {
             let conclusion = try await start(pending, in: &group)
-            report(.standing(standing()))
+            report(.status(status()))
             if let conclusion { return conclusion }
-            guard let letters = await mailbox.takeAll(after: settle) else { throw CancellationError() }
-            for letter in letters { try await take(letter) }
-            if rollout.stopping == nil, await journal.isShortOfRoom {
-                try await note(.drifted(reason: "the disk of the state folder is full: make room there, and go on"))
+            guard let inputs = await inputQueue.takeAll(after: waitForPendingInputs) else { throw CancellationError() }
+            for input in inputs { try await handleInput(input) }
+            if stateMachine.stopReason == nil, await journal.isLowOnSpace {
+                try await recordEvent(
+                    .drifted(reason: "the disk of the state folder is full: make room there, and go on")
+                )
             }
-            if ask != nil, sight.isDoubtful(at: time.now) {
+            if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
                 // This machine has slept: what is overdue by its clock may have come long ago.
                 pending = []
             } else if try await hasLease() {
-                pending = rollout.handle(.tick, at: time.now)
+                pending = stateMachine.handle(.tick, at: time.now)
             } else {
-                pending = [.wake(at: time.now + Self.leasePause)]
+                pending = [.wake(at: time.now + Self.leaseRetryDelay)]
             }
         }
     }
@@ -268,69 +270,71 @@ package actor RunExecutor {
             for effect in effects {
                 switch effect {
                 case .record(let wanted):
-                    let event = try await fulfil(wanted)
-                    if event != wanted { rollout.take(.dropped(effect), at: time.now) }
-                    try await note(event)
+                    let event = try await finalize(wanted)
+                    if event != wanted { stateMachine.receive(.dropped(effect), at: time.now) }
+                    try await recordEvent(event)
                     if case .held(let reason) = event { report(.waiting(.window(reason: reason), at: time.now)) }
-                    if case .halted = wanted { try await seeNodesHome() }
+                    if case .halted = wanted { try await reportMissingNodes() }
                     hasRecorded = true
-                case .conclude(let conclusion): return rollout.conclusion ?? conclusion
-                case .wake(let instant): arrangeTick(at: instant, in: &group)
+                case .conclude(let conclusion): return stateMachine.conclusion ?? conclusion
+                case .wake(let instant): scheduleTick(at: instant, in: &group)
                 default:
-                    if effect.changesTheWorld { try await journal.intend(effect, run: setup.run.id, at: time.now) }
-                    group.addTask { await tryOrLog { try await self.performAndTell(effect) } }
+                    if effect.isMutating { try await journal.recordIntent(effect, run: setup.run.id, at: time.now) }
+                    group.addTask { await tryOrLog { try await self.performAndEnqueue(effect) } }
                 }
             }
-            effects = hasRecorded ? rollout.handle(.tick, at: time.now) : []
+            effects = hasRecorded ? stateMachine.handle(.tick, at: time.now) : []
         }
-        return rollout.conclusion
+        return stateMachine.conclusion
     }
 
     /// Unless one comes before that already.
-    private func arrangeTick(at instant: Instant, in group: inout DiscardingTaskGroup) {
+    private func scheduleTick(at instant: Instant, in group: inout DiscardingTaskGroup) {
         if let next = ticks.first, next <= instant { return }
         ticks.insert(instant, at: 0)
-        group.addTask { [time, mailbox] in
+        group.addTask { [time, inputQueue] in
             guard (try? await time.sleep(until: instant)) != nil else { return }
-            mailbox.put(.tick)
+            inputQueue.put(.tick)
         }
     }
 
-    private func take(_ letter: RunInput) async throws {
-        switch letter {
+    private func handleInput(_ input: RunInput) async throws {
+        switch input {
         case .tick: if !ticks.isEmpty { ticks.removeFirst() }
-        case .answered: break
-        case .probeWaits(let node, let reason): rollout.take(.probeWaits(node: node, reason: reason), at: time.now)
+        case .upToDate: break
+        case .probeWaits(let node, let reason):
+            stateMachine.receive(.probeWaits(node: node, reason: reason), at: time.now)
         case .failed(let error): throw error
-        case .seen(let cluster):
-            notice.sighted()
-            sight.begin(at: time.now)
-            for node in cluster.nodes { greet(node) }
-            if knownNodes == nil { signs.begin(with: cluster) }
+        case .snapshot(let cluster):
+            waitThrottle.watchRestored()
+            watchFreshness.begin(at: time.now)
+            for node in cluster.nodes { reportIfNew(node) }
+            if knownNodes == nil { conditions.begin(with: cluster) }
             knownNodes = Set(cluster.nodes.map(\.name))
-            rollout.take(.observed(cluster), at: time.now)
+            stateMachine.receive(.observed(cluster), at: time.now)
             for node in cluster.nodes { try await recordReadiness(of: node) }
         case .changed(let change):
-            rollout.take(.changed(change), at: time.now)
+            stateMachine.receive(.changed(change), at: time.now)
             guard case .node(let node) = change else { break }
-            greet(node)
+            reportIfNew(node)
             try await recordReadiness(of: node)
-        case .blind(let reason, let since):
-            sight.end()
-            rollout.take(.blind(since: since), at: time.now)
-            tellWaiting(.unreadable(reason: reason))
-        case .outcome([], of: .prove(let wave)): rollout.take(.unproven(wave: wave, reason: doubt), at: time.now)
-        case .outcome([], of: .invite): rollout.take(.uninvited, at: time.now)
-        case .outcome([], of: .some(let effect)): rollout.take(.dropped(effect), at: time.now)
+        case .watchLost(let reason, let since):
+            watchFreshness.end()
+            stateMachine.receive(.watchLost(since: since), at: time.now)
+            reportWait(.unreadable(reason: reason))
+        case .outcome([], of: .prove(let wave)):
+            stateMachine.receive(.unproven(wave: wave, reason: proofFailure), at: time.now)
+        case .outcome([], of: .proveEarlyStart): stateMachine.receive(.noEarlyStart, at: time.now)
+        case .outcome([], of: .some(let effect)): stateMachine.receive(.dropped(effect), at: time.now)
         case .outcome(let events, let effect):
-            for event in events { try await note(event) }
+            for event in events { try await recordEvent(event) }
             // Whatever came of it, it is over.
-            if let effect { rollout.take(.dropped(effect), at: time.now) }
+            if let effect { stateMachine.receive(.dropped(effect), at: time.now) }
         }
     }
 
     /// A node that joins while the campaign goes on is no part of it, and somebody should know.
-    private func greet(_ node: Node) {
+    private func reportIfNew(_ node: Node) {
         guard let known = knownNodes, !known.contains(node.name) else { return }
         knownNodes?.insert(node.name)
         let version = node.kubeletVersion.map { " with kubelet \($0)" } ?? ""
@@ -339,53 +343,53 @@ package actor RunExecutor {
 
     private func recordReadiness(of node: Node) async throws {
         guard setup.isWatched else { return }
-        let inMaintenance = rollout.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
-        if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await note(event) }
+        let inMaintenance = stateMachine.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
+        if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await recordEvent(event) }
     }
 
     /// The journal first, then the state, then whoever watches. Decides nothing: only the loop does.
-    func note(_ event: RunEvent) async throws {
+    func recordEvent(_ event: RunEvent) async throws {
         let instant = time.now
-        tellDeparture(event, at: instant)
+        reportEviction(event, at: instant)
         try await journal.record(event, run: setup.run.id, at: instant)
-        fold(RecordedEvent(at: instant, event: event))
+        applyToState(RecordedEvent(at: instant, event: event))
         if setup.isWatched {
-            let changes = signs.take(event, at: instant, in: rollout)
-            if !changes.isEmpty { report(.signs(changes)) }
+            let changes = conditions.apply(event, at: instant, in: stateMachine)
+            if !changes.isEmpty { report(.conditions(changes)) }
         }
-        try await keep(event, at: instant)
-        if case .waveAdmitted = event { notice.waveBegan() }
+        try await saveSharedState(event, at: instant)
+        if case .waveAdmitted = event { waitThrottle.waveBegan() }
         endWait(after: event)
         if case .skipWanted(let node, _) = event {
-            wishes[node, default: 0] += 1
-            skips.give()
+            skipRequests[node, default: 0] += 1
+            skips.send()
         }
         report(.event(event, at: instant))
     }
 
-    private func fold(_ entry: RecordedEvent) {
-        if store != nil { digest.add(entry, in: rollout.wave) }
+    private func applyToState(_ entry: RecordedEvent) {
+        if store != nil { checkpoint.add(entry, in: stateMachine.wave) }
         readiness.apply(entry.event)
-        rollout.apply(entry.event, at: entry.at)
+        stateMachine.apply(entry.event, at: entry.at)
     }
 
-    private func performAndTell(_ effect: RunEffect) async throws {
+    private func performAndEnqueue(_ effect: RunEffect) async throws {
         do {
             let events = try await perform(effect)
-            mailbox.put(.outcome(events, of: effect))
+            inputQueue.put(.outcome(events, of: effect))
         } catch is CancellationError {
             throw CancellationError()
         } catch let error as ClusterAPIError {
-            try await bear(error, of: effect)
+            try await handleError(error, of: effect)
         } catch {
-            mailbox.put(.failed(error))
+            inputQueue.put(.failed(error))
         }
     }
 
-    nonisolated func tell(_ letter: RunInput) { mailbox.put(letter) }
+    nonisolated func enqueue(_ input: RunInput) { inputQueue.put(input) }
 }
 
 /// Whether a run has the cluster's lease.
 enum RunLeaseState {
-    case held, givingBack, givenBack
+    case held, releasing, released
 }

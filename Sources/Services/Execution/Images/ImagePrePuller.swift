@@ -18,10 +18,10 @@ package final class ImagePrePuller: Sendable {
 
     private struct State: Sendable {
         /// In the order of the plan.
-        var coming: [SingleReplicaMove]
+        var pending: [SingleReplicaMove]
         /// Nodes that are out of service.
-        var out: Set<String> = []
-        var told: Set<String> = []
+        var cordonedNodes: Set<String> = []
+        var reportedSubjects: Set<String> = []
     }
 
     private let state: Mutex<State>
@@ -30,7 +30,7 @@ package final class ImagePrePuller: Sendable {
     private let targets: [String: NodeSSHTarget]
     private let time: any WallClock
     private let note: @Sendable (String) -> Void
-    private let bell = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let wakeSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// - Parameters:
     ///   - target: how a node is reached.
@@ -44,8 +44,8 @@ package final class ImagePrePuller: Sendable {
         time: any WallClock,
         note: @escaping @Sendable (String) -> Void
     ) {
-        let coming = Self.passages(of: plan, in: cluster)
-        state = Mutex(State(coming: coming))
+        let coming = Self.singleReplicaMoves(of: plan, in: cluster)
+        state = Mutex(State(pending: coming))
         targets = Set(coming.map(\.to)).reduce(into: [:]) { targets, name in
             targets[name] = cluster.node(name).map(target)
         }
@@ -54,10 +54,10 @@ package final class ImagePrePuller: Sendable {
     }
 
     /// Nothing is to be fetched.
-    package var isEmpty: Bool { state.withLock { $0.coming.isEmpty } }
+    package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
     /// Pods without which their workload has none that is ready.
-    static func passages(of plan: Plan, in cluster: Cluster) -> [SingleReplicaMove] {
+    static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [SingleReplicaMove] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
             if let workload = pod.workload { healthy[workload, default: 0] += 1 }
@@ -68,61 +68,63 @@ package final class ImagePrePuller: Sendable {
             guard let workload = pod.workload, workload.keepsReplicas, healthy[workload, default: 0] <= 1 else {
                 return nil
             }
-            let passage = SingleReplicaMove(workload: workload, from: move.from, to: move.to)
-            return seen.insert(passage).inserted ? passage : nil
+            let podMove = SingleReplicaMove(workload: workload, from: move.from, to: move.to)
+            return seen.insert(podMove).inserted ? podMove : nil
         }
     }
 
-    package func tell(_ news: RunUpdate) {
-        guard case .event(let event, _) = news else { return }
+    package func handle(_ update: RunUpdate) {
+        guard case .event(let event, _) = update else { return }
         state.withLock { state in
             switch event {
-            case .cordoned(let node): state.out.insert(node)
-            case .uncordoned(let node): state.out.remove(node)
+            case .cordoned(let node): state.cordonedNodes.insert(node)
+            case .uncordoned(let node): state.cordonedNodes.remove(node)
             // Its pods are elsewhere by now.
-            case .drained(let node): state.coming.removeAll { $0.from == node }
+            case .drained(let node): state.pending.removeAll { $0.from == node }
             default: break
             }
         }
-        if case .uncordoned = event { bell.continuation.yield() }
+        if case .uncordoned = event { wakeSignal.continuation.yield() }
     }
 
     /// Fetches one image after another while `body` runs, and breaks off with it.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if isEmpty { return try await body() }
         return try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { await self.work() }
+            group.addTask { await self.pullAll() }
             defer { group.cancelAll() }
             return try await body()
         }
     }
 
-    private func work() async {
+    private func pullAll() async {
         while !isEmpty, !Task.isCancelled {
             while let next = takeNext() { await prepare(next) }
             if isEmpty { return }
             // Whatever is left waits for its node's return.
-            for await _ in bell.stream { break }
+            for await _ in wakeSignal.stream { break }
         }
     }
 
     private func takeNext() -> SingleReplicaMove? {
         if Task.isCancelled { return nil }
         return state.withLock { state in
-            guard let index = state.coming.firstIndex(where: { !state.out.contains($0.to) }) else { return nil }
-            return state.coming.remove(at: index)
+            guard let index = state.pending.firstIndex(where: { !state.cordonedNodes.contains($0.to) }) else {
+                return nil
+            }
+            return state.pending.remove(at: index)
         }
     }
 
-    private func prepare(_ passage: SingleReplicaMove) async {
-        guard let target = targets[passage.to],
-            let images = await tryOrLog({ try await source.images(of: passage.workload) })
+    private func prepare(_ podMove: SingleReplicaMove) async {
+        guard let target = targets[podMove.to],
+            let images = await tryOrLog({ try await source.images(of: podMove.workload) })
         else {
             return
         }
-        let name = "\(passage.workload.namespace)/\(passage.workload.name)"
+        let name = "\(podMove.workload.namespace)/\(podMove.workload.name)"
         if images.needsSecrets {
-            return tellOnce("secrets", "images that need imagePullSecrets, as of \(name), are not pulled beforehand")
+            return reportOnce("secrets", "images that need imagePullSecrets, as of \(name), are not pulled beforehand")
         }
         let start = time.now
         var pulled = 0
@@ -130,16 +132,16 @@ package final class ImagePrePuller: Sendable {
             switch await tryOrLog({ try await puller.pull(image, on: target) }) {
             case .pulled: pulled += 1
             case .failed(let reason):
-                tellOnce("failure", "\(passage.to): \(image) was not pulled beforehand: \(reason)")
-            case .wasThere, .hasNoTool, nil: break
+                reportOnce("failure", "\(podMove.to): \(image) was not pulled beforehand: \(reason)")
+            case .alreadyPresent, .hasNoTool, nil: break
             }
         }
         if pulled == 0 { return }
         let length = DurationFormatter.text(time.now.since(start))
-        note("\(passage.to): pulled the image of \(name) in \(length), before its pod moves there")
+        note("\(podMove.to): pulled the image of \(name) in \(length), before its pod moves there")
     }
 
-    private func tellOnce(_ subject: String, _ text: String) {
-        if state.withLock({ $0.told.insert(subject).inserted }) { note(text) }
+    private func reportOnce(_ subject: String, _ text: String) {
+        if state.withLock({ $0.reportedSubjects.insert(subject).inserted }) { note(text) }
     }
 }

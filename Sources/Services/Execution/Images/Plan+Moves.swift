@@ -7,9 +7,9 @@ extension Plan {
     /// - Parameter done: nodes whose pods have left by now.
     package func withMoves(in cluster: Cluster, but done: Set<String>, at now: Instant) -> Plan {
         if waves.contains(where: { !$0.moves.isEmpty }) { return self }
-        var rest = campaign
+        var rest = request
         rest.skippedNodes += done.sorted()
-        var planner = Planner(cluster: cluster, policy: policy, campaign: rest, createdAt: now)
+        var planner = Planner(cluster: cluster, policy: policy, request: rest, createdAt: now)
         // Any places will do.
         (planner.effort, planner.detail) = (0, .waves)
         var plan = self

@@ -8,25 +8,25 @@ import Synchronization
 package struct MaintenanceEventPublisher: Sendable {
     private let run: String
     private let outbox: MessageOutbox<NodeMaintenanceEvent>
-    private let signs: (keeper: NodeConditionWriter, bell: MessageOutbox<Void>)?
+    private let conditions: (keeper: NodeConditionWriter, bell: MessageOutbox<Void>)?
     private let workloads = NotifiedWorkloads()
 
     /// - Parameters:
     ///   - announcer: nil where the orchestrator has no place for it.
     ///   - showsSigns: whether nodes show what is done to them; nil for what the cluster's release is made for.
-    package init(of run: String, by announcer: (any EventRecorder)?, showsSigns: Bool? = nil, time: any WallClock) {
+    package init(of run: String, by announcer: (any EventRecorder)?, setsConditions: Bool? = nil, time: any WallClock) {
         self.run = run
-        outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.announce(notice) } }
+        outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.recordEvent(notice) } }
         guard let announcer else {
-            signs = nil
+            conditions = nil
             return
         }
-        let keeper = NodeConditionWriter(on: announcer, isWanted: showsSigns)
-        signs = (keeper, MessageOutbox(time: time) { await keeper.writeAll() })
+        let writer = NodeConditionWriter(on: announcer, isWanted: setsConditions)
+        conditions = (writer, MessageOutbox(time: time) { await writer.writeAll() })
     }
 
-    package func tell(_ news: RunUpdate) {
-        switch news {
+    package func handle(_ update: RunUpdate) {
+        switch update {
         case .event(let event, let instant):
             if let notice = event.notice(of: run, at: instant) { outbox.put(notice) }
         case .leaving(let pod, let workload, let node, let instant):
@@ -40,16 +40,16 @@ package struct MaintenanceEventPublisher: Sendable {
                     at: instant
                 )
             )
-        case .signs(let changes): if let signs, signs.keeper.take(changes) { signs.bell.put(()) }
-        case .waiting, .notice, .standing: break
+        case .conditions(let changes): if let conditions, conditions.keeper.enqueue(changes) { conditions.bell.put(()) }
+        case .waiting, .notice, .status: break
         }
     }
 
     /// Announces while `body` runs.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         try await outbox.during {
-            guard let signs else { return try await body() }
-            return try await signs.bell.during(body)
+            guard let conditions else { return try await body() }
+            return try await conditions.bell.during(body)
         }
     }
 }
@@ -61,10 +61,10 @@ private final class NotifiedWorkloads: Sendable {
         var node: String
     }
 
-    private let told = Mutex<Set<Entry>>([])
+    private let notified = Mutex<Set<Entry>>([])
 
     func isFirst(_ workload: WorkloadID, on node: String) -> Bool {
-        told.withLock { $0.insert(Entry(workload: workload, node: node)).inserted }
+        notified.withLock { $0.insert(Entry(workload: workload, node: node)).inserted }
     }
 }
 

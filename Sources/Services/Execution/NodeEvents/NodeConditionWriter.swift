@@ -8,22 +8,22 @@ final class NodeConditionWriter: Sendable {
         /// What is still to be shown.
         var due: [String: [MaintenanceCondition]] = [:]
         /// The cluster has a place for signs; nil until somebody has asked.
-        var isServed: Bool?
+        var isSupported: Bool?
         /// This user may not write them.
         var isRefused = false
     }
 
     private let state: Mutex<State>
-    private let announcer: any EventRecorder
+    private let recorder: any EventRecorder
 
     /// - Parameter isWanted: nil for whatever the cluster's release has.
-    init(on announcer: any EventRecorder, isWanted: Bool?) {
-        state = Mutex(State(isServed: isWanted == true ? true : nil, isRefused: isWanted == false))
-        self.announcer = announcer
+    init(on recorder: any EventRecorder, isWanted: Bool?) {
+        state = Mutex(State(isSupported: isWanted == true ? true : nil, isRefused: isWanted == false))
+        self.recorder = recorder
     }
 
     /// - Returns: whether there is something to be written.
-    func take(_ changes: [String: [MaintenanceCondition]]) -> Bool {
+    func enqueue(_ changes: [String: [MaintenanceCondition]]) -> Bool {
         state.withLock { state in
             if state.isRefused { return false }
             state.due.merge(changes) { _, last in last }
@@ -33,10 +33,10 @@ final class NodeConditionWriter: Sendable {
 
     /// Writes all that is due. What fails is left to the node's next change: a run never waits for it.
     func writeAll() async {
-        guard await isServed() else { return }
-        while let (node, signs) = state.withLock({ $0.due.popFirst() }) {
+        guard await isSupported() else { return }
+        while let (node, conditions) = state.withLock({ $0.due.popFirst() }) {
             do {
-                try await announcer.show(signs, on: node)
+                try await recorder.setConditions(conditions, on: node)
             } catch ClusterAPIError.refused {
                 state.withLock { $0.isRefused = true }
                 return
@@ -48,12 +48,12 @@ final class NodeConditionWriter: Sendable {
     }
 
     /// A server that has no place for them may be upgraded to one that has.
-    private func isServed() async -> Bool {
-        let (isServed, isRefused) = state.withLock { ($0.isServed, $0.isRefused) }
+    private func isSupported() async -> Bool {
+        let (isSupported, isRefused) = state.withLock { ($0.isSupported, $0.isRefused) }
         if isRefused { return false }
-        if isServed == true { return true }
-        guard let answer = await tryOrLog({ try await announcer.hasSigns() }) else { return false }
-        state.withLock { $0.isServed = answer }
+        if isSupported == true { return true }
+        guard let answer = await tryOrLog({ try await recorder.supportsConditions() }) else { return false }
+        state.withLock { $0.isSupported = answer }
         return answer
     }
 }

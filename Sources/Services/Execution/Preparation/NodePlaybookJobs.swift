@@ -37,10 +37,10 @@ package struct NodePlaybookJobs: Sendable {
                 node: name,
                 role: role,
                 fromVersion: node.kubeletVersion?.description ?? "",
-                targetVersion: plan.campaign.installedVersion?.description ?? "",
+                targetVersion: plan.request.installedVersion?.description ?? "",
                 runID: run
             )
-            environment.upgradeStep = plan.campaign.step?.kind.rawValue ?? ""
+            environment.upgradeStep = plan.request.trialPhase?.kind.rawValue ?? ""
             byNode[name] = NodePlaybookJob(
                 target: target(node),
                 needed: name == offNode ? nil : work.playbook.needed,
@@ -54,10 +54,10 @@ package struct NodePlaybookJobs: Sendable {
     }
 
     /// Those on whose machines anything is done, by the nodes' names.
-    package var atWork: [NodePlaybookJob] {
-        byNode.values.filter(\.isAtWork).sorted { $0.target.node < $1.target.node }
+    package var jobsWithWork: [NodePlaybookJob] {
+        byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }
     }
 
     /// Whether any step brings a file.
-    package var bringFiles: Bool { byNode.values.contains { job in job.steps.contains { !$0.uploads.isEmpty } } }
+    package var hasUploads: Bool { byNode.values.contains { job in job.steps.contains { !$0.uploads.isEmpty } } }
 }

@@ -14,7 +14,7 @@ package struct PlaybookWithInputs: Sendable {
     package var secrets: [String] { playbook.secretInputs.compactMap { inputs[$0] }.filter { !$0.isEmpty } }
 
     /// The inputs that a record may hold.
-    package var openInputs: [String: String] {
+    package var publicInputs: [String: String] {
         let secret = Set(playbook.secretInputs)
         return inputs.filter { !secret.contains($0.key) }
     }

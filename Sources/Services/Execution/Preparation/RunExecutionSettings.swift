@@ -11,7 +11,7 @@ package struct RunExecutionSettings: Hashable, Sendable {
     /// How many more nodes may be drained while as many as may be out are serviced; nil for none.
     package var drainAhead: CountOrPercent?
     /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
-    package var podsAtOnce: Int?
+    package var maxConcurrentEvictions: Int?
     package var onWindowClose: WindowClosePolicy
     /// How many nodes must have failed before nothing new starts.
     package var maxFailures: Int
@@ -20,7 +20,7 @@ package struct RunExecutionSettings: Hashable, Sendable {
     /// The run ends after the wave of this number; nil where it carries out the whole plan.
     package var lastWave: Int?
     /// What the run records of its windows and of who started it.
-    package var terms = RunStartConditions()
+    package var conditions = RunStartConditions()
     /// See ``Rollout/RolloutOutline/startsNoWave``.
     package var startsNoWave = false
 
@@ -30,7 +30,7 @@ package struct RunExecutionSettings: Hashable, Sendable {
         self.gates = GateNames(gates)
         pace = policy.pace == .eager ? .eager : .wave
         drainAhead = policy.drainAhead
-        podsAtOnce = policy.podsAtOnce
+        maxConcurrentEvictions = policy.podsAtOnce
         onWindowClose = policy.onWindowClose == .pause ? .pause : .finish
         maxFailures = policy.maxFailures
         haltsOnDrift = policy.onDrift == .halt
@@ -48,13 +48,13 @@ extension RunExecutionSettings {
         at now: Instant
     ) throws -> RunExecutionSettings {
         var rules = self
-        if terms.maintenance == nil {
-            (rules.terms.maintenance, rules.terms.order) = (earlier.maintenance, earlier.order)
+        if conditions.maintenance == nil {
+            (rules.conditions.maintenance, rules.conditions.order) = (earlier.maintenance, earlier.order)
         }
-        guard terms.followsSettings, !earlier.followsSettings || takesOver && terms.windows.isEmpty else {
+        guard conditions.followsSettings, !earlier.followsSettings || takesOver && conditions.windows.isEmpty else {
             return rules
         }
-        (rules.terms.windows, rules.terms.followsSettings) = (earlier.windows, false)
+        (rules.conditions.windows, rules.conditions.followsSettings) = (earlier.windows, false)
         rules.windows = try WindowSchedule(earlier.windows.compactMap { MaintenanceWindowSettings($0) }, from: now)
         return rules
     }
@@ -63,8 +63,8 @@ extension RunExecutionSettings {
 extension GateNames {
     fileprivate init(_ gates: [GateSettings]) {
         func names(_ place: GateSettings.GatePhase) -> [String] {
-            gates.filter { $0.places.contains(place) }.map(\.name)
+            gates.filter { $0.phases.contains(place) }.map(\.name)
         }
-        self.init(campaign: names(.campaign), waves: names(.waves), nodes: names(.nodes), end: names(.end))
+        self.init(start: names(.start), waves: names(.waves), nodes: names(.nodes), end: names(.end))
     }
 }

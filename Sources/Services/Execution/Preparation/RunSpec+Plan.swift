@@ -17,17 +17,17 @@ extension RunSpec {
         self.init(
             waves: plan.waves,
             steps: all.mapValues { $0.steps.map(\.name) },
-            prepares: Set(all.filter { $0.value.hasPreparation }.keys),
+            nodesToPrepare: Set(all.filter { $0.value.hasPreparation }.keys),
             leader: jobs.leader,
-            undoable: all.mapValues { job in Set(job.steps.indices.filter { job.steps[$0].isUndoable }) },
-            targetVersion: plan.campaign.targetVersion,
+            undoableSteps: all.mapValues { job in Set(job.steps.indices.filter { job.steps[$0].isUndoable }) },
+            targetVersion: plan.request.targetVersion,
             defaultBudget: plan.policy.defaultBudget,
             soak: plan.policy.canary?.soak ?? .zero,
             jobs: plan.policy.jobs,
             waivers: plan.policy.waivers,
-            returnsNodes: plan.campaign.returnsNodes,
-            heir: plan.campaign.heir,
-            deletesNodes: plan.campaign.deletesNode,
+            returnsNodes: plan.request.returnsNodes,
+            replacementNode: plan.request.replacementNode,
+            deletesNodes: plan.request.deletesNode,
             steers: plan.policy.steering,
             rebalances: plan.policy.rebalance,
             pace: rules.pace,
@@ -41,10 +41,10 @@ extension RunSpec {
             windows: rules.windows,
             onWindowClose: rules.onWindowClose,
             expected: ExpectedDurations(times),
-            deadlines: RunTimeouts(timeouts)
+            timeouts: RunTimeouts(timeouts)
         )
-        podsAtOnce = rules.podsAtOnce
-        (isUnattended, startsNoWave) = (rules.terms.maintenance != nil, rules.startsNoWave)
+        maxConcurrentEvictions = rules.maxConcurrentEvictions
+        (isUnattended, startsNoWave) = (rules.conditions.maintenance != nil, rules.startsNoWave)
     }
 }
 
@@ -53,9 +53,9 @@ extension ExpectedDurations {
     package init(_ times: DurationEstimates) {
         let recovery = times.recovery.high
         self.init(
-            service: .seconds(times.service.high + recovery),
+            maintenance: .seconds(times.maintenance.high + recovery),
             round: .seconds(times.round.high),
-            serviceByNode: times.serviceByNode.mapValues { .seconds($0.high + recovery) }
+            maintenanceByNode: times.maintenanceByNode.mapValues { .seconds($0.high + recovery) }
         )
     }
 }

@@ -10,11 +10,11 @@ package protocol DeadNodeCleanupOperations: Sendable {
     func removeMember(of node: String) async throws -> String?
 
     /// Tells the cluster that the machine is off: it removes the pods that nobody can end there, and detaches their volumes.
-    func markOff(_ node: String, owner: String) async throws
+    func markOutOfService(_ node: String, owner: String) async throws
 
     /// Tells it so no more, if `owner` had.
-    func unmarkOff(_ node: String, owner: String) async throws
+    func unmarkOutOfService(_ node: String, owner: String) async throws
 
     /// What is still bound to the node: pods, without those of its own agents, and attached volumes.
-    func remains(on node: String) async throws -> (pods: [Pod], volumes: Int)
+    func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int)
 }

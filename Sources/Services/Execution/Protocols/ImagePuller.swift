@@ -6,7 +6,7 @@ package protocol ImagePuller: Sendable {
 
 package enum ImagePullOutcome: Hashable, Sendable {
     case pulled
-    case wasThere
+    case alreadyPresent
     /// Nothing on the machine can be asked to do so.
     case hasNoTool
     case failed(reason: String)

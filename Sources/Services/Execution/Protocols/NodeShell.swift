@@ -4,7 +4,7 @@ package import Rollout
 /// What a run needs of a machine.
 package protocol NodeShell: Sendable {
     /// Connects and logs in, so that a wrong key or an unknown host is known before the first cordon.
-    func reach(_ node: NodeSSHTarget) async throws
+    func checkConnection(_ node: NodeSSHTarget) async throws
 
     /// Asks which machine answers there.
     func identity(of node: NodeSSHTarget) async throws -> MachineIdentity
@@ -27,7 +27,7 @@ package protocol NodeShell: Sendable {
     /// Asks a playbook's `needed` whether anything is to be done on the node.
     ///
     /// - Returns: `done` where there is, `alreadyDone` where there is not; `failed` where the script says neither.
-    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport
 
     /// Looks whether a script that Evenkeel has started runs on the machine, whichever process has started it.
     ///
@@ -35,10 +35,10 @@ package protocol NodeShell: Sendable {
     ///   - step: whose script it may be: the machine is asked as the same user.
     ///   - isToEnd: the script and all that it has started are told to end.
     /// - Returns: nil where none runs.
-    func scriptAtWork(like step: PlaybookStep, on node: NodeSSHTarget, isToEnd: Bool) async throws -> RunningScript?
+    func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 
     /// Closes the connection to a machine on which nothing more is to be done for now.
-    func leave(_ node: NodeSSHTarget) async
+    func disconnect(_ node: NodeSSHTarget) async
 }
 
 /// A script that runs on a machine.
@@ -53,12 +53,12 @@ package struct RunningScript: Hashable, Sendable {
 }
 
 extension NodeShell {
-    package func leave(_ node: NodeSSHTarget) async {}
+    package func disconnect(_ node: NodeSSHTarget) async {}
 
-    package func scriptAtWork(
+    package func runningScript(
         like step: PlaybookStep,
         on node: NodeSSHTarget,
-        isToEnd: Bool
+        terminate: Bool
     ) async throws -> RunningScript? {
         nil
     }

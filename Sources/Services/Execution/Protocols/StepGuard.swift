@@ -11,21 +11,21 @@ package struct StepGuard: Sendable {
     /// Returns once that may begin; throws where it must not. Then nothing more is done.
     package var admit: @Sendable () async throws -> Void
     /// Called with the present boot id before the machine is told to reboot.
-    package var rebooting: @Sendable (_ bootID: String) async throws -> Void
+    package var willReboot: @Sendable (_ bootID: String) async throws -> Void
     /// Whether a failed step is to be tried again, where its playbook says so.
     package var mayRetry: @Sendable () async -> Bool
     /// Told what the step is doing, as it begins.
-    package var tell: @Sendable (StepActivity) -> Void
+    package var onActivity: @Sendable (StepActivity) -> Void
 
     package init(
         ticket: ScriptFencingToken? = nil,
         admit: @escaping @Sendable () async throws -> Void = {},
-        rebooting: @escaping @Sendable (_ bootID: String) async throws -> Void = { _ in },
+        willReboot: @escaping @Sendable (_ bootID: String) async throws -> Void = { _ in },
         mayRetry: @escaping @Sendable () async -> Bool = { true },
-        tell: @escaping @Sendable (StepActivity) -> Void = { _ in }
+        onActivity: @escaping @Sendable (StepActivity) -> Void = { _ in }
     ) {
-        (self.ticket, self.admit, self.rebooting) = (ticket, admit, rebooting)
-        (self.mayRetry, self.tell) = (mayRetry, tell)
+        (self.ticket, self.admit, self.willReboot) = (ticket, admit, willReboot)
+        (self.mayRetry, self.onActivity) = (mayRetry, onActivity)
     }
 }
 
@@ -48,11 +48,11 @@ extension StepGuard {
     private static let freshness: Duration = .seconds(5)
 
     /// Returns once work may begin at this very moment: a process that stood still meanwhile asks again.
-    package func enter(at time: any WallClock) async throws {
-        var asked = time.now
+    package func waitForPermission(clock time: any WallClock) async throws {
+        var requestedAt = time.now
         try await admit()
-        while time.now.since(asked) > Self.freshness {
-            asked = time.now
+        while time.now.since(requestedAt) > Self.freshness {
+            requestedAt = time.now
             try await admit()
         }
     }

@@ -15,7 +15,7 @@ package struct LastRun: Sendable {
     /// Nil where the journal has none.
     package static func read(from journal: some TransferableRunJournal) async throws -> LastRun? {
         guard let record = try await journal.lastRun() else { return nil }
-        return LastRun(record: record, events: try await journal.story(of: record.id).map(\.event))
+        return LastRun(record: record, events: try await journal.fullHistory(of: record.id).map(\.event))
     }
 
     package var isAborted: Bool { events.contains(.aborted) }
@@ -23,6 +23,7 @@ package struct LastRun: Sendable {
 
     /// The inputs that were used last.
     package var inputs: [String: String] {
-        events.reversed().lazy.compactMap { if case .takenUp(let hand) = $0 { hand.inputs } else { nil } }.first ?? [:]
+        events.reversed().lazy.compactMap { if case .takenUp(let session) = $0 { session.inputs } else { nil } }.first
+            ?? [:]
     }
 }

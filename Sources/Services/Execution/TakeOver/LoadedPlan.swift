@@ -27,13 +27,13 @@ package struct LoadedPlan: Sendable {
     ///
     /// - Throws: ``Ports/Objection`` where the names belong to another snapshot.
     package func restored(with names: AnonymizedNameMap) throws -> LoadedPlan {
-        guard plan.namesReplacedAt == names.at else {
-            let snapshot = plan.namesReplacedAt.map { "the snapshot of \($0)" } ?? "no anonymous snapshot"
+        guard plan.anonymizedAt == names.at else {
+            let snapshot = plan.anonymizedAt.map { "the snapshot of \($0)" } ?? "no anonymous snapshot"
             throw UserError("the names are those of \(names.at), and the plan was made from \(snapshot)")
         }
         var plan = plan
         // Its files have no names of the cluster in them.
-        (plan.playbook, plan.namesReplacedAt) = (nil, nil)
+        (plan.playbook, plan.anonymizedAt) = (nil, nil)
         var source = try LoadedPlan(text: names.restored(in: try plan.text()), named: "the plan")
         source.plan.playbook = self.plan.playbook
         source.text = try source.plan.text()

@@ -18,20 +18,20 @@ package enum RunTakeover {
         note: (String) -> Void,
         approve: (Plan) throws -> Void = { _ in }
     ) async throws {
-        guard let stored = try await store.storedCampaign() else {
-            throw UserError("no run is kept in the cluster (\(store.place))")
+        guard let stored = try await store.loadRunState() else {
+            throw UserError("no run is kept in the cluster (\(store.location))")
         }
         let state: SharedRunState
         do { state = try SharedRunState(text: stored.text) } catch {
             DebugLog.dropped(error)
-            throw UserError("\(store.place): cannot be read: was it edited by hand?")
+            throw UserError("\(store.location): cannot be read: was it edited by hand?")
         }
         if try await state.isLatest(in: journal) {
             throw UserError("\(state.run.id): this machine had it last: continue with `evenkeel resume`")
         }
-        note("takes over \(state.run.id), which \(state.who) kept last at \(state.savedAt)")
+        note("takes over \(state.run.id), which \(state.user) kept last at \(state.savedAt)")
         try approve(LoadedPlan(of: state.run).plan)
-        try await journal.adopt(state.run, story: state.story, from: state.term, until: state.savedAt)
+        try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
     /// Whether another machine took the last run over and has ended it. Its end is written down here too, as far as the
@@ -42,11 +42,11 @@ package enum RunTakeover {
         in journal: any TransferableRunJournal,
         note: (String) -> Void
     ) async throws -> Bool {
-        guard let last, !last.isOver, let stored = await tryOrLog({ try await store.storedCampaign() }),
+        guard let last, !last.isOver, let stored = await tryOrLog({ try await store.loadRunState() }),
             let state = tryOrLog({ try SharedRunState(text: stored.text) }), state.endedRuns.contains(last.record.id)
         else { return false }
-        if let term = state.term, state.run.id == last.record.id {
-            try await journal.note(state.run, story: state.story, of: term, until: state.savedAt)
+        if let term = state.ownershipID, state.run.id == last.record.id {
+            try await journal.recordRemoteEnd(state.run, events: state.replayEvents, of: term, until: state.savedAt)
         }
         note("\(last.record.id) was taken over by another machine, and has come to its end there")
         return true
@@ -58,7 +58,7 @@ package enum RunTakeover {
     ///   - holder: as which this machine had the cluster.
     ///   - lock: who has the cluster by now.
     ///   - stored: what lies in the cluster by now.
-    package static func successor(
+    package static func newHolder(
         in run: String,
         after holder: String,
         lock: ClusterLock?,
@@ -70,16 +70,16 @@ package enum RunTakeover {
         guard let state = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }) else {
             return nil
         }
-        return state.run.id == run && !state.isWritten(by: holder) ? state.who : nil
+        return state.run.id == run && !state.isWritten(by: holder) ? state.user : nil
     }
 
     /// A new campaign takes the place of what is kept of the last one, which may be all that knows of nodes that are out.
     ///
     /// - Throws: ``Ports/Objection`` where another machine's campaign has not come to its end and keeps nodes out of service.
-    package static func requireNoneLeft(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
+    package static func requireNoAbandonedRun(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
         // One that is at work keeps the others out by its lease.
         if let lock = try await backend.lock(), !lock.isExpired { return }
-        guard let stored = await tryOrLog({ try await backend.store?.storedCampaign() }) else { return }
+        guard let stored = await tryOrLog({ try await backend.store?.loadRunState() }) else { return }
         guard let left = tryOrLog({ try SharedRunState(text: stored.text) }) else {
             throw ExecutionError.unreadableCopy
         }
@@ -87,7 +87,7 @@ package enum RunTakeover {
         let out = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == left.run.id }.map(\.name)
         if out.isEmpty { return }
         throw UserError(
-            "\(left.run.id), which \(left.who) kept last at \(left.savedAt), has not come to its end and keeps "
+            "\(left.run.id), which \(left.user) kept last at \(left.savedAt), has not come to its end and keeps "
                 + "\(out.joined(separator: ", ")) out of service: resume it where it was started, or take it over with "
                 + "`evenkeel resume --from-cluster --state-dir EMPTY-FOLDER`, before another plan begins"
         )
@@ -97,7 +97,7 @@ package enum RunTakeover {
     ///
     /// Only under the record's lock: nobody else can be at work on that run then.
     /// - Parameter holder: this machine with this journal.
-    package static func releaseLeftover(
+    package static func releaseLeftoverLease(
         in journal: any TransferableRunJournal,
         of control: any ClusterMaintenanceAPI,
         holder: String

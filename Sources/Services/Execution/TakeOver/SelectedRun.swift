@@ -19,7 +19,7 @@ package struct SelectedRun: Sendable {
     ///
     /// - Parameter note: told what is gone on with.
     /// - Throws: ``Ports/Objection`` where there is nothing to go on with.
-    package init(toGoOnWith last: LastRun?, note: (String) -> Void) throws {
+    package init(resuming last: LastRun?, note: (String) -> Void) throws {
         guard let last else {
             throw UserError(
                 "no run was begun here: begin one with `evenkeel run PLAN`, "
@@ -43,9 +43,9 @@ package struct SelectedRun: Sendable {
     ///   - new: makes the record of a new run.
     /// - Throws: ``Ports/Objection`` where the last run, of another plan, has not come to its end.
     package init(
-        toCarryOut source: LoadedPlan,
+        executing source: LoadedPlan,
         after last: LastRun?,
-        wayOn: (resume: String, abort: String),
+        commands: (resume: String, abort: String),
         new: () -> RunRecord,
         note: (String) -> Void
     ) throws {
@@ -56,8 +56,8 @@ package struct SelectedRun: Sendable {
         let id = last.record.id
         guard last.record.plan == source.text else {
             throw UserError(
-                "\(id), of another plan, has not come to its end: continue with `\(wayOn.resume)`, "
-                    + "or give it up with `\(wayOn.abort)`, before this plan begins"
+                "\(id), of another plan, has not come to its end: continue with `\(commands.resume)`, "
+                    + "or give it up with `\(commands.abort)`, before this plan begins"
             )
         }
         note(

@@ -10,9 +10,9 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
         package var isSuccess: Bool { self == .done || self == .nothingNeeded }
 
         /// Whether a person should look.
-        package var isTrouble: Bool { self == .partlyDone || self == .failed }
+        package var needsAttention: Bool { self == .partlyDone || self == .failed }
 
-        package var words: String {
+        package var text: String {
             switch self {
             case .nothingNeeded: "nothing needed"
             case .partlyDone: "partly done"
@@ -81,15 +81,15 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         /// The nodes that were done in it.
         package var nodesDone: Set<String> = []
         /// The nodes that a finished run has not done. They get no second try in this window.
-        package var passedNodes: Set<String> = []
+        package var skippedNodes: Set<String> = []
         /// Why runs could not do nodes.
-        package var leftOut: [String] = []
+        package var skipReasons: [String] = []
         /// What keeps nodes out of the last plan, each with its fix.
         package var obstacles: [String] = []
         /// The nodes that need the maintenance and have not got it.
         package var nodesLeft: Set<String> = []
         /// Why nothing could be done at the last look.
-        package var trouble: String?
+        package var problem: String?
         /// A person has paused the entry or its run.
         package var isPaused = false
         /// The entry's unfinished run. If a person aborts it, the window ends.
@@ -97,12 +97,23 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         /// Another plan must follow the run, which does not have all nodes.
         package var hasMoreParts = true
         /// The playbook has `needed`.
-        package var asksNodes = false
+        package var hasNeededScript = false
         /// All nodes have had their turn. They are only asked once more whether they still need one.
         package var isWorkDone = false
         package var retry: RetryBackoff?
 
         package init(closing: Instant) { self.closing = closing }
+
+        private enum CodingKeys: String, CodingKey {
+            case closing, nodesDone
+            case skippedNodes = "passedNodes"
+            case skipReasons = "leftOut"
+            case obstacles, nodesLeft
+            case problem = "trouble"
+            case isPaused, run, hasMoreParts
+            case hasNeededScript = "asksNodes"
+            case isWorkDone, retry
+        }
     }
 
     /// The pause after a failure.
@@ -117,34 +128,50 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
     /// A run as it was seen last. What it has done since is added to a window once.
     package struct RunProgressAtLastPoll: Hashable, Sendable, Codable {
         package var id: String
-        package var hands: Int
+        package var sessionCount: Int
         package var doneNodes: [String]
-        package var isAtWork: Bool
+        package var isRunning: Bool
         package var isOver: Bool
 
         package init(_ run: RunSummary) {
-            (id, hands, doneNodes) = (run.id, run.hands, run.doneNodes)
-            (isAtWork, isOver) = (run.state == .atWork, run.isOver)
+            (id, sessionCount, doneNodes) = (run.id, run.sessionCount, run.doneNodes)
+            (isRunning, isOver) = (run.state == .running, run.isOver)
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case id
+            case sessionCount = "hands"
+            case doneNodes
+            case isRunning = "isAtWork"
+            case isOver
         }
     }
 
     /// A person has paused a run on which no process was at work. The pause ends when a process takes the run up.
     package struct IdleRunPauseRequest: Hashable, Sendable, Codable {
         package var run: String
-        package var hands: Int
+        package var sessionCount: Int
         package var who: String
 
-        package init(run: String, hands: Int, who: String) { (self.run, self.hands, self.who) = (run, hands, who) }
+        package init(run: String, sessionCount: Int, who: String) {
+            (self.run, self.sessionCount, self.who) = (run, sessionCount, who)
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case run
+            case sessionCount = "hands"
+            case who
+        }
     }
 
     /// By entry: when the last window that has an outcome closes.
     package var done: [String: Instant] = [:]
     /// By entry: the notices since its last window has opened, which are not sent again before the next one.
-    package var told: [String: Set<String>] = [:]
+    package var sentNotifications: [String: Set<String>] = [:]
     /// By entry: the nodes that have had their turn, while others are still to come.
-    package var served: [String: [String]]?
+    package var maintainedNodes: [String: [String]]?
     /// Only older releases set it: their run was stopped with the service, and not by a person.
-    package var isAtWork: Bool?
+    package var wasRunning: Bool?
     /// By entry: its windows, as the settings write them.
     package var windows: [String: [String]]?
     /// By entry: all windows that opened before this moment have an outcome, or are in `open`.
@@ -172,5 +199,14 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         Dictionary((outcomes ?? []).map { ($0.maintenance, $0) }) { $1 }.values.sorted {
             $0.maintenance < $1.maintenance
         }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case done
+        case sentNotifications = "told"
+        case maintainedNodes = "served"
+        case wasRunning = "isAtWork"
+        case windows, accountedUntil, open, outcomes, lastSuccess, notices, pause, discardedRun, lastRun,
+            mayHaveNodesOut, retry
     }
 }

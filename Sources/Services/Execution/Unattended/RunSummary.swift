@@ -18,7 +18,7 @@ package struct RunSummary: Hashable, Sendable {
     }
 
     package enum State: Hashable, Sendable {
-        case finished, aborted, atWork
+        case finished, aborted, running
         case stopped(StopCause)
     }
 
@@ -27,17 +27,17 @@ package struct RunSummary: Hashable, Sendable {
     /// Why it has stopped, for people.
     package var reason = ""
     /// Nil for a run of an older release.
-    package var terms: RunStartConditions?
+    package var conditions: RunStartConditions?
     /// How many processes have taken it up.
-    package var hands = 0
+    package var sessionCount = 0
     /// The nodes whose maintenance is over, sorted.
     package var doneNodes: [String] = []
     /// Its other nodes, sorted.
     package var otherNodes: [String] = []
     /// The nodes that it keeps out of service, or may have cordoned without a word, sorted.
-    package var outNodes: [String] = []
+    package var cordonedNodes: [String] = []
     /// The nodes that it could not do, each with the reason.
-    package var leftOut: [String: String] = [:]
+    package var skippedNodes: [String: String] = [:]
     /// Somebody has begun to give it up.
     package var isAborting = false
     /// This machine has no journal of it, so commands need `--from-cluster`.
@@ -50,42 +50,43 @@ package struct RunSummary: Hashable, Sendable {
 
 extension RunSummary {
     /// A service that is stopped with its whole process group signals its run a moment after the run has got the same signal.
-    private static let sameStop: Duration = .seconds(5)
+    private static let sameStopTolerance: Duration = .seconds(5)
 
     /// - Parameters:
     ///   - rollout: the state after `events`.
     ///   - isAtWork: a process has the run's lock or lease.
-    package init(id: String, _ events: [RecordedEvent], _ rollout: RunStateMachine, isAtWork: Bool) {
-        self.init(id: id, state: .atWork)
+    package init(id: String, _ events: [RecordedEvent], _ stateMachine: RunStateMachine, isRunning: Bool) {
+        self.init(id: id, state: .running)
         var last = LastProcess()
         var next: LastProcess?
         for entry in events {
             switch entry.event {
-            case .takenUp(let hand): (hands, terms, next) = (hands + 1, hand.terms, LastProcess())
+            case .takenUp(let session):
+                (sessionCount, conditions, next) = (sessionCount + 1, session.conditions, LastProcess())
             case .skipped(let node, let reason, let code):
-                leftOut[node] = code?.leavesNothingToDo == true ? nil : reason
-            case .nodeFailed(let node, _, let reason): leftOut[node] = reason
+                skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
+            case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
             default: break
             }
             // A process that died as soon as it had taken the run up has changed nothing.
-            if entry.event.hand == nil, let fresh = next { (last, next) = (fresh, nil) }
+            if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
         // The cluster's copy may lack all that came after the last process took the run up.
-        if let next, rollout.conclusion == nil, rollout.stopping == nil { last = next }
-        let hasBrokenOff = rollout.conclusion == nil || last.halt?.code == .clusterUnreachable
-        for (name, node) in rollout.nodes.sorted(by: { $0.key < $1.key }) {
+        if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
+        let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
+        for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
             if [.returned, .recovered].contains(node.phase) { doneNodes.append(name) } else { otherNodes.append(name) }
-            if node.mayBeOut || hasBrokenOff && node.phase == .admitted { outNodes.append(name) }
-            if ![.failed, .skipped].contains(node.phase) { leftOut[name] = nil }
+            if node.needsUncordon || hasBrokenOff && node.phase == .admitted { cordonedNodes.append(name) }
+            if ![.failed, .skipped].contains(node.phase) { skippedNodes[name] = nil }
         }
-        isAborting = rollout.isAborting
-        switch rollout.conclusion {
+        isAborting = stateMachine.isAborting
+        switch stateMachine.conclusion {
         case .finished: state = .finished
         case .aborted: state = .aborted
-        case nil where isAtWork: break
+        case nil where isRunning: break
         case .halted, nil:
-            let (stop, text) = Self.stop(of: last, rollout)
+            let (stop, text) = Self.stop(of: last, stateMachine)
             (state, reason) = (.stopped(stop), text)
         }
     }
@@ -106,10 +107,12 @@ extension RunSummary {
         }
 
         /// Who has asked it to stop, if that was not its service.
-        var person: String? {
+        var requestingUser: String? {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
             let request = requests.first { request in
-                let isEcho = ofService.contains { $0 <= request.at + sameStop && request.at <= $0 + sameStop }
+                let isEcho = ofService.contains {
+                    $0 <= request.at + sameStopTolerance && request.at <= $0 + sameStopTolerance
+                }
                 return request.source == .person || request.source == .signal && !isEcho
             }
             return request.map { $0.who ?? "a signal" }
@@ -117,10 +120,10 @@ extension RunSummary {
     }
 
     /// A failure or a person counts before all else, also if the process died before it came to its halt.
-    private static func stop(of process: LastProcess, _ rollout: RunStateMachine) -> (StopCause, String) {
-        if rollout.isAborting { return (.person, "a person has begun to abort it") }
-        if let failure = failure(of: process, rollout) { return (.failure, failure) }
-        if let who = process.person { return (.person, "it was paused by \(who)") }
+    private static func stop(of process: LastProcess, _ stateMachine: RunStateMachine) -> (StopCause, String) {
+        if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
+        if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
+        if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
         // Older releases did not record who asked.
         if process.isInterrupted, process.requests.isEmpty { return (.person, "it was paused") }
         if let halt = process.halt, halt.code == .lastWave { return (.person, halt.reason) }
@@ -130,12 +133,12 @@ extension RunSummary {
     }
 
     /// What a person must look at; nil where there is nothing.
-    private static func failure(of process: LastProcess, _ rollout: RunStateMachine) -> String? {
-        if let (name, node) = rollout.nodes.filter(\.value.isHarmed).min(by: { $0.key < $1.key }) {
+    private static func failure(of process: LastProcess, _ stateMachine: RunStateMachine) -> String? {
+        if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
         }
-        if let gate = rollout.brokenGate { return gate }
-        if let cause = rollout.stopping, !rollout.stopsOnRequest { return cause }
+        if let gate = stateMachine.failedGate { return gate }
+        if let cause = stateMachine.stopReason, !stateMachine.stopsOnRequest { return cause }
         guard let halt = process.halt, halt.code ?? HaltCode(legacyReason: halt.reason) == .other else { return nil }
         return halt.reason
     }
@@ -143,5 +146,5 @@ extension RunSummary {
 
 extension RunEvent {
     /// The process that has taken the run up; nil for other events.
-    package var hand: RunSession? { if case .takenUp(let hand) = self { hand } else { nil } }
+    package var session: RunSession? { if case .takenUp(let session) = self { session } else { nil } }
 }

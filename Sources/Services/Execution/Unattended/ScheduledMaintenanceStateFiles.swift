@@ -10,7 +10,7 @@ package struct ScheduledMaintenanceStateFiles: Sendable {
 
     package var folder: String { "\(state)/maintenance" }
     package var record: String { "\(folder)/record.json" }
-    private var lastLookFile: String { "\(folder)/last-look" }
+    private var lastCheckFile: String { "\(folder)/last-look" }
     private var pauseFile: String { "\(state)/pause-request" }
 
     /// - Returns: nil where no unattended maintenance has ever run here.
@@ -22,9 +22,9 @@ package struct ScheduledMaintenanceStateFiles: Sendable {
     }
 
     /// When `maintain` or the agent has last looked whether something is due.
-    package var lastLook: Instant? { text(of: lastLookFile).flatMap { Instant(text: $0) } }
+    package var lastCheck: Instant? { text(of: lastCheckFile).flatMap { Instant(text: $0) } }
 
-    package func noteLook(at now: Instant) throws { try write("\(now)", to: lastLookFile) }
+    package func recordCheck(at now: Instant) throws { try write("\(now)", to: lastCheckFile) }
 
     /// Who has asked for a pause that no process has taken note of yet.
     package var pauseRequest: String? { text(of: pauseFile) }

@@ -9,7 +9,7 @@ import Support
 
 /// Looks at gates from this machine, or through a node.
 package struct LiveGateChecker: GateChecker {
-    private static let patience: Int64 = 10
+    private static let timeoutSeconds: Int64 = 10
     private let nodes: OnNodeGateChecker?
     private let budgets: (any BurnRateChecker)?
     private let authorities: String?
@@ -32,22 +32,22 @@ package struct LiveGateChecker: GateChecker {
         in cluster: Cluster?
     ) async throws -> String? {
         if let via = gate.via {
-            let node = via == GateSettings.ownNode ? variables["NODE"] : via
+            let node = via == GateSettings.currentNodePlaceholder ? variables["NODE"] : via
             return try await nodes?.obstacle(at: gate, from: node ?? "", variables: variables)
                 ?? (nodes == nil ? "there is no way to \(via)" : nil)
         }
         do {
             switch gate.kind {
-            case .http(let url): return try await http(url)
-            case .tcp(let host, let port): return try await tcp(host, port)
+            case .http(let url): return try await checkHTTP(url)
+            case .tcp(let host, let port): return try await checkTCP(host, port)
             case .prometheus(let query, let server, let below, let above):
-                return try await prometheus(query, server, below, above)
+                return try await checkPrometheus(query, server, below, above)
             case .command(let script): return try await LocalCommand.failure(of: script, variables: variables)
-            case .controlPlane: return controlPlane(cluster)
-            case .workloads: return workloads(cluster)
+            case .controlPlane: return checkControlPlane(cluster)
+            case .workloads: return checkWorkloads(cluster)
             case .approval(let file):
-                let isThere = FileManager.default.fileExists(atPath: file)
-                return isThere ? nil : "waits for a person: `touch \(file)` approves"
+                let exists = FileManager.default.fileExists(atPath: file)
+                return exists ? nil : "waits for a person: `touch \(file)` approves"
             case .objective(let name, let limit, let time):
                 guard let budgets else { return "nobody keeps a record of \(name)" }
                 return try await budgets.obstacle(objective: name, below: limit, over: time, in: cluster)
@@ -59,53 +59,53 @@ package struct LiveGateChecker: GateChecker {
         }
     }
 
-    private func http(_ url: String) async throws -> String? {
-        let answer = try await answer(url, of: url, logAs: HTTPLogLabel("gate"))
-        return (200..<400).contains(answer.status) ? nil : "\(url.urlWithoutSecrets) answers \(answer.status)"
+    private func checkHTTP(_ url: String) async throws -> String? {
+        let response = try await fetch(url, of: url, logAs: HTTPLogLabel("gate"))
+        return (200..<400).contains(response.status) ? nil : "\(url.urlWithoutSecrets) answers \(response.status)"
     }
 
-    private func tcp(_ host: String, _ port: Int) async throws -> String? {
+    private func checkTCP(_ host: String, _ port: Int) async throws -> String? {
         do {
             let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-                .connectTimeout(.seconds(Self.patience)).connect(host: host, port: port).get()
+                .connectTimeout(.seconds(Self.timeoutSeconds)).connect(host: host, port: port).get()
             try await channel.close()
             return nil
         } catch {
-            guard let trouble = ConnectionErrorMessage(error, to: "\(host):\(port)") else { throw error }
-            return "\(trouble)"
+            guard let message = ConnectionErrorMessage(error, to: "\(host):\(port)") else { throw error }
+            return "\(message)"
         }
     }
 
-    private func answer(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
+    private func fetch(_ url: String, of server: String, logAs label: HTTPLogLabel) async throws -> HTTPResponse {
         do {
-            let client = HTTPClient(.asking(trusting: authorities))
-            let request = HTTPRequest(.GET, url, limit: .seconds(Self.patience), logLabel: label)
+            let client = HTTPClient(.forQueries(trusting: authorities))
+            let request = HTTPRequest(.GET, url, timeout: .seconds(Self.timeoutSeconds), logLabel: label)
             return try await client.exchange(request, upTo: 1 << 22)
         } catch {
             throw ConnectionErrorMessage(error, to: server).map { UserError("\($0)") } ?? error
         }
     }
 
-    private func prometheus(
+    private func checkPrometheus(
         _ query: String,
         _ server: String,
         _ below: Double?,
         _ above: Double?
     ) async throws -> String? {
-        let place = server.urlWithoutSecrets
+        let displayURL = server.urlWithoutSecrets
         var parts = URLComponents(string: server + "/api/v1/query")
         parts?.queryItems = [URLQueryItem(name: "query", value: query)]
         // A plus sign would be read as a space.
-        guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(place) is no URL" }
-        let answer = try await answer(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
-        guard answer.status == 200 else { return "\(place) answers \(answer.status)" }
-        guard let values = PrometheusInstantQuery.values(in: Data(answer.bytes)) else {
-            return "\(place) gives no instant vector for the query"
+        guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(displayURL) is no URL" }
+        let response = try await fetch(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
+        guard response.status == 200 else { return "\(displayURL) answers \(response.status)" }
+        guard let values = PrometheusInstantQuery.values(in: Data(response.bytes)) else {
+            return "\(displayURL) gives no instant vector for the query"
         }
         return PrometheusInstantQuery.obstacle(in: values, below: below, above: above)
     }
 
-    private func workloads(_ cluster: Cluster?) -> String? {
+    private func checkWorkloads(_ cluster: Cluster?) -> String? {
         guard let cluster else { return "the cluster has not been seen yet" }
         let incomplete = cluster.incompleteWorkloads
         if incomplete.isEmpty { return nil }
@@ -113,7 +113,7 @@ package struct LiveGateChecker: GateChecker {
         return incomplete.prefix(3).joined(separator: "; ") + more
     }
 
-    private func controlPlane(_ cluster: Cluster?) -> String? {
+    private func checkControlPlane(_ cluster: Cluster?) -> String? {
         guard let cluster else { return "the cluster has not been seen yet" }
         let controlPlane = cluster.controlPlane
         for node in cluster.nodes where controlPlane.contains(node.name) && !node.ready {
@@ -123,8 +123,8 @@ package struct LiveGateChecker: GateChecker {
             ("API server", controlPlane.servers), ("member of etcd", controlPlane.members),
             ("member of the etcd for events", controlPlane.eventMembers),
         ]
-        for (part, places) in parts {
-            for (node, health) in places.sorted(by: { $0.key < $1.key }) where health != .sound {
+        for (part, healthByNode) in parts {
+            for (node, health) in healthByNode.sorted(by: { $0.key < $1.key }) where health != .healthy {
                 return "the \(part) on \(node) is not Ready"
             }
         }

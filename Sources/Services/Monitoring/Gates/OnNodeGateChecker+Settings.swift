@@ -14,10 +14,14 @@ extension OnNodeGateChecker {
         let named = Set(settings.gates.compactMap(\.via))
         if named.isEmpty { return nil }
         var access = access
-        var nodes = try access.targets(of: named.subtracting([GateSettings.ownNode]), in: cluster, for: "gates")
-        if named.contains(GateSettings.ownNode) {
+        var nodes = try access.targets(
+            of: named.subtracting([GateSettings.currentNodePlaceholder]),
+            in: cluster,
+            for: "gates"
+        )
+        if named.contains(GateSettings.currentNodePlaceholder) {
             for node in cluster.nodes where nodes[node.name] == nil { nodes[node.name] = access.target(of: node) }
         }
-        return OnNodeGateChecker(try await access.shell(), nodes: nodes, authorities: settings.ca)
+        return OnNodeGateChecker(try await access.makeShell(), nodes: nodes, authorities: settings.ca)
     }
 }

@@ -5,18 +5,18 @@ import SSH
 
 /// Looks at gates from where a node stands, over SSH.
 package struct OnNodeGateChecker: Sendable {
-    private static let patience: Duration = .seconds(60)
+    private static let commandTimeout: Duration = .seconds(60)
     private let shell: SSHNodeShell
-    private let passage: ProbeTunnels
+    private let tunnels: ProbeTunnels
     private let nodes: [String: NodeSSHTarget]
 
     package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
         self.shell = shell
         self.nodes = nodes
-        passage = ProbeTunnels(shell, nodes: nodes, authorities: authorities)
+        tunnels = ProbeTunnels(shell, nodes: nodes, authorities: authorities)
     }
 
-    package func shutdown() async throws { try await passage.shutdown() }
+    package func shutdown() async throws { try await tunnels.shutdown() }
 
     /// Why the gate is closed, as seen from the node; nil where it is open.
     func obstacle(at gate: GateSettings, from node: String, variables: [String: String]) async throws -> String? {
@@ -26,10 +26,10 @@ package struct OnNodeGateChecker: Sendable {
             switch gate.kind {
             case .command(let script): return try await failure(of: script, variables, on: target)
             case .http(let url):
-                return try await look(.http(url: url, statuses: 200...399, body: nil), from: node)
+                return try await probeSucceeds(.http(url: url, statuses: 200...399, body: nil), from: node)
                     ? nil : "\(url.urlWithoutSecrets) does not answer well, as seen from \(node)"
             case .tcp(let host, let port):
-                return try await look(.tcp(host: host, port: port), from: node)
+                return try await probeSucceeds(.tcp(host: host, port: port), from: node)
                     ? nil : "\(host):\(port) accepts no connection from \(node)"
             default: return "cannot be looked at from a node"
             }
@@ -37,7 +37,7 @@ package struct OnNodeGateChecker: Sendable {
             throw CancellationError()
         } catch {
             // A machine that was rebooted since does not know the old connection.
-            await shell.drop(target)
+            await shell.closeConnection(target)
             return "\(node): \(error)"
         }
     }
@@ -47,14 +47,14 @@ package struct OnNodeGateChecker: Sendable {
         _ variables: [String: String],
         on target: NodeSSHTarget
     ) async throws -> String? {
-        let text = try RemoteScriptRenderer.render(script, environment: variables, timeout: Self.patience)
+        let text = try RemoteScriptRenderer.render(script, environment: variables, timeout: Self.commandTimeout)
         let (command, preamble) = RemoteScriptRenderer.invocation(.no)
-        let result = try await shell.look(
+        let result = try await shell.runProbe(
             command,
             purpose: "gate",
             standardInput: preamble + text,
             on: target,
-            timeout: Self.patience + RemoteScriptRenderer.killDelay
+            timeout: Self.commandTimeout + RemoteScriptRenderer.killDelay
         )
         if result.succeeded { return nil }
         let line = result.standardOutput.text.split(separator: "\n").last.map(String.init) ?? "no output"
@@ -66,8 +66,8 @@ package struct OnNodeGateChecker: Sendable {
         return "the command ended with \(end) on \(target.node): \(line)"
     }
 
-    private func look(_ target: ProbeSettings.Target, from node: String) async throws -> Bool {
+    private func probeSucceeds(_ target: ProbeSettings.Target, from node: String) async throws -> Bool {
         let probe = ProbeSettings(workload: "", name: "", target: target, timeout: .seconds(10))
-        return try await passage.look(probe, from: node) == .good
+        return try await tunnels.run(probe, from: node) == .good
     }
 }

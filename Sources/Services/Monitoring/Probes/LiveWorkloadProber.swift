@@ -14,10 +14,10 @@ package struct LiveWorkloadProber: WorkloadProber {
         case good, failed, missed
     }
 
-    private let web: HTTPOptions
-    private let passage: ProbeTunnels?
+    private let httpOptions: HTTPOptions
+    private let tunnels: ProbeTunnels?
     private let api: (@Sendable () async throws -> Bool)?
-    private let reasons: ProbeFailureLogger
+    private let failureLogger: ProbeFailureLogger
 
     /// - Parameters:
     ///   - passage: for probes that go through a node.
@@ -25,37 +25,37 @@ package struct LiveWorkloadProber: WorkloadProber {
     ///   - api: asks the cluster's API whether it is ready; one that does not answer throws.
     ///   - note: told why probes fail, once for each reason.
     package init(
-        passage: ProbeTunnels? = nil,
+        tunnels: ProbeTunnels? = nil,
         authorities: String? = nil,
         api: (@Sendable () async throws -> Bool)? = nil,
         note: @escaping @Sendable (String) -> Void = { _ in }
     ) {
         self.api = api
-        reasons = ProbeFailureLogger(note: note)
-        web = .probing(trusting: authorities)
-        self.passage = passage
+        failureLogger = ProbeFailureLogger(note: note)
+        httpOptions = .forProbes(trusting: authorities)
+        self.tunnels = tunnels
     }
 
     package func shutdown() async throws {
-        try await passage?.shutdown()
+        try await tunnels?.shutdown()
     }
 
-    package func look(_ probe: ProbeSettings) async throws -> ProbeResult {
+    package func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult {
         if let node = probe.via {
-            guard let passage, try await passage.isOpen(to: node) else { return .missed }
-            return try await Self.measured { try await passage.look(probe, from: node) }
+            guard let tunnels, try await tunnels.isOpen(to: node) else { return .missed }
+            return try await Self.measured { try await tunnels.run(probe, from: node) }
         }
-        return try await Self.measured { try await straight(probe) }
+        return try await Self.measured { try await probeDirectly(probe) }
     }
 
-    private func straight(_ probe: ProbeSettings) async throws -> Outcome {
+    private func probeDirectly(_ probe: ProbeSettings) async throws -> Outcome {
         do {
             switch probe.target {
             case .http(let url, let statuses, let body):
-                let answers = try await Self.within(probe.timeout) {
-                    try await HTTPProbe(url: url, statuses: statuses, body: body).holds(by: web)
+                let succeeded = try await Self.withTimeout(probe.timeout) {
+                    try await HTTPProbe(url: url, statuses: statuses, body: body).succeeds(with: httpOptions)
                 }
-                return answers == true ? .good : .failed
+                return succeeded == true ? .good : .failed
             case .tcp(let host, let port):
                 try await Self.connect(to: host, port, within: probe.timeout)
                 return .good
@@ -64,15 +64,15 @@ package struct LiveWorkloadProber: WorkloadProber {
                     ? .good : .failed
             case .api:
                 guard let api else { return .missed }
-                return try await Self.within(probe.timeout) { try await api() } == true ? .good : .failed
+                return try await Self.withTimeout(probe.timeout) { try await api() } == true ? .good : .failed
             case .prometheus: return .missed
             }
         } catch is CancellationError {
             throw CancellationError()
         } catch {
             if case .command = probe.target { return .missed }
-            if Self.isOurFault(error) { return .missed }
-            reasons.tell(probe, ConnectionErrorMessage(error, to: probe.place).map { "\($0)" } ?? "\(error)")
+            if Self.isLocalError(error) { return .missed }
+            failureLogger.log(probe, ConnectionErrorMessage(error, to: probe.targetName).map { "\($0)" } ?? "\(error)")
             return .failed
         }
     }
@@ -84,13 +84,13 @@ package struct LiveWorkloadProber: WorkloadProber {
     }
 
     /// What says that this machine could not look, and nothing of the other side.
-    private static func isOurFault(_ error: any Error) -> Bool {
-        let ours = [EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL, ENETDOWN, ENETUNREACH]
+    private static func isLocalError(_ error: any Error) -> Bool {
+        let localErrors = [EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL, ENETDOWN, ENETUNREACH]
         switch error {
-        case let error as IOError: return ours.contains(error.errnoCode)
-        case HTTPError.notConnected(let code): return ours.contains(code)
+        case let error as IOError: return localErrors.contains(error.errnoCode)
+        case HTTPError.notConnected(let code): return localErrors.contains(code)
         case let error as NIOConnectionError:
-            return !error.connectionErrors.isEmpty && error.connectionErrors.allSatisfy { isOurFault($0.error) }
+            return !error.connectionErrors.isEmpty && error.connectionErrors.allSatisfy { isLocalError($0.error) }
         default: return false
         }
     }
@@ -105,7 +105,7 @@ package struct LiveWorkloadProber: WorkloadProber {
     }
 
     /// Nil where it takes longer.
-    static func within<Value: Sendable>(
+    static func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value? {
@@ -123,20 +123,20 @@ package struct LiveWorkloadProber: WorkloadProber {
 
 /// Says why probes fail, once for each reason.
 private final class ProbeFailureLogger: Sendable {
-    private let told = Mutex<Set<String>>([])
+    private let logged = Mutex<Set<String>>([])
     private let note: @Sendable (String) -> Void
 
     init(note: @escaping @Sendable (String) -> Void) { self.note = note }
 
-    func tell(_ probe: ProbeSettings, _ reason: String) {
+    func log(_ probe: ProbeSettings, _ reason: String) {
         let line = "probe \(probe.workload) \(probe.name) fails: \(reason)"
-        if told.withLock({ $0.insert(line).inserted }) { note(line) }
+        if logged.withLock({ $0.insert(line).inserted }) { note(line) }
     }
 }
 
 extension ProbeSettings {
     /// Where it looks, for messages.
-    fileprivate var place: String {
+    fileprivate var targetName: String {
         switch target {
         case .http(let url, _, _): url
         case .tcp(let host, let port): "\(host):\(port)"

@@ -6,13 +6,13 @@ import SystemPackage
 
 /// A line of shell on this machine.
 package enum LocalCommand {
-    private static let limit = 1 << 20
+    private static let maxOutputBytes = 1 << 20
 
     /// The script may end without reading its input, which must harm nobody: a shell's own pipe brings it.
-    private static let piped = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
+    private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
     /// All that the line starts ends with it when its time is over. Ctrl-C is for the run, which ends its commands itself.
-    private static var ownGroup: PlatformOptions {
+    private static var ownProcessGroup: PlatformOptions {
         var options = PlatformOptions()
         options.processGroupID = 0
         options.teardownSequence = [
@@ -30,13 +30,13 @@ package enum LocalCommand {
             .path("/bin/sh"),
             arguments: ["-c", script],
             input: .none,
-            output: .string(limit: limit),
-            error: .string(limit: limit)
+            output: .string(limit: maxOutputBytes),
+            error: .string(limit: maxOutputBytes)
         )
         log(result.terminationStatus, since: start)
         if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
-        let words = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
-        throw UserError("it ended with \(result.terminationStatus): \(words)")
+        let lastLine = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
+        throw UserError("it ended with \(result.terminationStatus): \(lastLine)")
     }
 
     /// - Parameter mayAsk: whether the command may ask for a password on the terminal.
@@ -63,12 +63,12 @@ package enum LocalCommand {
             group.addTask {
                 let result = try await Subprocess.run(
                     .path("/bin/sh"),
-                    arguments: ["-c", input.isEmpty ? script : piped],
+                    arguments: ["-c", input.isEmpty ? script : pipeWrapper],
                     environment: final,
-                    platformOptions: mayAsk ? PlatformOptions() : ownGroup,
+                    platformOptions: mayAsk ? PlatformOptions() : ownProcessGroup,
                     input: .none,
-                    output: .string(limit: limit),
-                    error: .string(limit: limit)
+                    output: .string(limit: maxOutputBytes),
+                    error: .string(limit: maxOutputBytes)
                 )
                 log(result.terminationStatus, since: start)
                 if result.terminationStatus.isSuccess { return nil }

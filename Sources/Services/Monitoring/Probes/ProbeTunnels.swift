@@ -13,11 +13,11 @@ package actor ProbeTunnels {
     private let shell: SSHNodeShell
     private let nodes: [String: NodeSSHTarget]
     private let authorities: String?
-    private var ways: [String: SSHPortForwarding] = [:]
-    private var dialling: Set<String> = []
+    private var forwardings: [String: SSHPortForwarding] = [:]
+    private var connectingNodes: Set<String> = []
 
     /// A node that does not answer within this time is not there.
-    private static let patience = Duration.seconds(2)
+    private static let livenessTimeout = Duration.seconds(2)
 
     /// - Parameter authorities: a file of certificate authorities that servers may have besides the machine's.
     package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
@@ -30,8 +30,8 @@ package actor ProbeTunnels {
     func isOpen(to node: String) async throws -> Bool {
         guard let target = nodes[node] else { return false }
         if await shell.isConnected(to: target) { return true }
-        guard dialling.insert(node).inserted else { return false }
-        defer { dialling.remove(node) }
+        guard connectingNodes.insert(node).inserted else { return false }
+        defer { connectingNodes.remove(node) }
         do {
             try await shell.connect(target)
             return true
@@ -43,17 +43,17 @@ package actor ProbeTunnels {
         }
     }
 
-    func look(_ probe: ProbeSettings, from node: String) async throws -> LiveWorkloadProber.Outcome {
+    func run(_ probe: ProbeSettings, from node: String) async throws -> LiveWorkloadProber.Outcome {
         guard let target = nodes[node] else { return .missed }
         do {
             switch probe.target {
             case .http(let url, let statuses, let body):
-                return try await web(url, statuses, body, probe.timeout, target)
+                return try await runHTTPProbe(url, statuses, body, probe.timeout, target)
             case .tcp(let host, let port):
-                try await shell.knock(at: host, port: port, from: target, limit: probe.timeout)
+                try await shell.checkForwarding(to: host, port: port, from: target, limit: probe.timeout)
                 return .good
             case .command(let script):
-                let result = try await shell.look(script, purpose: "probe", on: target, timeout: probe.timeout)
+                let result = try await shell.runProbe(script, purpose: "probe", on: target, timeout: probe.timeout)
                 return result.succeeded ? .good : .failed
             case .prometheus, .api: return .missed
             }
@@ -62,7 +62,7 @@ package actor ProbeTunnels {
         } catch SSHError.forwardingRefused {
             return .failed
         } catch SSHError.timedOut(_, .forwarding, _), SSHError.commandTimedOut {
-            return await shell.isThere(target, within: Self.patience) ? .failed : .missed
+            return await shell.isReachable(target, within: Self.livenessTimeout) ? .failed : .missed
         } catch {
             DebugLog.dropped(error)
             return .missed
@@ -70,28 +70,30 @@ package actor ProbeTunnels {
     }
 
     func shutdown() async throws {
-        ways = [:]
+        forwardings = [:]
         await shell.close()
     }
 
     // MARK: Web
 
-    private func web(
+    private func runHTTPProbe(
         _ text: String,
         _ statuses: ClosedRange<Int>,
         _ body: String?,
-        _ limit: Duration,
+        _ timeout: Duration,
         _ target: NodeSSHTarget
     ) async throws -> LiveWorkloadProber.Outcome {
         guard let url = URLComponents(string: text), let host = url.host else { return .missed }
         let port = url.port ?? (url.scheme == "https" ? 443 : 80)
         let forwarding = try await forwarding(to: host, port, target)
-        let look = HTTPProbe(url: text, statuses: statuses, body: body)
-        var web = HTTPOptions.probing(trusting: authorities)
-        web.dialled = ("127.0.0.1", forwarding.port)
-        let way = web
+        let httpProbe = HTTPProbe(url: text, statuses: statuses, body: body)
+        var tunnelOptions = HTTPOptions.forProbes(trusting: authorities)
+        tunnelOptions.connectTo = ("127.0.0.1", forwarding.port)
+        let options = tunnelOptions
         do {
-            if try await LiveWorkloadProber.within(limit, { try await look.holds(by: way) }) == true {
+            if try await LiveWorkloadProber.withTimeout(timeout, { try await httpProbe.succeeds(with: options) })
+                == true
+            {
                 return .good
             }
         } catch is CancellationError {
@@ -101,14 +103,14 @@ package actor ProbeTunnels {
             // Whether the workload or the way failed is found out below.
         }
         guard forwarding.isOpen else { return .missed }
-        return await shell.isThere(target, within: Self.patience) ? .failed : .missed
+        return await shell.isReachable(target, within: Self.livenessTimeout) ? .failed : .missed
     }
 
     private func forwarding(to host: String, _ port: Int, _ target: NodeSSHTarget) async throws -> SSHPortForwarding {
         let key = "\(target.node) \(host):\(port)"
-        if let forwarding = ways[key], forwarding.isOpen { return forwarding }
+        if let forwarding = forwardings[key], forwarding.isOpen { return forwarding }
         let forwarding = try await shell.forward(to: host, port: port, from: target)
-        ways[key] = forwarding
+        forwardings[key] = forwarding
         return forwarding
     }
 }

@@ -5,7 +5,7 @@ package import Config
 /// Looks at a workload from outside, once.
 package protocol WorkloadProber: Sendable {
     /// Never throws but for cancellation: what goes wrong on our side is a look that was missed.
-    func look(_ probe: ProbeSettings) async throws -> ProbeResult
+    func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult
 }
 
 extension ProbeID {

@@ -8,45 +8,45 @@ import Support
 /// What a Prometheus recorded of workloads, step by step.
 package struct PrometheusHistoryReader: Sendable {
     /// In the settings; one that cannot be asked is said, and left out.
-    private let named: [ProbeSettings]
+    private let configuredProbes: [ProbeSettings]
     /// On the command line; one that cannot be asked is an error.
-    package var asked: [ProbeSettings]
+    package var commandLineProbes: [ProbeSettings]
     private let authorities: String?
-    private let note: @Sendable (String) -> Void
+    private let warn: @Sendable (String) -> Void
 
     /// Prometheus gives 11,000 points at most.
-    private static let pointsAtOnce: Int64 = 10_000
-    private static let patience = Duration.seconds(30)
+    private static let maxPointsPerQuery: Int64 = 10_000
+    private static let timeout = Duration.seconds(30)
 
     /// - Parameters:
     ///   - authorities: a file of certificate authorities that the server may have besides the machine's.
     ///   - note: told of what is left out.
     package init(
-        named: [ProbeSettings] = [],
-        asked: [ProbeSettings] = [],
+        configuredProbes: [ProbeSettings] = [],
+        commandLineProbes: [ProbeSettings] = [],
         authorities: String? = nil,
-        note: @escaping @Sendable (String) -> Void = { _ in }
+        warn: @escaping @Sendable (String) -> Void = { _ in }
     ) {
-        self.named = named
-        self.asked = asked
+        self.configuredProbes = configuredProbes
+        self.commandLineProbes = commandLineProbes
         self.authorities = authorities
-        self.note = note
+        self.warn = warn
     }
 
     /// - Throws: ``Ports/Objection`` where one of the command line cannot be asked.
     package func records(in window: Interval) async throws -> [ProbeRecord] {
         var records: [ProbeRecord] = []
-        for probe in asked { records.append(try await record(probe, window)) }
-        for probe in named {
+        for probe in commandLineProbes { records.append(try await record(probe, window)) }
+        for probe in configuredProbes {
             do { records.append(try await record(probe, window)) } catch let error as UserError {
-                note("\(probe.workload): left out: \(error)")
+                warn("\(probe.workload): left out: \(error)")
             }
         }
         return records
     }
 
     private func record(_ probe: ProbeSettings, _ window: Interval) async throws -> ProbeRecord {
-        guard case .prometheus(let query, let server, let least) = probe.target else {
+        guard case .prometheus(let query, let server, let threshold) = probe.target else {
             return ProbeRecord(ProbeID(probe), sources: [])
         }
         var fold = ProbeUpOrDownPeriodBuilder(every: probe.interval)
@@ -55,15 +55,15 @@ package struct PrometheusHistoryReader: Sendable {
         // Round moments, so that the same question has the same answer whenever it is asked.
         var start = (window.start.milliseconds + step - 1) / step * step
         while start < window.end.milliseconds {
-            let end = min(start + (Self.pointsAtOnce - 1) * step, window.end.milliseconds - 1)
+            let end = min(start + (Self.maxPointsPerQuery - 1) * step, window.end.milliseconds - 1)
             for point in try await points(query, server, from: start, to: end, step: step) {
                 isEmpty = false
-                let isUp = point.lowest >= least
-                fold.take(isUp ? .good(.zero) : .failed, at: Instant(milliseconds: point.at))
+                let isUp = point.lowest >= threshold
+                fold.add(isUp ? .good(.zero) : .failed, at: Instant(milliseconds: point.at))
             }
-            start += Self.pointsAtOnce * step
+            start += Self.maxPointsPerQuery * step
         }
-        if isEmpty { note("\(probe.workload): the query `\(query)` has no data in this time: check its names") }
+        if isEmpty { warn("\(probe.workload): the query `\(query)` has no data in this time: check its names") }
         return ProbeRecord(ProbeID(probe), sources: [fold.changes()])
     }
 
@@ -74,7 +74,7 @@ package struct PrometheusHistoryReader: Sendable {
         to end: Int64,
         step: Int64
     ) async throws -> [(at: Int64, lowest: Double)] {
-        let place = server.urlWithoutSecrets
+        let displayURL = server.urlWithoutSecrets
         var parts = URLComponents(string: server + "/api/v1/query_range")
         parts?.queryItems = [
             URLQueryItem(name: "query", value: query), URLQueryItem(name: "start", value: "\(Double(start) / 1000)"),
@@ -83,25 +83,25 @@ package struct PrometheusHistoryReader: Sendable {
         ]
         // A plus sign would be read as a space.
         guard let url = parts?.string?.replacing("+", with: "%2B") else {
-            throw UserError("\(place): is no URL: write it as http://prometheus:9090")
+            throw UserError("\(displayURL): is no URL: write it as http://prometheus:9090")
         }
-        let (status, body) = try await answer(url, server)
+        let (status, body) = try await fetch(url, server)
         guard let document = tryOrLog({ try JSONDecoder().decode(RangeResponse.self, from: body) }) else {
-            throw UserError("\(place): answers \(status), and no JSON of a Prometheus: check the URL")
+            throw UserError("\(displayURL): answers \(status), and no JSON of a Prometheus: check the URL")
         }
         guard let data = document.data else {
-            throw UserError("\(place): \(document.error ?? "answers \(status)"): correct the query `\(query)`")
+            throw UserError("\(displayURL): \(document.error ?? "answers \(status)"): correct the query `\(query)`")
         }
         return data.lowest
     }
 
-    private func answer(_ url: String, _ server: String) async throws -> (Int, Data) {
+    private func fetch(_ url: String, _ server: String) async throws -> (Int, Data) {
         do {
-            let client = HTTPClient(.asking(trusting: authorities))
+            let client = HTTPClient(.forQueries(trusting: authorities))
             let label = HTTPLogLabel("prometheus", path: "/api/v1/query_range")
-            let request = HTTPRequest(.GET, url, limit: Self.patience, logLabel: label)
-            let answer = try await client.exchange(request, upTo: 1 << 26)
-            return (answer.status, Data(answer.bytes))
+            let request = HTTPRequest(.GET, url, timeout: Self.timeout, logLabel: label)
+            let response = try await client.exchange(request, upTo: 1 << 26)
+            return (response.status, Data(response.bytes))
         } catch is CancellationError {
             throw CancellationError()
         } catch {

@@ -33,17 +33,17 @@ package struct ActiveProbes: Sendable {
         }
         let names = Set(probes.compactMap(\.via))
         let prober = LiveWorkloadProber(
-            passage: names.isEmpty ? nil : try await passage(through: names, settings, try access(), cluster),
+            tunnels: names.isEmpty ? nil : try await openTunnels(through: names, settings, try access(), cluster),
             authorities: settings.ca,
             api: { try await backend.isReady() },
             note: { note("evenkeel: \($0)") }
         )
-        var own = ProbeSettings.controlPlane
+        var controlPlaneProbe = ProbeSettings.controlPlane
         // Others have no such namespace.
-        if ![Cluster.etcd, Cluster.dqlite].contains(cluster.store) {
-            own.workload = "\(backend.clusterName)/control-plane"
+        if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
+            controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }
-        return ActiveProbes(probes + [own], prober, try ObservationDatabase.open(path: path), note)
+        return ActiveProbes(probes + [controlPlaneProbe], prober, try ObservationDatabase.open(path: path), note)
     }
 
     private init(
@@ -57,7 +57,7 @@ package struct ActiveProbes: Sendable {
         runner = ProbeRunner(probes, prober: prober, log: file, time: MonotonicWallClock())
     }
 
-    private static func passage(
+    private static func openTunnels(
         through names: Set<String>,
         _ settings: Settings,
         _ access: SSHAccessResolver,
@@ -65,7 +65,7 @@ package struct ActiveProbes: Sendable {
     ) async throws -> ProbeTunnels {
         var access = access
         let targets = try access.targets(of: names, in: cluster, for: "probes")
-        return ProbeTunnels(try await access.shell(), nodes: targets, authorities: settings.ca)
+        return ProbeTunnels(try await access.makeShell(), nodes: targets, authorities: settings.ca)
     }
 
     /// Looks until it is cancelled.

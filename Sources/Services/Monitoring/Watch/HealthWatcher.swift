@@ -6,15 +6,15 @@ package import Support
 /// What a watcher tells whoever started it.
 package enum HealthWatcherEvent: Hashable, Sendable {
     /// It looks, at so many things.
-    case looking(workloads: Int, nodes: Int)
+    case watching(workloads: Int, nodes: Int)
     /// It cannot look; it tries again.
-    case blind(reason: String)
+    case watchLost(reason: String)
     /// The clock leapt, or the process stood still: that time is a gap.
-    case leapt(Duration)
+    case timeJumped(Duration)
     /// The machine's clock was set to another time, by so much: from now on that one counts.
-    case clockSet(by: Duration)
+    case clockChanged(by: Duration)
     /// A clock that was ahead has written of this time already, which is still to come: that stays as it is.
-    case taken(Interval)
+    case alreadyRecorded(Interval)
 }
 
 /// Follows a cluster between runs and writes down what changes of the health of its workloads, budgets and nodes.
@@ -22,26 +22,26 @@ package enum HealthWatcherEvent: Hashable, Sendable {
 /// What it vouches for reaches to its last beat; so a watcher that dies, or cannot see, leaves a gap and nothing else.
 package actor HealthWatcher {
     private let control: any ClusterMaintenanceAPI
-    private let ask: (@Sendable () async throws -> Void)?
+    private let checkLiveness: (@Sendable () async throws -> Void)?
     private let log: any WatchedHealthSampleLog
     private let clock: any WallClock
-    private let shift: @Sendable () -> Duration
-    private let beat: Duration
+    private let clockShift: @Sendable () -> Duration
+    private let flushInterval: Duration
     private let retention: Duration?
-    private let tell: @Sendable (HealthWatcherEvent) -> Void
+    private let notify: @Sendable (HealthWatcherEvent) -> Void
 
     /// Before the API is asked again.
-    private static let pause = Duration.seconds(2)
+    private static let retryDelay = Duration.seconds(2)
     /// By less a clock may be wrong: beginning another span is not worth it.
-    private static let mostShift = Duration.seconds(60)
+    private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
     /// What `time` has of `shift` already.
     private var appliedShift = Duration.zero
-    private var record = HealthRecordingState()
-    private var hasLooked = false
+    private var state = HealthRecordingState()
+    private var hasSnapshot = false
     /// Up to when all has been told; nil where that is always so.
-    private var heard: Instant?
+    private var confirmedUntil: Instant?
 
     /// - Parameters:
     ///   - ask: Whether the cluster still answers; nil where it cannot go silent.
@@ -50,23 +50,23 @@ package actor HealthWatcher {
     ///   - retention: How far back observations are kept; nil keeps all.
     package init(
         control: some ClusterMaintenanceAPI,
-        ask: (@Sendable () async throws -> Void)? = nil,
-        shift: @escaping @Sendable () -> Duration = { .zero },
+        checkLiveness: (@Sendable () async throws -> Void)? = nil,
+        clockShift: @escaping @Sendable () -> Duration = { .zero },
         log: some WatchedHealthSampleLog,
         time: some WallClock,
-        beat: Duration = .seconds(5),
+        flushInterval: Duration = .seconds(5),
         retention: Duration? = nil,
-        tell: @escaping @Sendable (HealthWatcherEvent) -> Void = { _ in }
+        notify: @escaping @Sendable (HealthWatcherEvent) -> Void = { _ in }
     ) {
         self.control = control
-        self.ask = ask
+        self.checkLiveness = checkLiveness
         self.log = log
         self.time = time
-        self.shift = shift
+        self.clockShift = clockShift
         clock = time
-        self.beat = beat
+        self.flushInterval = flushInterval
         self.retention = retention
-        self.tell = tell
+        self.notify = notify
     }
 
     /// Watches until it is cancelled.
@@ -78,50 +78,52 @@ package actor HealthWatcher {
             try Task.checkCancellation()
             do {
                 try await follow()
-            } catch let set as ClockChangedError {
+            } catch let change as ClockChangedError {
                 try await close()
-                try await go(by: set)
+                try await applyClockChange(change)
             } catch let error as ClusterAPIError {
                 try await close()
-                if !hasLooked { throw error }
-                tell(.blind(reason: "\(error)"))
-                DebugLog.retry("watch", delay: Self.pause, error: error)
-                try await time.sleep(until: time.now + Self.pause)
+                if !hasSnapshot { throw error }
+                notify(.watchLost(reason: "\(error)"))
+                DebugLog.retry("watch", delay: Self.retryDelay, error: error)
+                try await time.sleep(until: time.now + Self.retryDelay)
             }
         }
     }
 
     private func readLog() async throws {
-        let taken = try await log.spans(endingAfter: time.now + beat)
-        record = HealthRecordingState(known: try await log.latest(), taken: taken)
-        if let first = taken.first, let last = taken.last {
-            tell(.taken(Interval(from: max(first.start, time.now), to: last.end)))
+        let covered = try await log.spans(endingAfter: time.now + flushInterval)
+        state = HealthRecordingState(known: try await log.latest(), coveredIntervals: covered)
+        if let first = covered.first, let last = covered.last {
+            notify(.alreadyRecorded(Interval(from: max(first.start, time.now), to: last.end)))
         }
     }
 
-    private func go(by set: ClockChangedError) async throws {
-        tell(.clockSet(by: set.shift - appliedShift))
-        appliedShift = set.shift
-        time = TimeChangeAdjustedClock(base: clock, shift: set.shift)
-        heard = nil
+    private func applyClockChange(_ change: ClockChangedError) async throws {
+        notify(.clockChanged(by: change.shift - appliedShift))
+        appliedShift = change.shift
+        time = TimeChangeAdjustedClock(base: clock, shift: change.shift)
+        confirmedUntil = nil
         try await readLog()
     }
 
     /// Writes what was seen up to now, for a good end.
     package func finish() async throws {
-        if let ask, let known = heard, record.isLooking {
-            let asked = time.now
-            if asked.since(known) <= MonitoredWatch.patience, await answersSoon(ask) { heard = asked }
+        if let checkLiveness, let known = confirmedUntil, state.isWatching {
+            let checkedAt = time.now
+            if checkedAt.since(known) <= MonitoredWatch.watchTimeout, await respondsQuickly(checkLiveness) {
+                confirmedUntil = checkedAt
+            }
         }
         try await close()
     }
 
     /// Whoever ends the watcher does not wait for a cluster that is silent.
-    private func answersSoon(_ ask: @escaping @Sendable () async throws -> Void) async -> Bool {
+    private func respondsQuickly(_ checkLiveness: @escaping @Sendable () async throws -> Void) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
-            group.addTask { await tryOrLog { try await ask() } != nil }
+            group.addTask { await tryOrLog { try await checkLiveness() } != nil }
             group.addTask { [time] in
-                try? await time.sleep(until: time.now + Self.pause)
+                try? await time.sleep(until: time.now + Self.retryDelay)
                 return false
             }
             defer { group.cancelAll() }
@@ -132,66 +134,66 @@ package actor HealthWatcher {
     private func follow() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { [time] in
-                for try await observation in self.control.observe(asking: self.ask, time: time) {
-                    try await self.take(observation)
+                for try await observation in self.control.observe(asking: self.checkLiveness, time: time) {
+                    try await self.handle(observation)
                 }
             }
-            group.addTask { try await self.keepBeating() }
+            group.addTask { try await self.flushPeriodically() }
             defer { group.cancelAll() }
             try await group.next()
         }
     }
 
-    private func keepBeating() async throws {
+    private func flushPeriodically() async throws {
         while true {
-            try await time.sleep(until: time.now + beat)
-            try await write()
-            let shift = self.shift()
-            if abs(shift.seconds - appliedShift.seconds) > Self.mostShift.seconds {
+            try await time.sleep(until: time.now + flushInterval)
+            try await flush()
+            let shift = self.clockShift()
+            if abs(shift.seconds - appliedShift.seconds) > Self.maxIgnoredShift.seconds {
                 throw ClockChangedError(shift: shift)
             }
         }
     }
 
-    private func take(_ observation: ClusterWatchEvent) async throws {
+    private func handle(_ observation: ClusterWatchEvent) async throws {
         switch observation {
         case .snapshot(let cluster):
             let now = time.now
-            heard = ask == nil ? nil : now
-            record.look(at: cluster, now: now)
-            hasLooked = true
-            try await write()
+            confirmedUntil = checkLiveness == nil ? nil : now
+            state.reset(to: cluster, now: now)
+            hasSnapshot = true
+            try await flush()
             try await log.note(labels: cluster.labelsOfWorkloads)
-            tell(.looking(workloads: record.workloads, nodes: record.nodes))
-        case .change(let change): record.apply([change], now: time.now)
-        case .relisted(let changes): record.apply(changes, now: time.now)
+            notify(.watching(workloads: state.workloads, nodes: state.nodes))
+        case .change(let change): state.apply([change], now: time.now)
+        case .relisted(let changes): state.apply(changes, now: time.now)
         // Answers may overtake each other.
-        case .answered(let moment): heard = max(heard ?? moment, moment)
+        case .upToDate(let moment): confirmedUntil = max(confirmedUntil ?? moment, moment)
         case .interrupted(let reason, let since):
-            heard = since ?? heard
+            confirmedUntil = since ?? confirmedUntil
             try await close()
-            tell(.blind(reason: reason))
+            notify(.watchLost(reason: reason))
         }
     }
 
     /// Writes what changed, and vouches for the time up to the cluster's last word.
-    private func write() async throws {
-        guard record.isLooking else { return }
-        let now = heard ?? time.now
-        guard record.mayWrite(at: now) else { return }
-        if let leap = record.leap(to: now, beat: beat) { tell(.leapt(leap)) }
-        let (changed, until) = record.take(now: now)
-        if let span = record.span {
+    private func flush() async throws {
+        guard state.isWatching else { return }
+        let now = confirmedUntil ?? time.now
+        guard state.mayWrite(at: now) else { return }
+        if let jump = state.detectTimeJump(to: now, flushInterval: flushInterval) { notify(.timeJumped(jump)) }
+        let (changed, until) = state.takePending(now: now)
+        if let span = state.span {
             try await log.extendSpan(span, with: changed, until: until)
         } else {
-            record.span = try await log.beginSpan(changed, at: until)
+            state.span = try await log.beginSpan(changed, at: until)
         }
-        if let retention, record.isTimeToForget(now) { try await log.forget(before: now + (.zero - retention)) }
+        if let retention, state.isPruningDue(now) { try await log.forget(before: now + (.zero - retention)) }
     }
 
     private func close() async throws {
-        try await write()
-        record.goBlind()
+        try await flush()
+        state.markWatchLost()
     }
 }
 

@@ -14,17 +14,17 @@ package actor ProbeRunner {
         var session: Int64?
         var queue = ProbeResultQueue()
         var fold: ProbeUpOrDownPeriodBuilder
-        var looks: ProbeResultCounts
+        var statistics: ProbeResultCounts
     }
 
     /// Percentiles are kept of so long a time each.
-    package static let page = Duration.seconds(300)
+    package static let percentilePeriod = Duration.seconds(300)
 
     private let prober: any WorkloadProber
     private let log: any ProbeLog
     private let time: any WallClock
-    private let beat: Duration
-    private var books: [ProbeState]
+    private let flushInterval: Duration
+    private var states: [ProbeState]
 
     /// - Parameter probes: those that are not active are left out.
     package init(
@@ -32,18 +32,18 @@ package actor ProbeRunner {
         prober: some WorkloadProber,
         log: some ProbeLog,
         time: some WallClock,
-        beat: Duration = .seconds(5)
+        flushInterval: Duration = .seconds(5)
     ) {
         self.prober = prober
         self.log = log
         self.time = time
-        self.beat = beat
+        self.flushInterval = flushInterval
         let now = time.now
-        books = probes.filter(\.isActive).map {
+        states = probes.filter(\.isActive).map {
             ProbeState(
                 settings: $0,
                 fold: ProbeUpOrDownPeriodBuilder(every: $0.interval),
-                looks: ProbeResultCounts(start: now)
+                statistics: ProbeResultCounts(start: now)
             )
         }
     }
@@ -51,66 +51,68 @@ package actor ProbeRunner {
     /// Looks until it is cancelled; ends with an error only where it cannot write.
     package func run() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for index in books.indices { group.addTask { try await self.keepLooking(index) } }
-            group.addTask { try await self.keepBeating() }
+            for index in states.indices { group.addTask { try await self.runPeriodically(index) } }
+            group.addTask { try await self.flushPeriodically() }
             defer { group.cancelAll() }
             try await group.next()
         }
     }
 
     /// Writes what was found up to now, for a good end.
-    package func finish() async throws { try await write() }
+    package func finish() async throws { try await flush() }
 
-    private func keepLooking(_ index: Int) async throws {
-        let probe = books[index].settings
+    private func runPeriodically(_ index: Int) async throws {
+        let probe = states[index].settings
         var due = time.now
         try await withThrowingDiscardingTaskGroup { group in
             while true {
                 try await time.sleep(until: due)
                 let now = time.now
-                let number = books[index].queue.begin(at: now)
-                group.addTask { try await self.look(index, number) }
+                let number = states[index].queue.begin(at: now)
+                group.addTask { try await self.runOnce(index, number) }
                 // A beat that was missed is not made up for.
                 repeat { due = due + probe.interval } while due <= now
             }
         }
     }
 
-    private func look(_ index: Int, _ number: Int) async throws {
-        let probe = books[index].settings
+    private func runOnce(_ index: Int, _ number: Int) async throws {
+        let probe = states[index].settings
         let begun = time.now
-        var found = try await prober.look(probe)
+        var result = try await prober.runProbe(probe)
         // Where our own clock ran out late, we stood still, and not the workload.
         let limit = probe.timeout + max(probe.interval, .seconds(1))
-        if found == .failed, time.now.since(begun) > limit { found = .missed }
-        for entry in books[index].queue.end(number, found) {
-            books[index].fold.take(entry.look, at: entry.at)
-            books[index].looks.count(entry.look)
+        if result == .failed, time.now.since(begun) > limit { result = .missed }
+        for entry in states[index].queue.end(number, result) {
+            states[index].fold.add(entry.look, at: entry.at)
+            states[index].statistics.count(entry.look)
         }
     }
 
-    private func keepBeating() async throws {
+    private func flushPeriodically() async throws {
         while true {
-            try await time.sleep(until: time.now + beat)
-            try await write()
+            try await time.sleep(until: time.now + flushInterval)
+            try await flush()
         }
     }
 
-    private func write() async throws {
-        for index in books.indices {
+    private func flush() async throws {
+        for index in states.indices {
             let now = time.now
-            let probe = books[index].settings
+            let probe = states[index].settings
             let session: Int64
-            if let known = books[index].session {
+            if let known = states[index].session {
                 session = known
             } else {
-                session = try await log.beginProbe(ProbeID(probe), at: books[index].looks.start)
-                books[index].session = session
+                session = try await log.beginProbe(ProbeID(probe), at: states[index].statistics.start)
+                states[index].session = session
             }
-            let spans = books[index].fold.changes()
-            let looks = books[index].looks
-            if now.since(looks.start) >= Self.page { books[index].looks = ProbeResultCounts(start: now) }
-            try await log.extendProbe(session, with: spans, looks: looks, until: now)
+            let spans = states[index].fold.changes()
+            let statistics = states[index].statistics
+            if now.since(statistics.start) >= Self.percentilePeriod {
+                states[index].statistics = ProbeResultCounts(start: now)
+            }
+            try await log.extendProbe(session, with: spans, looks: statistics, until: now)
         }
     }
 }

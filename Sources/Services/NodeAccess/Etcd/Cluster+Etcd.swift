@@ -5,7 +5,7 @@ extension Cluster {
     ///
     /// etcd can be a service on a second network, whose addresses no Node shows. Only the machine can tell.
     package var possibleEtcdMembers: Set<String> {
-        guard store == Cluster.etcd, !storeHosts.isEmpty else { return [] }
+        guard datastore == Cluster.etcd, !datastoreHosts.isEmpty else { return [] }
         let controlPlane = controlPlane
         return Set(controlPlane.servers.keys).subtracting(controlPlane.members.keys)
     }

@@ -14,16 +14,22 @@ package enum EtcdGateway {
     }
 
     /// Asks for the change, if any, and then how etcd is.
-    package static func ask(
+    package static func query(
         _ target: NodeSSHTarget,
         for change: MembershipChange? = nil,
         over shell: SSHNodeShell,
         timeout: Duration
     ) async throws -> EtcdQueryResult {
-        let questions = change.map { [$0.question] + look } ?? look
-        let paths = questions.map { $0.prefix { $0 != " " } }.joined(separator: ", ")
+        let requests = change.map { [$0.request] + statusRequests } ?? statusRequests
+        let paths = requests.map { $0.prefix { $0 != " " } }.joined(separator: ", ")
         return EtcdQueryResult(
-            try await run(answers(to: questions), purpose: "etcd \(paths)", on: target, over: shell, timeout: timeout)
+            try await run(
+                requestScript(to: requests),
+                purpose: "etcd \(paths)",
+                on: target,
+                over: shell,
+                timeout: timeout
+            )
         )
     }
 
@@ -38,7 +44,7 @@ package enum EtcdGateway {
         timeout: Duration
     ) async throws -> String? {
         let script = """
-            for address in \(words(member.clientAddresses)); do
+            for address in \(shellQuoted(member.clientAddresses)); do
                 if etcd_listens "$address"; then echo "$address"; break; fi
             done
             """
@@ -56,7 +62,7 @@ package enum EtcdGateway {
     }
 
     /// What ``EtcdReport`` reads.
-    private static let look = ["maintenance/status {}", "cluster/member/list {}", "maintenance/alarm {}"]
+    private static let statusRequests = ["maintenance/status {}", "cluster/member/list {}", "maintenance/alarm {}"]
 
     /// Runs the script as root where that needs no password.
     private static let command =
@@ -86,9 +92,9 @@ package enum EtcdGateway {
     }
 
     /// Prints an answer a line. A learner answers only the question about itself.
-    private static func answers(to questions: [String]) -> String {
+    private static func requestScript(to requests: [String]) -> String {
         #"""
-        for question in \#(words(questions)); do
+        for question in \#(shellQuoted(requests)); do
             answer=$(etcd_ask "${question%% *}" "${question#* }") || case $answer in
                 *'not supported for learner'*) answer='{}' ;;
                 *) printf '%s\n' "$answer" >&2; exit 1 ;;
@@ -98,12 +104,12 @@ package enum EtcdGateway {
         """#
     }
 
-    private static func words(_ texts: [String]) -> String { texts.map { "'\($0)'" }.joined(separator: " ") }
+    private static func shellQuoted(_ texts: [String]) -> String { texts.map { "'\($0)'" }.joined(separator: " ") }
 }
 
 extension EtcdGateway.MembershipChange {
     /// The gateway takes 64-bit numbers as decimal text.
-    fileprivate var question: String {
+    fileprivate var request: String {
         switch self {
         case .remove(let member): #"cluster/member/remove {"ID":"\#(UInt64(member, radix: 16) ?? 0)"}"#
         }

@@ -3,7 +3,7 @@ import Execution
 import Support
 
 extension EtcdMemberRemoval {
-    private static let limit: Duration = .seconds(60)
+    private static let timeout: Duration = .seconds(60)
 
     /// Asks the other members' machines for the dead one's member.
     ///
@@ -16,28 +16,29 @@ extension EtcdMemberRemoval {
         asking others: ParallelNodeRunner
     ) async throws -> EtcdMemberRemoval? {
         var reports: [String: EtcdStatusReport] = [:]
-        var unseen: [String] = []
-        let answers = await others.each { shell, target in
-            try await EtcdGateway.ask(target, over: shell, timeout: limit)
+        var failures: [String] = []
+        let answers = await others.runOnEach { shell, target in
+            try await EtcdGateway.query(target, over: shell, timeout: timeout)
         }
         try Task.checkCancellation()
         for (target, outcome) in answers {
             switch outcome {
             case .success(.none): break
             case .success(.report(let report)): reports[target.node] = report
-            case .success(.failed(let why)), .success(.down(let why)): unseen.append("\(target.node): \(why)")
-            case .failure(let error): unseen.append("\(error)")
+            case .success(.failed(let reason)), .success(.down(let reason)):
+                failures.append("\(target.node): \(reason)")
+            case .failure(let error): failures.append("\(error)")
             }
         }
-        if reports.isEmpty, unseen.isEmpty { return nil }
+        if reports.isEmpty, failures.isEmpty { return nil }
         let removal: EtcdMemberRemoval?
         do throws(UnsafeRemovalError) {
             if reports.isEmpty { throw UnsafeRemovalError(description: "no control-plane node tells of etcd") }
             removal = try EtcdMemberRemoval(of: node, in: cluster, reports)
         } catch {
-            let seen = unseen.isEmpty ? "" : " (\(unseen.joined(separator: "; ")))"
+            let details = failures.isEmpty ? "" : " (\(failures.joined(separator: "; ")))"
             throw UserError(
-                "\(node.name): its member of etcd cannot be removed: \(error)\(seen); to see to it yourself, add "
+                "\(node.name): its member of etcd cannot be removed: \(error)\(details); to see to it yourself, add "
                     + "--no-remove-etcd-member"
             )
         }
@@ -49,8 +50,8 @@ extension EtcdMemberRemoval {
 
     /// A member that nobody could ask on its own machine may still be at work.
     private func answeringAddress(_ machines: ParallelNodeRunner) async throws -> String? {
-        let answers = await machines.only(through).each { shell, target in
-            try await EtcdGateway.answeringAddress(of: member, from: target, over: shell, timeout: Self.limit)
+        let answers = await machines.only(viaNode).runOnEach { shell, target in
+            try await EtcdGateway.answeringAddress(of: member, from: target, over: shell, timeout: Self.timeout)
         }
         return try answers.first?.outcome.get()
     }
@@ -60,12 +61,12 @@ extension EtcdMemberRemoval {
     /// - Parameter others: as they were asked before.
     /// - Throws: ``Ports/Objection`` where etcd does not remove it.
     package func perform(through others: ParallelNodeRunner) async throws {
-        let (machine, time) = (others.only(through), others.time)
-        let end = time.now + Self.limit
+        let (machine, time) = (others.only(viaNode), others.time)
+        let end = time.now + Self.timeout
         while let problem = try await attempt(machine) {
             // It bears no change within five seconds of a member's return.
             guard problem.contains("unhealthy cluster"), time.now < end else {
-                throw UserError("\(through): etcd did not remove its member \(member.text): \(problem)")
+                throw UserError("\(viaNode): etcd did not remove its member \(member.text): \(problem)")
             }
             try await time.sleep(until: time.now + .seconds(1))
         }
@@ -74,14 +75,14 @@ extension EtcdMemberRemoval {
     /// - Returns: why the member is still there, or nil.
     private func attempt(_ machine: ParallelNodeRunner) async throws -> String? {
         let change = EtcdGateway.MembershipChange.remove(member: member.id)
-        let answers = await machine.each { shell, target in
-            try await EtcdGateway.ask(target, for: change, over: shell, timeout: Self.limit)
+        let answers = await machine.runOnEach { shell, target in
+            try await EtcdGateway.query(target, for: change, over: shell, timeout: Self.timeout)
         }
         switch try answers.first?.outcome.get() {
         case .report(let report): return report.members.contains { $0.id == member.id } ? "it still counts it" : nil
         // The answer to an earlier try may have been lost on its way.
-        case .failed(let why): return why.contains("member not found") ? nil : why
-        case .down(let why): return why
+        case .failed(let reason): return reason.contains("member not found") ? nil : reason
+        case .down(let reason): return reason
         case .some(.none), nil: return "it is not there any more"
         }
     }

@@ -6,9 +6,9 @@ import ClusterModel
 package struct EtcdMemberRemoval: Hashable, Sendable {
     var member: EtcdStatusReport.Member
     /// The control-plane node that is asked for it.
-    var through: String
+    var viaNode: String
     /// How many members with a vote are left.
-    var votersLeft: Int
+    var remainingVoters: Int
 
     struct UnsafeRemovalError: Error, Hashable, CustomStringConvertible {
         var description: String
@@ -19,19 +19,19 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
     /// - Returns: nil where etcd does not count the node.
     /// - Throws: ``Refusal`` where it is not certain whose a member is, or no healthy majority would be left.
     init?(of node: Node, in cluster: Cluster, _ reports: [String: EtcdStatusReport]) throws(UnsafeRemovalError) {
-        let led = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
-        guard let (through, view) = led.first(where: { !$0.value.members.isEmpty }) else {
+        let withLeader = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
+        guard let (through, report) = withLeader.first(where: { !$0.value.members.isEmpty }) else {
             throw UnsafeRemovalError(
                 description: "etcd has no leader: a majority of its members must run to take one out"
             )
         }
-        guard let member = try Self.member(of: node, in: cluster, view.members) else { return nil }
+        guard let member = try Self.member(of: node, in: cluster, report.members) else { return nil }
         let answering = Set(reports.values.map(\.id))
-        if answering.contains(member.id) || view.leader == member.id {
+        if answering.contains(member.id) || report.leader == member.id {
             throw UnsafeRemovalError(description: "etcd's member \(member.text) is alive: that machine is not off")
         }
-        let voters = view.members.filter { !$0.isLearner && $0.id != member.id }
-        let following = Set(led.filter { $0.value.leader == view.leader }.map(\.value.id))
+        let voters = report.members.filter { !$0.isLearner && $0.id != member.id }
+        let following = Set(withLeader.filter { $0.value.leader == report.leader }.map(\.value.id))
         let healthy = voters.count { following.contains($0.id) }
         let needed = voters.count / 2 + 1
         guard healthy >= needed else {
@@ -41,12 +41,12 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
                     + "healthy, and \(healthy) was seen to be: bring the others back first"
             )
         }
-        (self.member, self.through, votersLeft) = (member, through, voters.count)
+        (self.member, self.viaNode, remainingVoters) = (member, through, voters.count)
     }
 
     package func text(isDone: Bool) -> String {
-        let left = votersLeft == 1 ? "1 is left" : "\(votersLeft) are left"
-        return "etcd's member \(member.text) \(isDone ? "is" : "would be") removed through \(through); \(left)"
+        let left = remainingVoters == 1 ? "1 is left" : "\(remainingVoters) are left"
+        return "etcd's member \(member.text) \(isDone ? "is" : "would be") removed through \(viaNode); \(left)"
     }
 
     /// kubeadm names a member as its node; k3s and RKE2 add a dash and eight digits. Members may speak to each other over a
@@ -56,18 +56,19 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         in cluster: Cluster,
         _ members: [EtcdStatusReport.Member]
     ) throws(UnsafeRemovalError) -> EtcdStatusReport.Member? {
-        let named = members.filter { $0.isNamed(after: node.name) }
-        let placed = members.filter { member in node.address.map(member.addresses.contains) ?? false }
+        let byName = members.filter { $0.isNamed(after: node.name) }
+        let byAddress = members.filter { member in node.address.map(member.addresses.contains) ?? false }
         let others = cluster.nodes.filter { $0.name != node.name }
-        let candidates = placed.isEmpty ? named : placed
+        let candidates = byAddress.isEmpty ? byName : byAddress
         guard let first = candidates.first else { return nil }
-        let isOthers = others.contains { other in
-            first.isNamed(after: other.name) || (placed.isEmpty && other.address.map(first.addresses.contains) ?? false)
+        let belongsToOtherNode = others.contains { other in
+            first.isNamed(after: other.name)
+                || (byAddress.isEmpty && other.address.map(first.addresses.contains) ?? false)
         }
-        if candidates.count == 1, !isOthers { return first }
+        if candidates.count == 1, !belongsToOtherNode { return first }
         throw UnsafeRemovalError(
             description: "it is not certain which of etcd's members is \(node.name)'s: "
-                + (Set(named + placed)).map(\.text).sorted().joined(separator: ", ")
+                + (Set(byName + byAddress)).map(\.text).sorted().joined(separator: ", ")
         )
     }
 }

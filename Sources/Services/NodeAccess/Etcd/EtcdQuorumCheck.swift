@@ -5,9 +5,9 @@ import Synchronization
 
 /// Asks etcd itself, over SSH, before one of its members goes.
 package final class EtcdQuorumCheck: QuorumChecker {
-    private static let patience: Duration = .seconds(20)
+    private static let queryTimeout: Duration = .seconds(20)
     /// How long an answer counts. Several questions come at once: before a node leaves, and before each of its steps.
-    private static let memory: Duration = .seconds(5)
+    private static let cacheLifetime: Duration = .seconds(5)
 
     private struct Cache: Sendable {
         var answers: [String: (answer: EtcdQueryResult, at: Instant)] = [:]
@@ -20,7 +20,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private let isWaived: @Sendable (String) -> Bool
     private let time: any WallClock
     private let note: @Sendable (String) -> Void
-    private let known = Mutex(Cache())
+    private let cache = Mutex(Cache())
 
     /// - Parameters:
     ///   - members: the nodes that etcd's members run on, or may run on.
@@ -45,9 +45,9 @@ package final class EtcdQuorumCheck: QuorumChecker {
         guard !leaving.isEmpty else { return nil }
         let others = try await answers(of: targets.filter { leaving[$0.key] == nil && cluster.node($0.key) != nil })
         var own: [String: EtcdQueryResult] = [:]
-        if Self.isSilent(others) { own = try await answers(of: leaving) }
+        if Self.isHealthUnknown(others) { own = try await answers(of: leaving) }
         guard let obstacle = Self.obstacle(toLeaving: own, others) else {
-            for (node, why) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(why)") }
+            for (node, reason) in Self.failures(others) { noteOnce("etcd on \(node) could not be asked: \(reason)") }
             return nil
         }
         guard let node = leaving.keys.sorted().first(where: isWaived) else { return obstacle }
@@ -56,7 +56,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
     }
 
     private func noteOnce(_ text: String) {
-        if known.withLock({ $0.notes.insert(text).inserted }) { note(text) }
+        if cache.withLock({ $0.notes.insert(text).inserted }) { note(text) }
     }
 
     private func answers(of members: [String: NodeSSHTarget]) async throws -> [String: EtcdQueryResult] {
@@ -73,15 +73,17 @@ package final class EtcdQuorumCheck: QuorumChecker {
 
     private func answer(of target: NodeSSHTarget) async throws -> EtcdQueryResult {
         let now = time.now
-        if let last = known.withLock({ $0.answers[target.node] }), now < last.at + Self.memory { return last.answer }
-        let answer = try await ask(target)
-        known.withLock { $0.answers[target.node] = (answer, now) }
+        if let last = cache.withLock({ $0.answers[target.node] }), now < last.at + Self.cacheLifetime {
+            return last.answer
+        }
+        let answer = try await query(target)
+        cache.withLock { $0.answers[target.node] = (answer, now) }
         return answer
     }
 
-    private func ask(_ target: NodeSSHTarget) async throws -> EtcdQueryResult {
+    private func query(_ target: NodeSSHTarget) async throws -> EtcdQueryResult {
         do {
-            return try await EtcdGateway.ask(target, over: shell, timeout: Self.patience)
+            return try await EtcdGateway.query(target, over: shell, timeout: Self.queryTimeout)
         } catch is CancellationError {
             throw CancellationError()
         } catch {
@@ -95,12 +97,12 @@ package final class EtcdQuorumCheck: QuorumChecker {
 extension EtcdQuorumCheck {
     private static func failures(_ answers: [String: EtcdQueryResult]) -> [(node: String, why: String)] {
         answers.sorted { $0.key < $1.key }.compactMap { node, answer in
-            if case .failed(let why) = answer { (node, why) } else { nil }
+            if case .failed(let reason) = answer { (node, reason) } else { nil }
         }
     }
 
     /// Whether there may be members, of which none has said how it is.
-    static func isSilent(_ answers: [String: EtcdQueryResult]) -> Bool {
+    static func isHealthUnknown(_ answers: [String: EtcdQueryResult]) -> Bool {
         let hasReport = answers.values.contains { if case .report = $0 { true } else { false } }
         return !hasReport && !failures(answers).isEmpty
     }
@@ -112,8 +114,8 @@ extension EtcdQuorumCheck {
     ///   - answers: what the others say.
     static func obstacle(toLeaving own: [String: EtcdQueryResult], _ answers: [String: EtcdQueryResult]) -> String? {
         let sorted = answers.sorted { $0.key < $1.key }
-        for case (let node, .down(let why)) in sorted { return "etcd does not answer on \(node): \(why)" }
-        if isSilent(answers) {
+        for case (let node, .down(let reason)) in sorted { return "etcd does not answer on \(node): \(reason)" }
+        if isHealthUnknown(answers) {
             let leaving = own.sorted { $0.key < $1.key }.first { if case .none = $0.value { false } else { true } }
             guard let node = leaving?.key else { return nil }
             let reasons = failures(answers).map { "\($0.node): \($0.why)" }.joined(separator: "; ")

@@ -11,23 +11,25 @@ struct HostKeyPolicies {
     }
 
     /// The file that the operator named, in place of those of the ssh configuration.
-    private let named: String?
+    private let explicitFile: String?
     private let acceptsNew: Bool
     private var policies: [CacheKey: HostKeyPolicy] = [:]
 
     init(_ settings: SSHSettings, _ flags: SSHAccessFlags) {
-        named = flags.knownHosts ?? (settings.written.contains("knownHosts") ? settings.knownHosts : nil)
+        explicitFile = flags.knownHosts ?? (settings.explicitKeys.contains("knownHosts") ? settings.knownHosts : nil)
         acceptsNew = flags.acceptNewHostKeys || settings.acceptNewHostKeys
     }
 
     /// What the operator named has to be there, and is missed before anything else is begun.
-    func checkNamed() throws {
-        if let named, !acceptsNew, !FileManager.default.fileExists(atPath: named) { throw Self.noKnownHosts(named) }
+    func checkExplicitFileExists() throws {
+        if let explicitFile, !acceptsNew, !FileManager.default.fileExists(atPath: explicitFile) {
+            throw Self.noKnownHosts(explicitFile)
+        }
     }
 
     mutating func policy(for host: ResolvedSSHHost) throws -> HostKeyPolicy {
-        let accepts = acceptsNew || (named == nil && host.acceptsNewHostKeys)
-        let request = CacheKey(files: named.map { [$0] } ?? host.knownHostsFiles, acceptsNew: accepts)
+        let accepts = acceptsNew || (explicitFile == nil && host.acceptsNewHostKeys)
+        let request = CacheKey(files: explicitFile.map { [$0] } ?? host.knownHostsFiles, acceptsNew: accepts)
         if let known = policies[request] { return known }
         let policy = try Self.policy(request)
         policies[request] = policy
@@ -39,10 +41,10 @@ struct HostKeyPolicies {
         if request.acceptsNew {
             return .acceptNew(try KnownHostsFile(first, others: Array(request.files.dropFirst())))
         }
-        let present = request.files.filter { FileManager.default.fileExists(atPath: $0) }
-        guard !present.isEmpty else { throw noKnownHosts(first) }
+        let existing = request.files.filter { FileManager.default.fileExists(atPath: $0) }
+        guard !existing.isEmpty else { throw noKnownHosts(first) }
         var known = KnownHosts(text: "", source: first)
-        for file in present {
+        for file in existing {
             // A device such as /dev/null is a file that lists nobody.
             guard
                 let data = tryOrLog({ try FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() }

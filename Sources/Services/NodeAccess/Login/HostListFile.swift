@@ -5,12 +5,12 @@ import Support
 /// A file with the address of one machine a line.
 package enum HostListFile {
     /// In bytes; some 50,000 machines.
-    private static let longest = 1 << 20
+    private static let maxBytes = 1 << 20
 
     /// - Parameter path: `-` for standard input.
     /// - Throws: ``Ports/Objection`` for a line that is no address.
     package static func read(_ path: String) throws -> [String] {
-        guard let data = try UserInputFile.contents(of: path, takesInput: true, limit: longest) else {
+        guard let data = try UserInputFile.contents(of: path, takesInput: true, limit: maxBytes) else {
             throw UserError("\(path): cannot be read: give a file with one address a line")
         }
         var seen: Set<String> = []

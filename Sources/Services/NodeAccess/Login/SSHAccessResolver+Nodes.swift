@@ -30,12 +30,12 @@ extension SSHAccessResolver {
     }
 
     /// Reaches the targets that were asked for.
-    package func shell() async throws -> SSHNodeShell {
+    package func makeShell() async throws -> SSHNodeShell {
         SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
     /// The machines of these nodes, all at once.
-    package func fleet(_ nodes: [Node]) async throws -> ParallelNodeRunner {
+    package func parallelRunner(_ nodes: [Node]) async throws -> ParallelNodeRunner {
         var access = self
         let targets = nodes.map { access.target(of: $0) }
         return ParallelNodeRunner(

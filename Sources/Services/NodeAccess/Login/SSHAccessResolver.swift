@@ -22,8 +22,8 @@ package struct SSHAccessResolver: Sendable {
     private let note: @Sendable (String) -> Void
 
     private struct Entry: Sendable {
-        let found: ResolvedSSHHost
-        let way: NodeSSHSettings
+        let resolved: ResolvedSSHHost
+        let nodeSettings: NodeSSHSettings
         let address: String?
     }
 
@@ -39,8 +39,8 @@ package struct SSHAccessResolver: Sendable {
     ) throws {
         (self.settings, self.flags, self.ask, self.note) = (settings, flags, ask, note)
         agentSocket = ProcessInfo.processInfo.environment["SSH_AUTH_SOCK"].flatMap { $0.isEmpty ? nil : $0 }
-        let surroundings = SSHConfigEnvironment.own(home: NSHomeDirectory(), isInNetwork: LocalNetworks.contain)
-        var file = settings.ssh.written.contains("config") ? settings.ssh.config : nil
+        let environment = SSHConfigEnvironment.current(home: NSHomeDirectory(), isInNetwork: LocalNetworks.contain)
+        var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
             // Few machines have the usual file, and naming it is no slip.
             guard named == "\(HomeFolder.path)/.ssh/config" else {
@@ -48,13 +48,13 @@ package struct SSHAccessResolver: Sendable {
             }
             file = "none"
         }
-        do { config = try SSHConfig(file: file, surroundings) } catch { throw UserError("\(error)") }
-        try HostKeyPolicies(settings.ssh, flags).checkNamed()
+        do { config = try SSHConfig(file: file, environment) } catch { throw UserError("\(error)") }
+        try HostKeyPolicies(settings.ssh, flags).checkExplicitFileExists()
         if let key = flags.identity, !FileManager.default.fileExists(atPath: key) {
             throw UserError("\(key): there is no such private key: correct --identity")
         }
-        if let wrong = flags.jumps.first(where: { SSHJumpHost($0) == nil }) {
-            throw UserError("--jump \(wrong): is no server: write it as [USER@]HOST[:PORT]", isUsage: true)
+        if let invalid = flags.jumps.first(where: { SSHJumpHost($0) == nil }) {
+            throw UserError("--jump \(invalid): is no server: write it as [USER@]HOST[:PORT]", isUsage: true)
         }
     }
 
@@ -63,20 +63,25 @@ package struct SSHAccessResolver: Sendable {
     /// - Parameter address: the one that the cluster knows. It counts where the ssh configuration has no `HostName` for
     ///   the node's name, and blocks for that address count, too.
     package mutating func target(_ node: String, labels: Labels = [:], address: String? = nil) -> NodeSSHTarget {
-        let way = settings.way(to: node, labels: labels)
-        if let known = hosts[node], known.way == way, known.address == address { return Self.target(known.found) }
+        let way = settings.sshSettings(to: node, labels: labels)
+        if let known = hosts[node], known.nodeSettings == way, known.address == address {
+            return Self.target(known.resolved)
+        }
         do {
-            let found = try config.host(node, options(of: way), at: way.host, address: address)
-            hosts[node] = Entry(found: found, way: way, address: address)
-            return Self.target(found)
+            let resolved = try config.host(node, options(of: way), at: way.host, address: address)
+            hosts[node] = Entry(resolved: resolved, nodeSettings: way, address: address)
+            return Self.target(resolved)
         } catch {
             failure = failure ?? error
             return NodeSSHTarget(node: node, ssh: NodeSSHAddress(host: address ?? node, port: 22, user: NSUserName()))
         }
     }
 
-    private static func target(_ found: ResolvedSSHHost) -> NodeSSHTarget {
-        NodeSSHTarget(node: found.name, ssh: NodeSSHAddress(host: found.host, port: found.port, user: found.user))
+    private static func target(_ resolved: ResolvedSSHHost) -> NodeSSHTarget {
+        NodeSSHTarget(
+            node: resolved.name,
+            ssh: NodeSSHAddress(host: resolved.host, port: resolved.port, user: resolved.user)
+        )
     }
 
     /// What stands before the ssh configuration.
@@ -110,44 +115,44 @@ package struct SSHAccessResolver: Sendable {
             { what in try passphrases.answer(to: what) { try ask(what) } }
         }
         var keys = SSHCredentialLoader(settings.ssh, agentSocket: agentSocket, ask: ask)
-        var shelf = HostKeyPolicies(settings.ssh, flags)
+        var policies = HostKeyPolicies(settings.ssh, flags)
         var options = SSHNodeShell.Options(
             credentials: [],
             hostKeys: .strict(KnownHosts(text: "")),
             timeouts: SSHTimeouts(connect: connectTimeout)
         )
         for (node, entry) in hosts.sorted(by: { $0.key < $1.key }) {
-            options.ways[node] = try await way(entry, &keys, &shelf)
+            options.nodeRoutes[node] = try await nodeRoute(entry, &keys, &policies)
         }
         return options
     }
 
     private var connectTimeout: Duration {
-        if settings.ssh.written.contains("connectTimeout") { return settings.ssh.connectTimeout }
-        return hosts.values.compactMap(\.found.connectTimeout).max() ?? settings.ssh.connectTimeout
+        if settings.ssh.explicitKeys.contains("connectTimeout") { return settings.ssh.connectTimeout }
+        return hosts.values.compactMap(\.resolved.connectTimeout).max() ?? settings.ssh.connectTimeout
     }
 
     // MARK: Servers on the way
 
-    private func way(
+    private func nodeRoute(
         _ entry: Entry,
         _ keys: inout SSHCredentialLoader,
-        _ shelf: inout HostKeyPolicies
+        _ policies: inout HostKeyPolicies
     ) async throws -> SSHNodeShell.Options.NodeSSHRoute {
-        let found = entry.found
-        let identity = flags.identity ?? entry.way.identity
+        let resolved = entry.resolved
+        let identity = flags.identity ?? entry.nodeSettings.identity
         let route: SSHProxyRoute
-        do { route = try config.way(to: found) } catch { throw UserError("\(error)") }
+        do { route = try config.route(to: resolved) } catch { throw UserError("\(error)") }
         var way = SSHNodeShell.Options.NodeSSHRoute(
-            pass: .init(
-                credentials: try await keys.credentials(found, identity: identity),
-                hostKeys: try shelf.policy(for: found)
+            auth: .init(
+                credentials: try await keys.credentials(resolved, identity: identity),
+                hostKeys: try policies.policy(for: resolved)
             )
         )
-        way.hostKeyAlias = found.hostKeyAlias
-        way.bindAddress = found.bindAddress
+        way.hostKeyAlias = resolved.hostKeyAlias
+        way.bindAddress = resolved.bindAddress
         if route.jumps.isEmpty { way.proxyCommand = route.command }
-        for notice in found.unsupported + route.jumps.flatMap(\.unsupported)
+        for notice in resolved.unsupportedOptions + route.jumps.flatMap(\.unsupportedOptions)
         where SSHConfigWarningDeduplicator.isNew(notice) {
             note("note: \(notice)")
         }
@@ -157,9 +162,9 @@ package struct SSHAccessResolver: Sendable {
             if index == 0 { (endpoint.proxyCommand, endpoint.bindAddress) = (route.command, jump.bindAddress) }
             let pass = SSHNodeShell.Options.AuthOptions(
                 credentials: try await credentials(jump, identity, &keys),
-                hostKeys: try shelf.policy(for: jump)
+                hostKeys: try policies.policy(for: jump)
             )
-            way.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, pass: pass))
+            way.jumps.append(SSHNodeShell.Options.JumpHostOptions(endpoint: endpoint, auth: pass))
         }
         return way
     }
@@ -173,7 +178,7 @@ package struct SSHAccessResolver: Sendable {
     ) async throws -> [SSHCredential] {
         guard let identity else { return try await keys.credentials(jump, identity: nil) }
         let named = try await keys.credentials(jump, identity: identity)
-        if jump.hasUsualIdentities { return named }
+        if jump.usesDefaultIdentities { return named }
         return named + (try await keys.credentials(jump, identity: nil).filter { !named.contains($0) })
     }
 }
@@ -192,7 +197,7 @@ private final class PassphraseCache: Sendable {
 
 /// What a command says about the ssh configuration, each line once however many machines it concerns.
 private enum SSHConfigWarningDeduplicator {
-    private static let told = Mutex<Set<String>>([])
+    private static let printed = Mutex<Set<String>>([])
 
-    static func isNew(_ line: String) -> Bool { told.withLock { $0.insert(line).inserted } }
+    static func isNew(_ line: String) -> Bool { printed.withLock { $0.insert(line).inserted } }
 }

@@ -13,7 +13,7 @@ struct SSHCredentialLoader {
     private let agentSocket: String?
     private let ask: PassphrasePrompt?
     private var files: [String: SSHCredential?] = [:]
-    private var held: [String: [SSHPublicKey]] = [:]
+    private var agentKeys: [String: [SSHPublicKey]] = [:]
 
     /// - Parameters:
     ///   - agentSocket: the user's agent; nil where there is none.
@@ -39,14 +39,14 @@ struct SSHCredentialLoader {
             }
         }
         // A file that is not there is passed over, as one of several often is.
-        let present = paths.filter { FileManager.default.fileExists(atPath: $0) }
-        let isChoice = identity == nil && host.hasUsualIdentities
-        for path in present {
-            if let credential = try await file(path, keys, isNeeded: !isChoice || present.count == 1) {
+        let existing = paths.filter { FileManager.default.fileExists(atPath: $0) }
+        let usesDefaultKeys = identity == nil && host.usesDefaultIdentities
+        for path in existing {
+            if let credential = try await file(path, keys, isNeeded: !usesDefaultKeys || existing.count == 1) {
                 credentials.append(credential)
             }
         }
-        if credentials.isEmpty { credentials = [try Self.missing(paths, isNamed: !isChoice)] }
+        if credentials.isEmpty { credentials = [try Self.credentialForMissingKey(paths, isNamed: !usesDefaultKeys)] }
         return credentials
     }
 
@@ -56,7 +56,7 @@ struct SSHCredentialLoader {
     }
 
     /// Where nobody has named a key, there may be none at all, which is the same for every machine.
-    private static func missing(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
+    private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
         throw UserError(
@@ -75,9 +75,9 @@ struct SSHCredentialLoader {
 
     private mutating func keys(of socket: String?) async -> [SSHPublicKey] {
         guard let socket else { return [] }
-        if let known = held[socket] { return known }
+        if let known = agentKeys[socket] { return known }
         let keys = await SSHAgent.keys(socket, on: MultiThreadedEventLoopGroup.singleton)
-        held[socket] = keys
+        agentKeys[socket] = keys
         return keys
     }
 
@@ -90,11 +90,11 @@ struct SSHCredentialLoader {
 
     /// - Parameter isNeeded: worth a question for its passphrase.
     private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
-        guard let outside = tryOrLog({ try SSHPrivateKey.outside(path) }) else {
+        guard let keyInfo = tryOrLog({ try SSHPrivateKey.publicInfo(path) }) else {
             return .privateKeyFile(path: path, passphrase: nil)
         }
-        if let publicKey = outside.publicKey, held.contains(publicKey) { return nil }
-        guard outside.isEncrypted, isNeeded, let ask else { return .privateKeyFile(path: path, passphrase: nil) }
+        if let publicKey = keyInfo.publicKey, held.contains(publicKey) { return nil }
+        guard keyInfo.isEncrypted, isNeeded, let ask else { return .privateKeyFile(path: path, passphrase: nil) }
         do { return .privateKey(try await SSHPrivateKey.load(path) { try ask("passphrase of \($0)") }) } catch {
             throw (error as? SSHError).map { UserError("\($0)") } ?? error
         }

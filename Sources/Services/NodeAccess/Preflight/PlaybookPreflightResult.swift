@@ -38,7 +38,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     package private(set) var findings: [Finding] = []
     package private(set) var items: [RequiredArtifact] = []
     /// The playbook's `needed` has said no, so nothing else was checked.
-    package var isIdle = false
+    package var needsNoMaintenance = false
 
     package init(_ findings: Finding...) { self.findings = findings }
 
@@ -49,7 +49,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     /// Takes the lines that the functions of `library/preflight.sh` have printed.
     ///
     /// - Returns: whether the script has reported an obstacle, and the last line of its other output.
-    mutating func read(_ output: String, version: String) -> (hasObstacle: Bool, lastLine: String?) {
+    mutating func parse(_ output: String, version: String) -> (hasObstacle: Bool, lastLine: String?) {
         var (hasObstacle, lastLine) = (false, String?.none)
         for line in output.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
             // Missing fields are empty, so that a report with too few arguments still counts.

@@ -14,7 +14,7 @@ package struct NodePreflightJob: Sendable {
     /// The preparations and steps. Their files and interpreters must be there.
     package var steps: [PlaybookStep]
     /// The variables of the scripts, once for each version on the node's way.
-    package var rounds: [[String: String]]
+    package var variablesPerHop: [[String: String]]
     /// A run keeps the files that were sent for the checks, because its steps need them next. A plan removes them.
     package var keepsUploads: Bool
 
@@ -24,17 +24,17 @@ package struct NodePreflightJob: Sendable {
         needed: String?,
         checks: [PlaybookStep],
         steps: [PlaybookStep],
-        rounds: [[String: String]],
+        variablesPerHop: [[String: String]],
         keepsUploads: Bool
     ) {
         (self.target, self.requires, self.needed, self.checks) = (target, requires, needed, checks)
-        (self.steps, self.rounds, self.keepsUploads) = (steps, rounds, keepsUploads)
+        (self.steps, self.variablesPerHop, self.keepsUploads) = (steps, variablesPerHop, keepsUploads)
     }
 }
 
 extension SSHNodeShell {
     /// The output of one check, in bytes.
-    private static let maxCheckOutput = 1 << 20
+    private static let maxCheckOutputBytes = 1 << 20
 
     /// Checks a machine and changes nothing on it. A lost connection is a finding, not an error.
     ///
@@ -45,8 +45,8 @@ extension SSHNodeShell {
             try await checkRequirements(of: job, &result)
             // On another system, or without its programs, every further check would only fail for the same cause.
             guard result.findings.isEmpty else { return result }
-            try await askNeeded(job, &result)
-            guard !result.isIdle else { return result }
+            try await checkNeeded(job, &result)
+            guard !result.needsNoMaintenance else { return result }
             try await runChecks(of: job, &result)
         } catch {
             try Task.checkCancellation()
@@ -66,8 +66,8 @@ extension SSHNodeShell {
                 + "echo 'missing \(index)'"
         }
         let system = #"if [ -r /etc/os-release ]; then . /etc/os-release; fi; echo "system ${PRETTY_NAME-}""#
-        let becomes = (job.checks + job.steps).contains(where: \.become)
-        let step = PlaybookStep(name: "requires", run: (tests + [system]).joined(separator: "\n"), become: becomes)
+        let needsRoot = (job.checks + job.steps).contains(where: \.become)
+        let step = PlaybookStep(name: "requires", run: (tests + [system]).joined(separator: "\n"), become: needsRoot)
         let lines = try await output(of: step, on: job.target).split(whereSeparator: \.isNewline)
         let name = lines.last { $0.hasPrefix("system ") }.map { String($0.dropFirst("system ".count)) } ?? ""
         if !job.requires.allows(system: name) {
@@ -81,29 +81,34 @@ extension SSHNodeShell {
         }
     }
 
-    private func askNeeded(_ job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
+    private func checkNeeded(_ job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
         guard let script = job.needed else { return }
-        let answer = try await ask(needed: script, on: job.target, variables: job.rounds.first ?? [:], takesLock: false)
-        result.isIdle = answer.outcome == .alreadyDone
+        let answer = try await ask(
+            needed: script,
+            on: job.target,
+            variables: job.variablesPerHop.first ?? [:],
+            takesLock: false
+        )
+        result.needsNoMaintenance = answer.outcome == .alreadyDone
         if answer.outcome == .failed { result.add(.neededFailed(answer.cause)) }
     }
 
     private func runChecks(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
         // A run sends the files next, and stops by itself if one is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
-        let view: PreflightUploadSymlinkFolder?
-        do { view = try await makeUploadView(for: job) } catch let problem as UploadError {
+        let links: PreflightUploadSymlinkFolder?
+        do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
             let text = redacted("a file of the playbook cannot be sent: \(problem)")
             return result.add(
                 .init(.problem, code: "upload", text, fix: "correct the file or its input, then plan again")
             )
         }
-        for round in job.rounds {
+        for round in job.variablesPerHop {
             var variables = round.merging(PlaybookFunctions.preflightVariables) { $1 }
-            variables["EVENKEEL_UPLOADS"] = view?.folder ?? ""
+            variables["EVENKEEL_UPLOADS"] = links?.folder ?? ""
             for check in job.checks { try await run(check, on: job.target, variables, &result) }
         }
-        if let view { try await remove(view, of: job) }
+        if let links { try await remove(links, of: job) }
     }
 
     private func run(
@@ -114,9 +119,9 @@ extension SSHNodeShell {
     ) async throws {
         let (end, tail) = try await executeWithoutLock(check, on: node, variables)
         let version = variables[PlaybookEnvironment.targetVersionName] ?? ""
-        let (hasObstacle, lastLine) = result.read(tail.text, version: version)
+        let (hasObstacle, lastLine) = result.parse(tail.text, version: version)
         let title = "the check \u{201C}\(check.name)\u{201D}"
-        if tail.isCut {
+        if tail.isTruncated {
             result.add(
                 .init(.unknown, code: check.name, "\(title) prints too much", fix: "let it print less than 1 MiB")
             )
@@ -145,9 +150,9 @@ extension SSHNodeShell {
     ) async throws -> (RemoteScriptResult, ScriptOutputTail) {
         var work = NodeStepContext(step: step, node: node, variables: variables, rebootTimeout: .zero)
         work.takesLock = false
-        let tail = ScriptOutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutput)
-        let end = try await executeAgainIfLost(step.run ?? "", work, tail)
-        if case .lost(let error) = end { throw error }
+        let tail = ScriptOutputTail(secrets: options.allSecrets, limit: Self.maxCheckOutputBytes)
+        let end = try await executeRetryingOnce(step.run ?? "", work, tail)
+        if case .connectionLost(let error) = end { throw error }
         return (end, tail)
     }
 }

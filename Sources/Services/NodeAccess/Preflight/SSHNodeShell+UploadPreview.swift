@@ -7,36 +7,40 @@ import SSH
 struct PreflightUploadSymlinkFolder {
     var folder: String
     /// The staged files that were not on the node before, from the login folder.
-    var sent: [String]
+    var uploadedPaths: [String]
 }
 
 extension SSHNodeShell {
     /// A script may have 96 KiB, and this many lines with long paths stay below that.
-    private static let linesInScript = 100
+    private static let maxLinesPerScript = 100
 
     /// Stages the files of a job and links them.
     ///
     /// - Returns: nil where the job has no files, or no checks that could look at them.
     /// - Throws: ``UploadProblem`` for a file that is missing here or does not fit there.
-    func makeUploadView(for job: NodePreflightJob) async throws -> PreflightUploadSymlinkFolder? {
+    func makeUploadPreview(for job: NodePreflightJob) async throws -> PreflightUploadSymlinkFolder? {
         var links: [String: String] = [:]
         var sent: [String] = []
         do {
-            for (variables, step) in job.rounds.flatMap({ round in job.steps.map { (round, $0) } }) {
+            for (variables, step) in job.variablesPerHop.flatMap({ round in job.steps.map { (round, $0) } }) {
                 var work = NodeStepContext(step: step, node: job.target, variables: variables, rebootTimeout: .zero)
                 work.takesLock = false
                 for transfer in try await transfers(of: work) where !job.checks.isEmpty && links[transfer.target] == nil
                 {
-                    links[transfer.target] = work.staged(transfer.file)
-                    if try await stage(transfer, work).outcome != .present { sent.append(work.staged(transfer.file)) }
+                    links[transfer.target] = work.stagingPath(transfer.file)
+                    if try await stage(transfer, work).outcome != .present {
+                        sent.append(work.stagingPath(transfer.file))
+                    }
                 }
             }
-        } catch let error where error is UploadError || (error as? SSHError)?.isAboutFiles == true {
-            if !sent.isEmpty { try await remove(PreflightUploadSymlinkFolder(folder: "", sent: sent), of: job) }
+        } catch let error where error is UploadError || (error as? SSHError)?.isFileError == true {
+            if !sent.isEmpty {
+                try await remove(PreflightUploadSymlinkFolder(folder: "", uploadedPaths: sent), of: job)
+            }
             throw UploadError("\(error)")
         }
         return links.isEmpty
-            ? nil : PreflightUploadSymlinkFolder(folder: try await link(links, on: job.target), sent: sent)
+            ? nil : PreflightUploadSymlinkFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
     }
 
     /// - Parameter links: the staged file for each target. A file that is at its target already was not staged.
@@ -57,8 +61,8 @@ extension SSHNodeShell {
         return folder
     }
 
-    func remove(_ view: PreflightUploadSymlinkFolder, of job: NodePreflightJob) async throws {
-        let paths = [view.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : view.sent)
+    func remove(_ preview: PreflightUploadSymlinkFolder, of job: NodePreflightJob) async throws {
+        let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
         // rmdir fails for a folder that still has staged files, which is right.
         let folders = "rmdir \(RemoteScriptRenderer.quoted(".evenkeel/\(job.target.node)")) .evenkeel 2>/dev/null || :"
         let lines = paths.map { "rm -rf \(RemoteScriptRenderer.quoted($0))" } + [folders]
@@ -66,8 +70,8 @@ extension SSHNodeShell {
     }
 
     private func run(_ lines: [String], after start: String, named name: String, on node: NodeSSHTarget) async throws {
-        for first in stride(from: 0, to: lines.count, by: Self.linesInScript) {
-            let script = ([start] + lines[first...].prefix(Self.linesInScript)).joined(separator: "\n")
+        for first in stride(from: 0, to: lines.count, by: Self.maxLinesPerScript) {
+            let script = ([start] + lines[first...].prefix(Self.maxLinesPerScript)).joined(separator: "\n")
             _ = try await output(of: PlaybookStep(name: name, run: script, become: false), on: node)
         }
     }

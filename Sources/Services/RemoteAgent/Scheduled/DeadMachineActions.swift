@@ -8,7 +8,7 @@ package protocol DeadMachineActions: HookNotificationSender {
     ///
     /// - Returns: what was done, in words.
     /// - Throws: ``Ports/Objection`` that says why nothing was done.
-    func free(node: String, offCheck: String) async throws -> String
+    func releasePods(node: String, offCheck: String) async throws -> String
     /// Nil where there is none yet.
     func loadRecord() async throws -> String?
     func save(record: String) async throws
@@ -23,7 +23,7 @@ package struct SubprocessDeadMachineActions: DeadMachineActions {
         (self.program, self.site) = (program, site)
     }
 
-    package func free(node: String, offCheck: String) async throws -> String {
+    package func releasePods(node: String, offCheck: String) async throws -> String {
         let result = try await program.run(["drain", node, "--off-check", offCheck] + program.options)
         // A command that was stopped may have freed some pods.
         try Task.checkCancellation()

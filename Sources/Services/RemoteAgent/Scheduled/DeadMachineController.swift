@@ -12,26 +12,37 @@ package struct DeadMachineController: Sendable {
             var node: String
             var at: Instant
             /// How many members each workload has lost that may need a majority of them.
-            var members: [String: Int]
+            var votingMembers: [String: Int]
+
+            private enum CodingKeys: String, CodingKey {
+                case node, at
+                case votingMembers = "members"
+            }
         }
 
-        var freed: [ReleasedNode] = []
+        var released: [ReleasedNode] = []
         /// By node: the last notice, which is not queued twice.
-        var told: [String: String] = [:]
+        var lastNotices: [String: String] = [:]
         /// The notices that a hook has not taken yet.
         var notices: [PendingHookNotification]?
+
+        private enum CodingKeys: String, CodingKey {
+            case released = "freed"
+            case lastNotices = "told"
+            case notices
+        }
     }
 
     static let recordName = "machines.json"
     private static let day = Duration.seconds(86_400)
 
     private let settings: DeadMachineSettings
-    private let tool: any DeadMachineActions
+    private let actions: any DeadMachineActions
     private let time: any WallClock
     private var record = PersistedState()
 
-    package init(_ settings: DeadMachineSettings, _ tool: any DeadMachineActions, time: any WallClock) {
-        (self.settings, self.tool, self.time) = (settings, tool, time)
+    package init(_ settings: DeadMachineSettings, _ actions: any DeadMachineActions, time: any WallClock) {
+        (self.settings, self.actions, self.time) = (settings, actions, time)
     }
 
     static func undeliveredNotices(in files: ScheduledMaintenanceStateFiles) -> Int {
@@ -43,68 +54,69 @@ package struct DeadMachineController: Sendable {
     /// Frees what may be freed now, one node after another.
     ///
     /// - Parameter lockHolder: the holder of the cluster's lock; nil if the lock is free.
-    package mutating func look(at cluster: Cluster, lockHolder: String? = nil) async throws {
+    package mutating func reconcile(at cluster: Cluster, lockHolder: String? = nil) async throws {
         try await load()
         let now = time.now
-        record.freed.removeAll { now.since($0.at) >= Self.day && !Self.isStillMissed($0, in: cluster) }
-        let silent = cluster.nodes.filter { isSilent($0, at: now) }
-        record.told = record.told.filter { told in silent.contains { $0.name == told.key } }
-        for node in silent {
+        record.released.removeAll { now.since($0.at) >= Self.day && !Self.stillAffectsQuorum($0, in: cluster) }
+        let unresponsive = cluster.nodes.filter { isUnresponsive($0, at: now) }
+        record.lastNotices = record.lastNotices.filter { entry in unresponsive.contains { $0.name == entry.key } }
+        for node in unresponsive {
             let pods = cluster.pods.filter { $0.node == node.name && $0.isEvictable }
             if pods.isEmpty { continue }
-            let freed = PersistedState.ReleasedNode(
+            let released = PersistedState.ReleasedNode(
                 node: node.name,
                 at: now,
-                members: Self.members(among: pods, of: cluster)
+                votingMembers: Self.votingMembers(among: pods, of: cluster)
             )
-            if let reason = Self.otherClaim(on: node, lockHolder, at: now) ?? limit(against: freed, in: cluster) {
-                tell(
+            if let reason = Self.otherClaim(on: node, lockHolder, at: now) ?? exceededLimit(by: released, in: cluster) {
+                notify(
                     "\(node.name) does not answer, and its pods are not freed, as \(reason). If its machine is off: "
                         + "evenkeel drain \(node.name) --powered-off \(node.name)",
                     of: node
                 )
             } else {
-                try await free(freed, node)
+                try await releasePods(released, node)
             }
         }
         // The record is written before and after the delivery: a notice may come twice, and is never lost.
-        try await keep()
-        await record.notices?.deliver(through: tool)
-        try await keep()
+        try await save()
+        await record.notices?.deliver(through: actions)
+        try await save()
     }
 
     /// The node is counted before it is freed, so the limits hold also if this process dies meanwhile.
-    private mutating func free(_ freed: PersistedState.ReleasedNode, _ node: Node) async throws {
-        let before = record.freed
-        record.freed = before.filter { $0.node != node.name } + [freed]
-        try await keep()
-        do { tell(try await tool.free(node: node.name, offCheck: settings.offCheck), of: node) } catch let error
+    private mutating func releasePods(_ released: PersistedState.ReleasedNode, _ node: Node) async throws {
+        let before = record.released
+        record.released = before.filter { $0.node != node.name } + [released]
+        try await save()
+        do { notify(try await actions.releasePods(node: node.name, offCheck: settings.offCheck), of: node) } catch let
+            error
             as UserError
         {
-            record.freed = before
-            tell("\(error)", of: node)
+            record.released = before
+            notify("\(error)", of: node)
         }
     }
 
     /// A kubelet writes its heartbeat into the Node only every five minutes, so the time counts from the change of Ready.
-    private func isSilent(_ node: Node, at now: Instant) -> Bool {
+    private func isUnresponsive(_ node: Node, at now: Instant) -> Bool {
         guard !node.ready, let since = [node.notReadySince, node.heartbeat].compactMap(\.self).max() else {
             return false
         }
         return now.since(since) >= settings.after
     }
 
-    private static func members(among pods: [Pod], of cluster: Cluster) -> [String: Int] {
-        let voting = pods.compactMap(\.workload).filter { cluster.membersThatVote(of: $0) != nil }
+    private static func votingMembers(among pods: [Pod], of cluster: Cluster) -> [String: Int] {
+        let voting = pods.compactMap(\.workload).filter { cluster.quorumMemberCount(of: $0) != nil }
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
     /// Members that were moved count for as long as their machine is away, or their workload lacks a member.
-    private static func isStillMissed(_ freed: PersistedState.ReleasedNode, in cluster: Cluster) -> Bool {
-        if freed.members.isEmpty { return false }
-        if cluster.node(freed.node)?.ready == false { return true }
+    private static func stillAffectsQuorum(_ released: PersistedState.ReleasedNode, in cluster: Cluster) -> Bool {
+        if released.votingMembers.isEmpty { return false }
+        if cluster.node(released.node)?.ready == false { return true }
         return cluster.workloads.keys.contains { workload in
-            guard freed.members["\(workload)"] != nil, let all = cluster.membersThatVote(of: workload) else {
+            guard released.votingMembers["\(workload)"] != nil, let all = cluster.quorumMemberCount(of: workload) else {
                 return false
             }
             // A member on a silent node has not moved yet.
@@ -117,48 +129,48 @@ package struct DeadMachineController: Sendable {
 
     /// Describes another claim on the node, such as a hold or the cluster's lock; nil if there is none.
     private static func otherClaim(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
-        if let hold = node.foreignWork, hold.stage == .holding, !hold.isOver(at: now) {
+        if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
             return "it has the annotation \(MaintenanceHold.annotation)"
         }
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
     /// What the limits have against one node more; nil for nothing.
-    private func limit(against next: PersistedState.ReleasedNode, in cluster: Cluster) -> String? {
-        let others = record.freed.filter { $0.node != next.node }
+    private func exceededLimit(by next: PersistedState.ReleasedNode, in cluster: Cluster) -> String? {
+        let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {
             return "`deadMachines.perDay` allows \(settings.perDay.counted("node")) in 24 hours"
         }
         for workload in cluster.workloads.keys.sorted() {
-            guard let lost = next.members["\(workload)"], let all = cluster.membersThatVote(of: workload) else {
+            guard let lost = next.votingMembers["\(workload)"], let all = cluster.quorumMemberCount(of: workload) else {
                 continue
             }
-            let gone = lost + others.reduce(0) { $0 + ($1.members["\(workload)"] ?? 0) }
+            let gone = lost + others.reduce(0) { $0 + ($1.votingMembers["\(workload)"] ?? 0) }
             if gone >= all / 2 + 1 { return "\(gone) of \(all) pods of \(workload) would have moved" }
         }
         return nil
     }
 
     /// What is still as it was has been queued.
-    private mutating func tell(_ text: String, of node: Node) {
-        guard record.told.updateValue(text, forKey: node.name) != text else { return }
+    private mutating func notify(_ text: String, of node: Node) {
+        guard record.lastNotices.updateValue(text, forKey: node.name) != text else { return }
         var notices = record.notices ?? []
         let notice = PendingHookNotification(event: HookSettings.Trigger.blocked.rawValue, at: time.now, text: text)
-        notices.post(notice, through: tool)
+        notices.post(notice, through: actions)
         record.notices = notices
     }
 
     private mutating func load() async throws {
-        guard let text = try await tool.loadRecord() else { return }
+        guard let text = try await actions.loadRecord() else { return }
         do { record = try JSONDecoder().decode(PersistedState.self, from: Data(text.utf8)) } catch {
             DebugLog.dropped(error)
-            tool.log("\(Self.recordName) is damaged, so the limits for dead machines count from now")
+            actions.log("\(Self.recordName) is damaged, so the limits for dead machines count from now")
         }
     }
 
-    private func keep() async throws {
+    private func save() async throws {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .sortedKeys
-        try await tool.save(record: String(decoding: try encoder.encode(record), as: UTF8.self))
+        try await actions.save(record: String(decoding: try encoder.encode(record), as: UTF8.self))
     }
 }

@@ -12,44 +12,49 @@ extension MaintenanceScheduler {
 
     /// Whether the entry is due, and neither unreadable settings nor its last failure keep it waiting.
     func mayStart(_ entry: ScheduledMaintenance) -> Bool {
-        isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsTry(at: time.now) == true
+        isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsRetry(at: time.now) == true
     }
 
     /// - Parameter waiting: a stopped run that keeps no node out of service. It is given up only if there is work to do.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: RunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
-        let served = Set(record.served?[entry.name] ?? [])
-        let plan = try await tool.plan(entry, but: served.union(window.passedNodes).sorted())
+        let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
+        let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
         // Nodes that had their turn in an earlier window may need another one by now.
-        let startsNewRound = !served.isSubset(of: window.nodesDone) && (plan.asksNodes || window.nodesDone.isEmpty)
-        if plan.nodes.isEmpty, startsNewRound { return record.served.set(window.nodesDone.sorted(), for: entry.name) }
+        let startsNewRound =
+            !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
+        if plan.nodes.isEmpty, startsNewRound {
+            return record.maintainedNodes.set(window.nodesDone.sorted(), for: entry.name)
+        }
         if plan.isUnknown, window.nodesDone.isEmpty { throw UserError(plan.obstacles.joined(separator: "; ")) }
-        note(plan, of: entry.name)
+        recordPlan(plan, of: entry.name)
         if !plan.obstacles.isEmpty, entry.entry.onObstacle == .halt { return endWindow(ofFinished: entry.name) }
         if plan.nodes.isEmpty {
-            if !served.isEmpty || !window.passedNodes.isEmpty || !plan.obstacles.isEmpty || !plan.upToDate.isEmpty {
+            if !finishedNodes.isEmpty || !window.skippedNodes.isEmpty || !plan.obstacles.isEmpty
+                || !plan.upToDate.isEmpty
+            {
                 return finishWork(of: entry.name)
             }
             let selector = entry.entry.selector.map { " by the selector \($0)" } ?? ""
-            return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", tells: true)
+            return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", notifies: true)
         }
-        await keepAndDeliver()
+        await saveAndDeliver()
         // Planning takes time, in which a person may have changed their mind, or the window may have closed.
-        guard try await readAll() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
+        guard try await refreshState() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
             record.open?[entry.name]?.closing == window.closing, record.pause == nil
         else { return }
         if let waiting { try await discard(waiting, as: "\(entry.name) is due") }
-        record.open?[entry.name]?.hasMoreParts = plan.isPart || startsNewRound && plan.asksNodes
-        try await carryOut(entry) { [tool] in try await tool.run(entry) }
+        record.open?[entry.name]?.hasMoreParts = plan.hasMoreParts || startsNewRound && plan.usesNeededScript
+        try await superviseRun(entry) { [actions] in try await actions.run(entry) }
     }
 
-    private mutating func note(_ plan: MaintenancePlanSummary, of name: String) {
+    private mutating func recordPlan(_ plan: MaintenancePlanSummary, of name: String) {
         let obstacles = plan.obstacles.prefix(Self.maxObstacles)
-        for obstacle in obstacles { tell(obstacle, of: name) }
-        record.open?[name]?.trouble = nil
-        record.open?[name]?.asksNodes = plan.asksNodes
-        record.open?[name]?.obstacles = obstacles.map(\.shortened)
+        for obstacle in obstacles { notifyBlocked(obstacle, of: name) }
+        record.open?[name]?.problem = nil
+        record.open?[name]?.hasNeededScript = plan.usesNeededScript
+        record.open?[name]?.obstacles = obstacles.map(\.truncatedForRecord)
         record.open?[name]?.nodesLeft.formUnion(plan.nodes + plan.blockedNodes)
         record.open?[name]?.nodesLeft.subtract(plan.upToDate)
     }
@@ -58,8 +63,8 @@ extension MaintenanceScheduler {
     mutating func finishWork(of name: String) {
         guard let window = record.open?[name] else { return }
         record.open?[name]?.isWorkDone = true
-        record.served?[name] = nil
-        if !window.asksNodes || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
+        record.maintainedNodes?[name] = nil
+        if !window.hasNeededScript || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
     }
 
     /// A node that still says that it is needed after its turn gets a notice, and no second turn.
@@ -67,16 +72,18 @@ extension MaintenanceScheduler {
         of entry: ScheduledMaintenance,
         _ window: MaintenanceRecord.OpenWindow
     ) async throws {
-        let plan = try await tool.plan(entry, but: window.passedNodes.sorted())
+        let plan = try await actions.plan(entry, excluding: window.skippedNodes.sorted())
         let reason = "it still needs the maintenance after its turn: look at what the playbook's `needed` finds there"
-        noteLeftOut(window.nodesDone.intersection(plan.nodes).map { ($0, reason) }, of: entry.name)
+        recordSkippedNodes(window.nodesDone.intersection(plan.nodes).map { ($0, reason) }, of: entry.name)
         endWindow(ofFinished: entry.name)
     }
 
-    mutating func noteLeftOut(_ nodes: [(node: String, reason: String)], of name: String) {
-        let texts = nodes.map { "\($0.node) was not done: \($0.reason)".shortened }.sorted().prefix(Self.maxObstacles)
-        for text in texts { tell(text, of: name) }
-        record.open?[name]?.leftOut += texts
+    mutating func recordSkippedNodes(_ nodes: [(node: String, reason: String)], of name: String) {
+        let texts = nodes.map { "\($0.node) was not done: \($0.reason)".truncatedForRecord }.sorted().prefix(
+            Self.maxObstacles
+        )
+        for text in texts { notifyBlocked(text, of: name) }
+        record.open?[name]?.skipReasons += texts
         record.open?[name]?.nodesLeft.formUnion(nodes.map(\.node))
     }
 }

@@ -30,13 +30,13 @@ extension MaintenanceScheduler {
             endWindow(of: name, .skipped, "its entry was removed or revoked")
             record.windows?[name] = nil
             record.accountedUntil?[name] = nil
-            record.served?[name] = nil
-            record.told[name] = nil
+            record.maintainedNodes?[name] = nil
+            record.sentNotifications[name] = nil
         }
         (openEntries, nextOpening) = ([], nil)
         for entry in entries {
             let closing = entry.schedule.closing(after: now)
-            followEdit(of: entry, closing: closing, at: now)
+            applyWindowChanges(of: entry, closing: closing, at: now)
             // A window that never closes has its end a day later each day, and so gets an outcome each day.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
@@ -45,14 +45,14 @@ extension MaintenanceScheduler {
             if let closing {
                 openWindow(of: entry, until: closing, at: now)
             } else {
-                record.open?[entry.name]?.trouble = "its windows were changed, or the clock was set back"
+                record.open?[entry.name]?.problem = "its windows were changed, or the clock was set back"
                 record.open?[entry.name]?.isPaused = true
             }
         }
     }
 
     /// New windows count from now on. One that is open by the old and by the new settings only gets another end.
-    private mutating func followEdit(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
+    private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
         guard record.windows?[entry.name] != windows else { return }
         record.windows.set(windows, for: entry.name)
@@ -68,11 +68,11 @@ extension MaintenanceScheduler {
             if record.done[name] == closing { return }
             record.open.set(MaintenanceRecord.OpenWindow(closing: closing), for: name)
             // What still holds is told again in each window that it costs.
-            record.told[name] = nil
+            record.sentNotifications[name] = nil
         }
         openEntries.insert(name)
         record.open?[name]?.isPaused = entry.entry.isPaused
-        if entry.entry.isPaused { record.open?[name]?.trouble = "its entry has `paused: true`" }
+        if entry.entry.isPaused { record.open?[name]?.problem = "its entry has `paused: true`" }
         if let day = entry.skippedDay(at: now) { endWindow(of: name, .skipped, "\(day) is in `skip`") }
     }
 
@@ -81,7 +81,10 @@ extension MaintenanceScheduler {
     /// - Returns: when the entry's next window opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
         // The clock may have been set back, or forward from 1970.
-        var cursor = max(min(record.accountedUntil?[entry.name] ?? now, now), now + (.zero - ScheduledMaintenance.past))
+        var cursor = max(
+            min(record.accountedUntil?[entry.name] ?? now, now),
+            now + (.zero - ScheduledMaintenance.lookback)
+        )
         var missed: [(opening: Instant, closing: Instant)] = []
         var next = entry.schedule.nextOpening(after: cursor)
         while let opening = next, opening <= now {
@@ -95,7 +98,7 @@ extension MaintenanceScheduler {
         for (opening, closing) in missed.suffix(Self.maxOutcomes) {
             let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
             let text = "the window of \(entry.schedule.text(opening)) has passed while the service was down or busy"
-            if !isSkipped { tell(text, of: entry.name, once: "missed \(now)") }
+            if !isSkipped { notifyBlocked(text, of: entry.name, once: "missed \(now)") }
             let result: MaintenanceWindowOutcome.Result = isSkipped ? .skipped : .failed
             add(
                 MaintenanceWindowOutcome(maintenance: entry.name, closing: closing, at: now, result: result, text: text)
@@ -107,16 +110,16 @@ extension MaintenanceScheduler {
     private mutating func closeWindow(of name: String) {
         guard let window = record.open?[name] else { return }
         if window.isWorkDone { return endWindow(ofFinished: name) }
-        let text = window.trouble ?? "the window has closed before the work was done"
-        let tells = !window.isPaused && window.nodesDone.isEmpty && record.told[name] == nil
-        endWindow(of: name, window.isPaused ? .skipped : .failed, text, tells: tells)
+        let text = window.problem ?? "the window has closed before the work was done"
+        let notifies = !window.isPaused && window.nodesDone.isEmpty && record.sentNotifications[name] == nil
+        endWindow(of: name, window.isPaused ? .skipped : .failed, text, notifies: notifies)
     }
 
     /// All is done that can be done in this window.
     mutating func endWindow(ofFinished name: String) {
         guard let window = record.open?[name] else { return }
         let done = "\(window.nodesDone.count.counted("node")) done"
-        let obstacles = window.leftOut + window.obstacles
+        let obstacles = window.skipReasons + window.obstacles
         if let first = obstacles.first {
             let more = obstacles.count > 1 ? " (and \(obstacles.count - 1) more)" : ""
             return endWindow(of: name, .failed, "\(done); \(first)\(more)")
@@ -134,20 +137,20 @@ extension MaintenanceScheduler {
         of name: String,
         _ result: MaintenanceWindowOutcome.Result,
         _ text: String,
-        tells: Bool = false,
+        notifies: Bool = false,
         isFinal: Bool = false
     ) {
         guard let window = record.open?.removeValue(forKey: name) else { return }
         let isPartly = !isFinal && !result.isSuccess && !window.nodesDone.isEmpty
         record.done[name] = window.closing
-        if tells { tell(text, of: name) }
+        if notifies { notifyBlocked(text, of: name) }
         add(
             MaintenanceWindowOutcome(
                 maintenance: name,
                 closing: window.closing,
                 at: time.now,
                 result: isPartly ? .partlyDone : result,
-                text: text.shortened,
+                text: text.truncatedForRecord,
                 nodesDone: window.nodesDone.count,
                 nodesLeft: window.nodesLeft.count
             )
@@ -159,7 +162,7 @@ extension MaintenanceScheduler {
         record.outcomes = Array(((record.outcomes ?? []) + [outcome]).suffix(Self.maxOutcomes))
         if outcome.result.isSuccess { record.lastSuccess.set(outcome.at, for: name) }
         let event = HookSettings.Trigger.windowEnded.rawValue
-        let text = "\(name): the window has ended, \(outcome.result.words): \(outcome.text)"
+        let text = "\(name): the window has ended, \(outcome.result.text): \(outcome.text)"
         post(PendingHookNotification(event: event, at: outcome.at, text: text, maintenance: name, outcome: outcome))
     }
 }

@@ -9,7 +9,7 @@ extension [PendingHookNotification] {
     package mutating func post(_ notice: PendingHookNotification, through channel: some HookNotificationSender) {
         channel.log(notice.text)
         var notice = notice
-        notice.text = notice.text.shortened
+        notice.text = notice.text.truncatedForRecord
         notice.waitingHooks = channel.hooks(for: notice.event)
         if !notice.waitingHooks.isEmpty { self = Array((self + [notice]).suffix(Self.maxCount)) }
     }
@@ -19,15 +19,15 @@ extension [PendingHookNotification] {
     package mutating func deliver(through channel: some HookNotificationSender) async {
         var failed: Set<String> = []
         for index in indices {
-            let present = channel.hooks(for: self[index].event)
-            let hooks = self[index].waitingHooks.allSatisfy(present.contains) ? self[index].waitingHooks : present
-            var left: [String] = []
+            let current = channel.hooks(for: self[index].event)
+            let hooks = self[index].waitingHooks.allSatisfy(current.contains) ? self[index].waitingHooks : current
+            var remaining: [String] = []
             for hook in hooks {
                 if !failed.contains(hook), await channel.deliver(self[index], to: hook) { continue }
                 failed.insert(hook)
-                left.append(hook)
+                remaining.append(hook)
             }
-            self[index].waitingHooks = left
+            self[index].waitingHooks = remaining
         }
         removeAll(where: \.waitingHooks.isEmpty)
     }
@@ -35,5 +35,5 @@ extension [PendingHookNotification] {
 
 extension String {
     /// A text for the record, which must fit into a ConfigMap.
-    var shortened: String { utf8.count <= 2_000 ? self : String(prefix(2_000)) }
+    var truncatedForRecord: String { utf8.count <= 2_000 ? self : String(prefix(2_000)) }
 }

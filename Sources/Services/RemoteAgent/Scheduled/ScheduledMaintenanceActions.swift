@@ -16,11 +16,11 @@ package struct ScheduledMaintenance: Hashable, Sendable {
     }
 
     /// So far back the windows are right, also across a change of summer time.
-    static let past: Duration = .seconds(360 * 86_400)
+    static let lookback: Duration = .seconds(360 * 86_400)
 
     /// - Throws: ``Ports/Objection`` for an unknown time zone.
     init(_ entry: ScheduledMaintenanceSettings, order: Int? = nil, at now: Instant) throws {
-        self.init(entry, try WindowSchedule(entry.windows, from: now + (.zero - Self.past)), order: order)
+        self.init(entry, try WindowSchedule(entry.windows, from: now + (.zero - Self.lookback)), order: order)
     }
 
     var name: String { entry.name }
@@ -46,9 +46,9 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
     /// No machine has answered, so nothing is known. Another try may succeed.
     package var isUnknown = false
     /// Other nodes are left for a plan of their own, after this one.
-    package var isPart = false
+    package var hasMoreParts = false
     /// The playbook has `needed`, so the plan has only the nodes that say that they need it.
-    package var asksNodes = false
+    package var usesNeededScript = false
 
     package init(nodes: [String], obstacles: [String]) { (self.nodes, self.obstacles) = (nodes, obstacles) }
 }
@@ -71,7 +71,7 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     /// Is called at the end of each look too, so the tool may repeat a write that has failed.
     func save(_ record: MaintenanceRecord) async throws
     /// Shows that the service is alive.
-    func noteLook(at now: Instant)
+    func recordPoll(at now: Instant)
     /// How far the machine's clock has been set since this process began.
     var clockShift: Duration { get }
 
@@ -86,7 +86,7 @@ package protocol ScheduledMaintenanceActions: HookNotificationSender {
     /// Plans for the nodes that need the maintenance.
     ///
     /// - Parameter served: nodes that have had their turn.
-    func plan(_ entry: ScheduledMaintenance, but served: [String]) async throws -> MaintenancePlanSummary
+    func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
     /// Carries out what was planned last, and returns when its process has ended. Cancelling it stops the run safely, in
     /// the name of the service.
     ///

@@ -18,12 +18,12 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         for entry in try entries(named: file) {
             let place = Settings.resolve(entry.playbook, folder: folder, home: NSHomeDirectory())
             playbooks[entry.playbook] = try PlaybookFile(inSettings: place).text
-            try check(entry, of: file)
+            try validate(entry, of: file)
         }
     }
 
     /// Refuses what would fail in each window.
-    private func check(_ entry: ScheduledMaintenanceSettings, of file: String) throws {
+    private func validate(_ entry: ScheduledMaintenanceSettings, of file: String) throws {
         let (place, playbook) = ("\(file): maintenance \(entry.name)", try playbook(of: entry))
         let purposes = playbook.requires.purposes
         guard purposes.isEmpty || purposes.contains(.maintenance) else {
@@ -54,11 +54,13 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         let inputs = try playbook.resolveInputs(given: entry.inputs.merging(secrets) { $1 })
         let environment = PlaybookEnvironment(node: "${NODE}", role: .worker, targetVersion: "", runID: "${RUN_ID}")
         let variables = environment.variables(inputs: inputs)
-        return playbook.distinctSteps.flatMap(\.uploads).map { $0.file.replaced(by: variables) }.filter { !$0.isEmpty }
+        return playbook.distinctSteps.flatMap(\.uploads).map { $0.file.expanded(with: variables) }.filter {
+            !$0.isEmpty
+        }
     }
 
     /// The files that the site itself must have, sorted.
-    package func filesOfSite() throws -> [String] {
+    package func requiredSiteFiles() throws -> [String] {
         Set(try entries(named: "its settings").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
@@ -66,7 +68,7 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
     ///
     /// - Parameter isReplacement: whether a word stands for another one in a snapshot of the site.
     /// - Throws: ``Ports/Objection`` for such a selector.
-    package func refuseAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
+    package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
             // A replacement is some letters and at least three digits, and is never a true word of the same cluster.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
@@ -89,10 +91,10 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
     }
 
     private func entries(named file: String) throws -> [ScheduledMaintenanceSettings] {
-        var others = try Settings.load(file: file, text: settings)
-        let entries = others.maintenance
-        others.maintenance = []
-        guard !entries.isEmpty, others == .default else {
+        var otherSettings = try Settings.load(file: file, text: settings)
+        let entries = otherSettings.maintenance
+        otherSettings.maintenance = []
+        guard !entries.isEmpty, otherSettings == .default else {
             throw UserError(
                 "\(file): a standing order takes `maintenance` and nothing else: give that a file of its own"
             )
@@ -110,7 +112,7 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
     /// What the site is to do, as its own settings would have it.
     ///
     /// - Parameter folder: gets the playbooks.
-    func laidOut(in folder: String) throws -> [ScheduledMaintenanceSettings] {
+    func writePlaybooks(to folder: String) throws -> [ScheduledMaintenanceSettings] {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         return try entries(named: "its settings").map { entry in
             guard let text = playbooks[entry.playbook] else { throw AgentOrderRejectedError("lacks \(entry.playbook)") }

@@ -22,7 +22,7 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         (self.program, self.site, readEntries) = (program, site, entries)
     }
 
-    package var files: ScheduledMaintenanceStateFiles { ScheduledMaintenanceStateFiles(in: program.runs) }
+    package var files: ScheduledMaintenanceStateFiles { ScheduledMaintenanceStateFiles(in: program.stateFolder) }
 
     package func entries() async throws -> [ScheduledMaintenance] { try await readEntries() }
     package func hooks(for event: String) -> [String] { site.hooks(for: event) }
@@ -34,8 +34,8 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
     package var pauseRequest: String? { files.pauseRequest }
     package func clearPauseRequest() throws { try files.clearPauseRequest() }
 
-    package func noteLook(at now: Instant) {
-        do { try files.noteLook(at: now) } catch { log("the time of this check cannot be written: \(error)") }
+    package func recordPoll(at now: Instant) {
+        do { try files.recordCheck(at: now) } catch { log("the time of this check cannot be written: \(error)") }
     }
 
     // MARK: The record
@@ -62,8 +62,8 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         guard let run = try await site.lastRun() else { return nil }
         var summary = run.summary
         summary.isOnlyInCluster = !run.isLocal
-        if summary.terms == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
-            summary.terms = RunStartConditions(maintenance: entry.name)
+        if summary.conditions == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
+            summary.conditions = RunStartConditions(maintenance: entry.name)
         }
         return summary
     }
@@ -71,92 +71,95 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
     /// An older release has left the plan file of each entry here. A new pod has only the playbook to go by.
     private func entry(ofOlderRun run: RecordedRun) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
-            guard run.isLocal else { return try has(run, playbookOf: entry) }
-            return FileManager.default.contents(atPath: file(of: entry)) == Data(run.plan.utf8)
+            guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
+            return FileManager.default.contents(atPath: planFile(of: entry)) == Data(run.plan.utf8)
         }
     }
 
     package func isCurrent(_ summary: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool {
         guard let run = try await site.lastRun(), run.summary.id == summary.id else { return false }
-        let selector = try LoadedPlan(text: run.plan, named: summary.id).plan.campaign.selector
-        return try has(run, playbookOf: entry)
+        let selector = try LoadedPlan(text: run.plan, named: summary.id).plan.request.selector
+        return try usesPlaybook(run, playbookOf: entry)
             && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
     }
 
     /// A plan has made the paths among its inputs absolute.
-    private func has(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
-        let present = try playbook(of: entry)
-        guard let planned = run.playbook, planned.text == present.text, planned.inputs.count == present.inputs.count
+    private func usesPlaybook(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
+        let current = try playbook(of: entry)
+        guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
         else { return false }
-        return present.inputs.allSatisfy { name, value in
+        return current.inputs.allSatisfy { name, value in
             planned.inputs[name] == value || planned.inputs[name]?.hasSuffix("/\(value)") == true
         }
     }
 
     package func resume(_ summary: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws {
-        var words = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
-        words += entry.map(Self.terms) ?? ["--maintenance=\(summary.terms?.maintenance ?? "")"]
+        var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
+        arguments += entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.conditions?.maintenance ?? "")"]
         if let run = try await site.lastRun(), !run.isLocal {
             // People who may write to the cluster choose the playbook of its copy, so only the entry's own may run.
             guard let entry, let playbook = run.playbook, playbook.text == (try self.playbook(of: entry)).text,
-                try has(run, playbookOf: entry)
+                try usesPlaybook(run, playbookOf: entry)
             else {
                 throw UserError(
                     "\(summary.id) has another playbook than its entry has now: continue it with `evenkeel resume --from-cluster`, "
                         + "or give it up with `evenkeel abort --from-cluster`"
                 )
             }
-            words += ["--from-cluster", "--playbook-digest", site.digest(of: playbook)]
+            arguments += ["--from-cluster", "--playbook-digest", site.digest(of: playbook)]
         }
-        try await carryOut(words)
+        try await runCommand(arguments)
     }
 
     /// The cluster's copy of a run without nodes out keeps no new run from beginning.
     package func discard(_ summary: RunSummary) async throws {
         guard try await site.lastRun()?.isLocal == true else { return }
-        try await carryOut(["abort", "--quiet", "--maintenance=\(summary.terms?.maintenance ?? "")"])
+        try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])
     }
 
     package func run(_ entry: ScheduledMaintenance) async throws {
-        try await carryOut(["run", file(of: entry), "--quiet"] + Self.terms(of: entry))
+        try await runCommand(["run", planFile(of: entry), "--quiet"] + Self.maintenanceArguments(of: entry))
     }
 
-    private static func terms(of entry: ScheduledMaintenance) -> [String] {
+    private static func maintenanceArguments(of entry: ScheduledMaintenance) -> [String] {
         ["--maintenance=\(entry.name)"] + (entry.order.map { ["--order", "\($0)"] } ?? [])
             + entry.entry.windows.flatMap { ["--window", $0.text] }
     }
 
-    private func carryOut(_ words: [String]) async throws {
-        if let failure = try await program.run(words + program.options).failure { throw UserError(failure) }
+    private func runCommand(_ arguments: [String]) async throws {
+        if let failure = try await program.run(arguments + program.options).failure { throw UserError(failure) }
     }
 
     // MARK: Planning
 
-    private func file(of entry: ScheduledMaintenance) -> String { "\(files.folder)/\(entry.name).json" }
+    private func planFile(of entry: ScheduledMaintenance) -> String { "\(files.folder)/\(entry.name).json" }
 
     private func playbook(of entry: ScheduledMaintenance) throws -> AttachedPlaybook {
         let source = try PlaybookFile(inSettings: entry.entry.playbook)
         return AttachedPlaybook(file: source.name, text: source.text, inputs: entry.entry.inputs)
     }
 
-    package func plan(_ scheduled: ScheduledMaintenance, but served: [String]) async throws -> MaintenancePlanSummary {
+    package func plan(
+        _ scheduled: ScheduledMaintenance,
+        excluding finishedNodes: [String]
+    ) async throws -> MaintenancePlanSummary {
         let (entry, attached) = (scheduled.entry, try playbook(of: scheduled))
-        let asks = try Playbook.load(file: attached.file, text: attached.text).needed != nil
-        if program.isInCluster, !asks {
+        let hasNeededScript = try Playbook.load(file: attached.file, text: attached.text).needed != nil
+        if program.isInCluster, !hasNeededScript {
             throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
         }
-        var words = ["plan", "maintenance", "--playbook", attached.file, "--output", "json"]
-        words += entry.inputs.sorted { $0.key < $1.key }.flatMap { ["--input", "\($0.key)=\($0.value)"] }
-        words += entry.selector.map { ["--selector", $0] } ?? []
-        words += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
-        words += asks ? ["--only-needed"] : []
-        words += served.flatMap { ["--served", $0] }
+        var arguments = ["plan", "maintenance", "--playbook", attached.file, "--output", "json"]
+        arguments += entry.inputs.sorted { $0.key < $1.key }.flatMap { ["--input", "\($0.key)=\($0.value)"] }
+        arguments += entry.selector.map { ["--selector", $0] } ?? []
+        arguments += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
+        arguments += hasNeededScript ? ["--only-needed"] : []
+        arguments += finishedNodes.flatMap { ["--served", $0] }
         // This process leaves its own node with the pod that it is: that comes last.
-        let own = program.ownNode.flatMap { served.contains($0) ? nil : $0 }
-        var planned = try await plan(scheduled, words + (own.map { ["--skip", $0] } ?? []))
-        planned.isPart = own != nil
-        if planned.isPart, planned.nodes.isEmpty { planned = try await plan(scheduled, words) }
-        planned.asksNodes = asks
+        let ownNode = program.ownNode.flatMap { finishedNodes.contains($0) ? nil : $0 }
+        var planned = try await plan(scheduled, arguments + (ownNode.map { ["--skip", $0] } ?? []))
+        planned.hasMoreParts = ownNode != nil
+        if planned.hasMoreParts, planned.nodes.isEmpty { planned = try await plan(scheduled, arguments) }
+        planned.usesNeededScript = hasNeededScript
         return planned
     }
 
@@ -165,13 +168,13 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         var upToDate: [String]?
     }
 
-    private func plan(_ entry: ScheduledMaintenance, _ words: [String]) async throws -> MaintenancePlanSummary {
-        let result = try await program.run(words + program.clusterOptions)
+    private func plan(_ entry: ScheduledMaintenance, _ arguments: [String]) async throws -> MaintenancePlanSummary {
+        let result = try await program.run(arguments + program.clusterOptions)
         let data = Data(result.output.utf8)
         guard let plan = tryOrLog({ try JSONDecoder().decode(PlanFile.self, from: data).plan() }) else {
             throw UserError(result.failure ?? "the plan cannot be read")
         }
-        try files.write(result.output, to: file(of: entry))
+        try files.write(result.output, to: planFile(of: entry))
         let unknown = plan.findings.filter { $0.rule == .machineUnknown && $0.severity == .obstacle }
         let texts = plan.obstacles.map { obstacle in
             let node = obstacle.node.flatMap { obstacle.message.contains($0) ? nil : "\($0): " } ?? ""

@@ -17,7 +17,7 @@ package struct PlanForecast: Hashable, Sendable {
         package var moves = 0
     }
 
-    package private(set) var effects: [WorkloadID: WorkloadImpact] = [:]
+    package private(set) var impacts: [WorkloadID: WorkloadImpact] = [:]
 
     package init(_ plan: Plan, on cluster: Cluster, _ estimates: DurationEstimates) {
         for wave in plan.waves {
@@ -26,22 +26,27 @@ package struct PlanForecast: Hashable, Sendable {
             for (workload, moved) in groups {
                 guard let workload else { continue }
                 let wanted = cluster.workloads[workload]?.replicas ?? cluster.pods.count { $0.workload == workload }
-                let atOnce = Self.atOnce(moved.map(\.pod), of: workload, in: wave, cluster)
+                let atOnce = Self.maxConcurrentEvictions(moved.map(\.pod), of: workload, in: wave, cluster)
                 let waits = moved.filter { $0.move.to == $0.move.from }
-                var effect = effects[workload, default: WorkloadImpact()]
+                var effect = impacts[workload, default: WorkloadImpact()]
                 effect.moves += moved.count
                 effect.add(moved.count - waits.count, of: wanted, atOnce: atOnce, for: estimates.round)
                 for wait in waits {
-                    let away = estimates.round + (estimates.serviceByNode[wait.move.from] ?? estimates.service)
+                    let away = estimates.round + (estimates.maintenanceByNode[wait.move.from] ?? estimates.maintenance)
                     effect.add(1, of: wanted, atOnce: 1, for: away)
                 }
-                effects[workload] = effect
+                impacts[workload] = effect
             }
         }
     }
 
     /// How many of these pods may be away at once.
-    private static func atOnce(_ pods: [Pod], of workload: WorkloadID, in wave: Wave, _ cluster: Cluster) -> Int {
+    private static func maxConcurrentEvictions(
+        _ pods: [Pod],
+        of workload: WorkloadID,
+        in wave: Wave,
+        _ cluster: Cluster
+    ) -> Int {
         let own = cluster.budgets.filter { budget in pods.contains { budget.selects($0) } }.map { "\($0.id)" }
         let names = Set(own + ["\(workload)"])
         let allowed = wave.budgets.filter { names.contains($0.budget) }.map(\.allowed)
@@ -85,7 +90,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         let matching = cluster.workloads.keys.filter { named.matches($0) && cluster.workloads[$0]?.replicas != nil }
             .sorted()
         if matching.isEmpty { return nil }
-        let effects = matching.map { forecast.effects[$0, default: PlanForecast.WorkloadImpact()] }
+        let effects = matching.map { forecast.impacts[$0, default: PlanForecast.WorkloadImpact()] }
         let exact = named.objective.window.seconds * (1 - named.objective.availability) * Double(matching.count)
         let allowed = (exact * 1000).rounded() / 1000
         objective = named.name
@@ -116,7 +121,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
             table.add([
                 .init(budget.objective), .init(ReportNumberFormatter.percent(budget.target)),
                 .init(range(budget.secondsDown)),
-                .init(range(budget.secondsBelowDesired)), .init(ReportNumberFormatter.length(budget.secondsAllowed)),
+                .init(range(budget.secondsBelowDesired)), .init(ReportNumberFormatter.duration(budget.secondsAllowed)),
                 .init(
                     !budget.plannedCounts
                         ? "nothing: maintenance is excluded"
@@ -131,7 +136,7 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
 
     private static func range(_ time: TimeEstimate) -> String {
         if time.high == 0 { return "0 s" }
-        let (low, high) = (ReportNumberFormatter.length(time.low), ReportNumberFormatter.length(time.high))
+        let (low, high) = (ReportNumberFormatter.duration(time.low), ReportNumberFormatter.duration(time.high))
         return low == high ? low : "\(low) to \(high)"
     }
 

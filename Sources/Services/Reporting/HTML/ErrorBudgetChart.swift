@@ -20,17 +20,17 @@ struct ErrorBudgetChart {
             interval: Interval(from: from, to: to),
             left: Self.left,
             right: Self.right,
-            local: page.local
+            localTime: page.localTime
         )
         let lowest = min(0, objective.counted.secondsLeft / allowed)
-        let name = page.say(
+        let name = page.localize(
             "Error budget of …: … spent, … left",
             "\(objective.workload)",
-            "\(objective.counted.spentShare.map(ReportNumberFormatter.part) ?? "—")",
-            "\(page.length(objective.counted.secondsLeft))"
+            "\(objective.counted.spentShare.map(ReportNumberFormatter.fraction) ?? "—")",
+            "\(page.duration(objective.counted.secondsLeft))"
         )
         return """
-            <figure class="card"><h3>\(page.name(objective.workload)) · \(page.percent(objective.target, at: path + ".target"))</h3>\
+            <figure class="card"><h3>\(page.untranslated(objective.workload)) · \(page.percent(objective.target, at: path + ".target"))</h3>\
             \(page.drawing(name, height: 172, """
                 \(axis.grid(top: Self.top, bottom: Self.bottom))\(scale(lowest))\
                 <line class="ideal" x1="\(Self.left)" y1="\(y(1, lowest))" x2="\(Self.right)" y2="\(y(0, lowest))"/>\

@@ -9,29 +9,29 @@ package struct GanttChart {
     private let run: PeriodReport.Run
     private let page: HTMLPageContext
 
-    private static let rows = 600
+    private static let maxRows = 600
     /// What an A4 page holds.
-    private static let rowsInPart = 80
+    private static let rowsPerPage = 80
     private static let (label, right, top) = (210.0, 988.0, 26.0)
 
     package init(run: PeriodReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
 
     /// Nothing where no node left service.
     package var markup: HTMLMarkup {
-        let moved = run.services.filter { !$0.spans.isEmpty }
+        let moved = run.maintenances.filter { !$0.spans.isEmpty }
         let shown = moved.sorted { ($0.wave, $0.spans[0].from, $0.node) < ($1.wave, $1.spans[0].from, $1.node) }
-            .prefix(Self.rows)
-        return Self.parts(of: Array(shown)).map(figure).joined + page.more(moved.count > shown.count)
+            .prefix(Self.maxRows)
+        return Self.parts(of: Array(shown)).map(figure).joined + page.truncatedChartNote(moved.count > shown.count)
     }
 
     private static func parts(of services: [PeriodReport.NodeMaintenance]) -> [[PeriodReport.NodeMaintenance]] {
         let waves = Dictionary(grouping: services, by: \.wave).sorted { $0.key < $1.key }.map(\.value)
         return waves.reduce(into: []) { parts, wave in
-            if let last = parts.last, last.count + wave.count <= rowsInPart {
+            if let last = parts.last, last.count + wave.count <= rowsPerPage {
                 parts[parts.count - 1] += wave
             } else {
-                let starts = stride(from: 0, to: wave.count, by: rowsInPart)
-                parts += starts.map { Array(wave.dropFirst($0).prefix(rowsInPart)) }
+                let starts = stride(from: 0, to: wave.count, by: rowsPerPage)
+                parts += starts.map { Array(wave.dropFirst($0).prefix(rowsPerPage)) }
             }
         }
     }
@@ -45,16 +45,16 @@ package struct GanttChart {
         let time = Interval(from: moments.min() ?? page.window.start, to: moments.max() ?? page.window.end)
         let height = services.count > 40 ? 14.0 : 24.0
         let bottom = Self.top + Double(services.count) * height
-        let axis = TimeAxis(interval: time, left: Self.label, right: Self.right, local: page.local)
+        let axis = TimeAxis(interval: time, left: Self.label, right: Self.right, localTime: page.localTime)
         let rows = services.enumerated().map { row($1, y: Self.top + Double($0) * height, height, axis) }.joined
-        let name = page.say(
+        let name = page.localize(
             "… nodes out of service and back, from … to …",
             "\(services.count)",
-            "\(page.moment(time.start))",
-            "\(page.moment(time.end))"
+            "\(page.timeText(time.start))",
+            "\(page.timeText(time.end))"
         )
         return """
-            <figure class="card"><h3>\(page.name(run.id))</h3>\(page.drawing(
+            <figure class="card"><h3>\(page.untranslated(run.id))</h3>\(page.drawing(
                 name,
                 height: bottom + 24,
                 "\(bands(waves, axis, bottom))\(axis.grid(top: Self.top, bottom: bottom))\(rows)"
@@ -83,13 +83,14 @@ package struct GanttChart {
         let bars = service.spans.map { span -> HTMLMarkup in
             guard let from = Instant(text: span.from), let to = Instant(text: span.to) else { return "" }
             let width = max(1.5, axis.x(to) - axis.x(from))
-            let title = "\(service.node): \(page.say(span.part.rawValue)), \(page.length(to.since(from).seconds))"
+            let title =
+                "\(service.node): \(page.localize(span.part.rawValue)), \(page.duration(to.since(from).seconds))"
             return """
                 <rect class="\(span.part.rawValue)" x="\(axis.x(from))" y="\(y + 3)" width="\(width)" \
                 height="\(height - 6)" rx="2"><title>\(title)</title></rect>
                 """
         }.joined
-        let name = TerminalText.cut((service.state == .failed ? "✗ " : "") + service.node, to: 30)
+        let name = TerminalText.truncated((service.state == .failed ? "✗ " : "") + service.node, to: 30)
         return "<text class=\"ink end\" x=\"\(Self.label - 10)\" y=\"\(y + height / 2 + 4)\">\(name)</text>\(bars)"
     }
 

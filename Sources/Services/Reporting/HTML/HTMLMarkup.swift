@@ -34,7 +34,7 @@ package struct HTMLMarkup: ExpressibleByStringInterpolation, Sendable {
 
     package static func escaped(_ text: String) -> String {
         var result = ""
-        for character in TerminalText.plain(text) {
+        for character in TerminalText.sanitized(text) {
             switch character {
             case "&": result += "&amp;"
             case "<": result += "&lt;"

@@ -5,7 +5,7 @@ package import Foundation
 /// What all pages share: the language, the zone, how figures are written, and the parts that a page is made of.
 package struct HTMLPageContext: Sendable {
     package let language: ReportLanguage
-    let local: LocalTimeFormatter
+    let localTime: LocalTimeFormatter
     let window: Interval
 
     package init(
@@ -13,7 +13,7 @@ package struct HTMLPageContext: Sendable {
         zone: TimeZone = .gmt,
         window: Interval = Interval(from: Instant(milliseconds: 0), to: Instant(milliseconds: 0))
     ) {
-        (self.language, local, self.window) = (language, LocalTimeFormatter(zone), window)
+        (self.language, localTime, self.window) = (language, LocalTimeFormatter(zone), window)
     }
 
     init(_ report: PeriodReport, _ language: ReportLanguage) {
@@ -28,23 +28,23 @@ package struct HTMLPageContext: Sendable {
     // MARK: Words
 
     /// An English text of a page in its language.
-    package func say(_ english: String) -> String { language.say(english) }
+    package func localize(_ english: String) -> String { language.localize(english) }
 
     /// A sentence with something in each `…`.
-    package func say(_ english: String, _ parts: HTMLMarkup...) -> HTMLMarkup { language.say(english, parts) }
+    package func localize(_ english: String, _ parts: HTMLMarkup...) -> HTMLMarkup { language.localize(english, parts) }
 
     /// What a run or a tool has said, where it is known how to say it in the page's language.
-    package func tell(_ text: String) -> String { language.tell(text) }
+    package func translate(_ text: String) -> String { language.translate(text) }
 
-    func length(_ seconds: Double) -> String { language.tell(ReportNumberFormatter.length(seconds)) }
-    func moment(_ instant: Instant) -> String { local.text(instant) }
-    func moment(_ text: String) -> String { Instant(text: text).map(moment) ?? text }
+    func duration(_ seconds: Double) -> String { language.translate(ReportNumberFormatter.duration(seconds)) }
+    func timeText(_ instant: Instant) -> String { localTime.text(instant) }
+    func timeText(_ text: String) -> String { Instant(text: text).map(timeText) ?? text }
 
     /// A moment of the JSON, for people and for programs.
-    package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(moment(text))</time>" }
+    package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(timeText(text))</time>" }
 
     /// What somebody gave a name, which no browser should translate.
-    package func name(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
+    package func untranslated(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
 
     // MARK: Figures that a program can compare with the JSON
 
@@ -52,12 +52,12 @@ package struct HTMLPageContext: Sendable {
     func figure(_ figure: ReportNumber, at path: String) -> HTMLMarkup {
         guard let value = figure.value, let text = figure.text else { return "—" }
         let number = if case .count(let count) = figure { "\(count)" } else { "\(value)" }
-        return "<data value=\"\(number)\" data-path=\"\(path)\">\(language.tell(text))</data>"
+        return "<data value=\"\(number)\" data-path=\"\(path)\">\(language.translate(text))</data>"
     }
 
-    func length(_ seconds: Double?, at path: String) -> HTMLMarkup { figure(.length(seconds), at: path) }
+    func duration(_ seconds: Double?, at path: String) -> HTMLMarkup { figure(.duration(seconds), at: path) }
     func percent(_ share: Double?, at path: String) -> HTMLMarkup { figure(.percent(share), at: path) }
-    func seen(_ share: Double?, at path: String) -> HTMLMarkup { figure(.seen(share), at: path) }
+    func coverage(_ share: Double?, at path: String) -> HTMLMarkup { figure(.coverage(share), at: path) }
     func count(_ number: Int, at path: String) -> HTMLMarkup { figure(.count(number), at: path) }
 
     // MARK: Parts of a page
@@ -81,7 +81,7 @@ package struct HTMLPageContext: Sendable {
             <meta name="viewport" content="width=device-width,initial-scale=1">\
             <meta http-equiv="Content-Security-Policy" content="default-src 'none';style-src 'unsafe-inline'">\
             <title>\(title)</title><style>\(HTMLMarkup(raw: PageStylesheet.text))</style></head><body>
-            <a class="skip" href="#content">\(say("Skip to the content"))</a>
+            <a class="skip" href="#content">\(localize("Skip to the content"))</a>
             <header><h1>\(heading)</h1>\(header)</header>
             <main id="content">
             \(main)
@@ -97,7 +97,7 @@ package struct HTMLPageContext: Sendable {
     package func tiles(_ tiles: [(name: String, value: HTMLMarkup, note: HTMLMarkup)]) -> HTMLMarkup {
         let items = tiles.map { name, value, note -> HTMLMarkup in
             """
-            <li class="tile"><span class="name">\(say(name))</span><span class="value">\(value)</span>\
+            <li class="tile"><span class="name">\(localize(name))</span><span class="value">\(value)</span>\
             <span class="note">\(note)</span></li>
             """
         }
@@ -109,7 +109,7 @@ package struct HTMLPageContext: Sendable {
         if content.text.isEmpty { return "" }
         let id = title.lowercased().filter { $0.isLetter }
         return """
-            <section aria-labelledby="\(id)"><h2 id="\(id)">\(say(title))</h2>
+            <section aria-labelledby="\(id)"><h2 id="\(id)">\(localize(title))</h2>
             \(content)</section>
 
             """
@@ -122,11 +122,11 @@ package struct HTMLPageContext: Sendable {
         let cells = heads.enumerated().map { index, head -> HTMLMarkup in
             head.isEmpty
                 ? "<td></td>"
-                : "<th scope=\"col\"\(index < left ? HTMLMarkup(raw: " class=\"l\"") : "")>\(say(head))</th>"
+                : "<th scope=\"col\"\(index < left ? HTMLMarkup(raw: " class=\"l\"") : "")>\(localize(head))</th>"
         }
         return """
-            <div class="card scroll" tabindex="0" role="group" aria-label="\(say(caption))"><table>\
-            <caption>\(say(caption))</caption><thead><tr>\(cells.joined)</tr></thead><tbody>
+            <div class="card scroll" tabindex="0" role="group" aria-label="\(localize(caption))"><table>\
+            <caption>\(localize(caption))</caption><thead><tr>\(cells.joined)</tr></thead><tbody>
             \(rows.map { "<tr>\($0)</tr>\n" as HTMLMarkup }.joined)</tbody></table></div>
 
             """
@@ -134,7 +134,7 @@ package struct HTMLPageContext: Sendable {
 
     /// - Parameter style: `good`, `bad`, `warn` or `plain`.
     package func badge(_ text: String, _ style: String) -> HTMLMarkup {
-        "<span class=\"badge \(style)\">\(say(text))</span>"
+        "<span class=\"badge \(style)\">\(localize(text))</span>"
     }
 
     /// A drawing of a thousand units' width, which scrolls where there is no room for it.
@@ -145,12 +145,12 @@ package struct HTMLPageContext: Sendable {
         """
     }
 
-    func note(_ text: String) -> HTMLMarkup { "<p class=\"soft small\">\(say(text))</p>" }
+    func note(_ text: String) -> HTMLMarkup { "<p class=\"soft small\">\(localize(text))</p>" }
 
     /// What the colours of a drawing mean, each with its shape.
     package func legend(_ entries: [(shape: HTMLMarkup, name: String)]) -> HTMLMarkup {
         let items = entries.map { shape, name -> HTMLMarkup in
-            "<li><svg viewBox=\"0 0 18 10\" aria-hidden=\"true\">\(shape)</svg>\(say(name))</li>"
+            "<li><svg viewBox=\"0 0 18 10\" aria-hidden=\"true\">\(shape)</svg>\(localize(name))</li>"
         }
         return "<ul class=\"legend\">\(items.joined)</ul>\n"
     }

@@ -1,28 +1,28 @@
 /// The page's tables.
 extension HTMLReportPage {
-    private static let rows = 60
+    private static let maxRows = 60
 
     var objectives: HTMLMarkup {
         if report.objectives.isEmpty {
-            return "<p class=\"soft\">\(page.say("No objective is set for these workloads."))</p>"
+            return "<p class=\"soft\">\(page.localize("No objective is set for these workloads."))</p>"
         }
         let rows = report.objectives.enumerated().map { index, objective -> HTMLMarkup in
             let path = "objectives.\(index)"
             let other = objective.plannedCounts ? objective.withoutPlanned : objective.withPlanned
             let (word, style) =
-                objective.kept.map { $0 ? ("✓ kept", "good") : ("✗ not kept", "bad") } ?? ("not known", "plain")
+                objective.isMet.map { $0 ? ("✓ kept", "good") : ("✗ not kept", "bad") } ?? ("not known", "plain")
             return """
                 <th scope="row" class="l" translate="no">\(objective.workload)</th><td class="l">\(page.badge(word, style))</td>\
                 <td>\(page.percent(objective.target, at: path + ".target"))\
-                <span class="sub">\(page.say(objective.plannedCounts ? "maintenance counted" : "maintenance excluded"))</span></td>\
+                <span class="sub">\(page.localize(objective.plannedCounts ? "maintenance counted" : "maintenance excluded"))</span></td>\
                 <td class="wrap">\(page.percent(objective.availability, at: path + ".availability"))\
-                <span class="sub">\(page.say(objective.plannedCounts ? "without maintenance" : "with maintenance")) \
+                <span class="sub">\(page.localize(objective.plannedCounts ? "without maintenance" : "with maintenance")) \
                 \(page.percent(other.availability, at: path + (objective.plannedCounts ? ".withoutPlanned" : ".withPlanned") + ".availability"))\
-                </span></td><td>\(page.seen(objective.coverage, at: path + ".coverage"))</td>\
+                </span></td><td>\(page.coverage(objective.coverage, at: path + ".coverage"))</td>\
                 <td>\(bar(objective.counted.spentShare ?? 0)) \
-                \(page.figure(.part(objective.counted.spentShare), at: path + ".counted.spentShare"))</td>\
-                <td>\(page.length(objective.counted.secondsLeft, at: path + ".counted.secondsLeft"))<span class="sub">\
-                \(page.say("Allowed")) \(page.length(objective.counted.secondsAllowed, at: path + ".counted.secondsAllowed"))</span></td>
+                \(page.figure(.fraction(objective.counted.spentShare), at: path + ".counted.spentShare"))</td>\
+                <td>\(page.duration(objective.counted.secondsLeft, at: path + ".counted.secondsLeft"))<span class="sub">\
+                \(page.localize("Allowed")) \(page.duration(objective.counted.secondsAllowed, at: path + ".counted.secondsAllowed"))</span></td>
                 """
         }
         let heads = ["Objective", "", "Target", "Availability", "Observed", "Error budget: spent", "Left"]
@@ -38,20 +38,23 @@ extension HTMLReportPage {
 
     /// Downtime by workload, and of the cluster's API.
     var workloads: HTMLMarkup {
-        let felt = Array(report.workloads.enumerated().filter { $0.element.figures.feltSomething })
+        let affected = Array(report.workloads.enumerated().filter { $0.element.figures.wasAffected })
         let unseen = report.workloadsWithoutData
         let isSeen = unseen < report.workloads.count
         var notes: [String] = []
-        if felt.isEmpty { notes.append(isSeen ? "No workload was down or below a budget." : "No data of workloads.") }
-        if !felt.isEmpty, felt.count + unseen < report.workloads.count {
+        if affected.isEmpty {
+            notes.append(isSeen ? "No workload was down or below a budget." : "No data of workloads.")
+        }
+        if !affected.isEmpty, affected.count + unseen < report.workloads.count {
             notes.append("All other workloads stayed healthy, as far as health checks tell.")
         }
         let unknown: HTMLMarkup =
             unseen > 0 && isSeen
-            ? "<p class=\"soft small\">\(page.say("Workloads without data: …", page.name("\(unseen)")))</p>" : ""
+            ? "<p class=\"soft small\">\(page.localize("Workloads without data: …", page.untranslated("\(unseen)")))</p>"
+            : ""
         return """
-            \(felt.isEmpty ? "" : page.table("Downtime by workload", ReportColumns.workloads, Array(felt.prefix(Self.rows)), of: "workloads"))\
-            \(page.longest(felt.count > Self.rows))\(notes.map(page.note).joined)\(unknown)\
+            \(affected.isEmpty ? "" : page.table("Downtime by workload", ReportColumns.workloads, Array(affected.prefix(Self.maxRows)), of: "workloads"))\
+            \(page.truncatedTableNote(affected.count > Self.maxRows))\(notes.map(page.note).joined)\(unknown)\
             \(controlPlane)
             """
     }
@@ -72,39 +75,43 @@ extension HTMLReportPage {
         let rows = all.map { path, workload, outage -> HTMLMarkup in
             """
             <th scope="row" class="l" translate="no">\(workload)</th>\
-            <td class="l">\(page.length(outage.seconds, at: path + ".seconds"))</td><td class="l">\(page.time(outage.from))</td>\
-            <td class="l">\(outage.over ? page.time(outage.to) : "\(page.say("still down when last seen"))")</td>\
-            <td class="l wrap"><span class="\(outage.planned ? "soft" : "warn")">\(page.say(outage.planned ? "planned" : "unplanned"))</span>\
+            <td class="l">\(page.duration(outage.seconds, at: path + ".seconds"))</td><td class="l">\(page.time(outage.from))</td>\
+            <td class="l">\(outage.over ? page.time(outage.to) : "\(page.localize("still down when last seen"))")</td>\
+            <td class="l wrap"><span class="\(outage.planned ? "soft" : "warn")">\(page.localize(outage.planned ? "planned" : "unplanned"))</span>\
             \(reason(outage))</td>
             """
         }
         let heads = ["Workload", "Lasted", "Began", "Ended", "Why"]
-        return "<h3>\(page.say("All outages"))</h3>\(page.table("All outages", heads, left: 5, rows))"
+        return "<h3>\(page.localize("All outages"))</h3>\(page.table("All outages", heads, left: 5, rows))"
     }
 
     private func reason(_ outage: PeriodReport.Outage) -> HTMLMarkup {
         if let cause = outage.cause {
-            return ": \(page.say("… moved a pod from …", page.name(cause.run), page.name(cause.node)))"
+            return
+                ": \(page.localize("… moved a pod from …", page.untranslated(cause.run), page.untranslated(cause.node)))"
         }
         guard let nodes = outage.nodesNotReady else { return "" }
-        return ": \(page.say("… was not Ready", page.name(nodes.joined(separator: ", "))))"
+        return ": \(page.localize("… was not Ready", page.untranslated(nodes.joined(separator: ", "))))"
     }
 
     /// The work of the period: runs, and drains by hand.
     var runs: HTMLMarkup {
-        if report.runs.isEmpty { return "<p>\(page.say("No node was taken out of service."))</p>" }
+        if report.runs.isEmpty { return "<p>\(page.localize("No node was taken out of service."))</p>" }
         let rows = report.runs.enumerated().map { place, run -> HTMLMarkup in
             let path = "runs.\(place)"
-            let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.tell) }
-            let outcome = [run.reason.map(page.tell), run.leftOut.words, run.undone, run.unproven.map(page.tell)]
+            let notReady = [false, true].map { run.nodesNotReady?.summary(inMaintenance: $0).map(page.translate) }
+            let outcome = [
+                run.reason.map(page.translate), run.skippedNodes.words, run.unfinishedNodesText,
+                run.unprovenNodesText.map(page.translate),
+            ]
             let remarks = (outcome + notReady).compactMap(\.self)
             return """
-                <th scope="row" class="l">\(page.tell(run.title))<span class="sub" translate="no">\(run.id), \(run.startedBy)</span>\
+                <th scope="row" class="l">\(page.translate(run.title))<span class="sub" translate="no">\(run.id), \(run.startedBy)</span>\
                 \(remarks.map { "<span class=\"sub\" translate=\"no\">\($0)</span>" as HTMLMarkup }.joined)</th>\
-                <td class="l">\(page.badge(run.stateWord, run.state == .finished ? "good" : run.state == .running ? "plain" : "bad"))</td>\
+                <td class="l">\(page.badge(run.stateLabel, run.state == .finished ? "good" : run.state == .running ? "plain" : "bad"))</td>\
                 <td class="l">\(page.time(run.startedAt))</td>\
                 <td>\(page.count(run.returned, at: path + ".returned")) / \(page.count(run.nodes, at: path + ".nodes"))</td>\
-                <td>\(page.length(run.seconds, at: path + ".seconds"))</td>\
+                <td>\(page.duration(run.seconds, at: path + ".seconds"))</td>\
                 <td>\(page.count(run.evictions, at: path + ".evictions"))</td>
                 """
         }
@@ -115,24 +122,26 @@ extension HTMLReportPage {
         let rows = report.runs.flatMap { run in
             (run.notices ?? []).map { notice -> HTMLMarkup in
                 """
-                <th scope="row" class="l">\(page.name(notice.step))<span class="sub" translate="no">\(run.id)</span></th>\
-                <td class="l" style="white-space:normal">\(page.name(notice.text))</td>\
-                <td class="l" style="white-space:normal">\(page.name(notice.nodes.joined(separator: ", ")))</td>
+                <th scope="row" class="l">\(page.untranslated(notice.step))<span class="sub" translate="no">\(run.id)</span></th>\
+                <td class="l" style="white-space:normal">\(page.untranslated(notice.text))</td>\
+                <td class="l" style="white-space:normal">\(page.untranslated(notice.nodes.joined(separator: ", ")))</td>
                 """
             }
         }
         if rows.isEmpty { return "" }
         let table = page.table("Notices of steps", ["Step", "Notice", "Nodes"], left: 3, rows)
-        return "<h3>\(page.say("Notices of steps"))</h3>\(table)"
+        return "<h3>\(page.localize("Notices of steps"))</h3>\(table)"
     }
 
     var nodes: HTMLMarkup {
         let moved = report.nodes.enumerated()
             .filter { $0.element.secondsOutOfService > 0 || $0.element.figures.outages > 0 }
         if moved.isEmpty { return "" }
-        let (listed, omits) = page.listed(moved) { max($0.element.secondsOutOfService, $0.element.figures.secondsDown) }
+        let (listed, omits) = page.limitEntries(moved) {
+            max($0.element.secondsOutOfService, $0.element.figures.secondsDown)
+        }
         return
-            "<h3>\(page.say("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.longest(omits))"
+            "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(omits))"
     }
 
     /// What workloads looked like from outside, beside what their ready pods said.
@@ -150,17 +159,17 @@ extension HTMLReportPage {
 
 extension HTMLPageContext {
     /// All that a table has to list, or only the longest where it would be too long.
-    func listed<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
+    func limitEntries<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
         let (most, longest) = (60, 20)
         guard entries.count > most else { return (entries, false) }
         return (Array(entries.sorted { length($0) > length($1) }.prefix(longest)), true)
     }
 
     /// Says that a table lists only the longest, where it does.
-    func longest(_ omits: Bool) -> HTMLMarkup {
+    func truncatedTableNote(_ omits: Bool) -> HTMLMarkup {
         omits ? note("These are the longest. The rest is in this file as JSON.") : ""
     }
 
     /// Says that a drawing leaves something out, where it does.
-    func more(_ omits: Bool) -> HTMLMarkup { omits ? note("The rest is in this file as JSON.") : "" }
+    func truncatedChartNote(_ omits: Bool) -> HTMLMarkup { omits ? note("The rest is in this file as JSON.") : "" }
 }

@@ -7,17 +7,18 @@ package struct HTMLReportPage {
     let page: HTMLPageContext
 
     /// Workloads whose readiness is drawn pod by pod. Where there are more, one drawing of all leads, and fewer follow.
-    private static let (charts, chartsAfterAll) = (12, 6)
+    private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
     package static func render(_ report: PeriodReport, language: ReportLanguage) -> String {
         HTMLReportPage(report: report, page: HTMLPageContext(report, language)).text
     }
 
     private var text: String {
-        let title = report.run.map { page.tell($0.headline) } ?? page.say("Availability report")
+        let title = report.run.map { page.translate($0.headline) } ?? page.localize("Availability report")
         return page.document(
             title: "\(title) · \(report.cluster) · \(report.period.name)",
-            heading: report.run.map { _ in page.name(title) } ?? "\(title): \(page.name(report.cluster))",
+            heading: report.run.map { _ in page.untranslated(title) }
+                ?? "\(title): \(page.untranslated(report.cluster))",
             header: header,
             main: """
                 \(verdict)\(tiles)
@@ -26,7 +27,8 @@ package struct HTMLReportPage {
                 \(page.section("What was done", "\(runs)\(notices)\(nodes)"))\
                 <div class="details">\(details)</div>\(page.section("What the figures mean", glossary))
                 """,
-            footer: "\(page.say("Made by Evenkeel from its own records. All figures are also in this file as JSON."))",
+            footer:
+                "\(page.localize("Made by Evenkeel from its own records. All figures are also in this file as JSON."))",
             data: "<script type=\"application/json\" id=\"report\">\(HTMLMarkup(raw: json))</script>\n"
         )
     }
@@ -36,21 +38,21 @@ package struct HTMLReportPage {
     private var header: HTMLMarkup {
         let unseen = report.observation.secondsUnobserved
         let lines: [HTMLMarkup?] = [
-            report.addressee.map { "<p><strong>\(page.name($0))</strong></p>" },
+            report.recipientText.map { "<p><strong>\(page.untranslated($0))</strong></p>" },
             """
             <p class="soft"><strong translate="no">\(report.run == nil ? report.period.name : "\(report.cluster) · \(report.period.name)")\
-            </strong> · \(page.time(report.period.from)) – \(page.time(report.period.to)) (\(page.name(report.period.timeZone)))</p>
+            </strong> · \(page.time(report.period.from)) – \(page.time(report.period.to)) (\(page.untranslated(report.period.timeZone)))</p>
             """,
-            report.run?.reason.map { "<p class=\"warn\">\(page.name(page.tell($0)))</p>" },
+            report.run?.reason.map { "<p class=\"warn\">\(page.untranslated(page.translate($0)))</p>" },
             unseen > 0
                 ? """
-                <p class="warn">\(page.say(
+                <p class="warn">\(page.localize(
                     "Not observed for …. That time is in no figure: it counts neither as up nor as down.",
-                    page.length(unseen, at: "observation.secondsUnobserved")
+                    page.duration(unseen, at: "observation.secondsUnobserved")
                 ))</p>
                 """ : nil,
             report.missingRuns.map {
-                "<p class=\"warn\">\(page.say("Runs that were removed from the record")): \(page.count($0, at: "missingRuns"))</p>"
+                "<p class=\"warn\">\(page.localize("Runs that were removed from the record")): \(page.count($0, at: "missingRuns"))</p>"
             },
         ]
         return lines.compactMap(\.self).joined
@@ -61,17 +63,20 @@ package struct HTMLReportPage {
         let all = Array(report.objectives.enumerated())
         let groups = [(false as Bool?, "✗ not kept", "bad"), (nil, "not known", "plain"), (true, "✓ kept", "good")]
         let lines = groups.compactMap { kept, word, style -> HTMLMarkup? in
-            let names = all.filter { $0.element.kept == kept }.map { index, objective -> HTMLMarkup in
+            let names = all.filter { $0.element.isMet == kept }.map { index, objective -> HTMLMarkup in
                 let path = "objectives.\(index)"
-                let had: HTMLMarkup =
+                let availabilityMarkup: HTMLMarkup =
                     kept == nil
-                    ? page.say("seen … of the time", page.seen(objective.coverage ?? 0, at: path + ".coverage"))
-                    : page.say(
+                    ? page.localize(
+                        "seen … of the time",
+                        page.coverage(objective.coverage ?? 0, at: path + ".coverage")
+                    )
+                    : page.localize(
                         "… of …",
                         page.percent(objective.availability, at: path + ".availability"),
                         page.percent(objective.target, at: path + ".target")
                     )
-                return "\(page.name(objective.workload)) (\(had))"
+                return "\(page.untranslated(objective.workload)) (\(availabilityMarkup))"
             }
             if names.isEmpty { return nil }
             return "<p>\(page.badge(word, style)) \(HTMLMarkup(raw: names.map(\.text).joined(separator: ", ")))</p>"
@@ -80,42 +85,43 @@ package struct HTMLReportPage {
     }
 
     private var tiles: HTMLMarkup {
-        let (totals, before) = (report.totals, report.before?.totals)
-        let seen = page.say("seen … of the time", page.seen(totals.coverage ?? 0, at: "totals.coverage"))
-        let had = page.percent(totals.availability, at: "totals.availability")
+        let (totals, before) = (report.totals, report.previous?.totals)
+        let seen = page.localize("seen … of the time", page.coverage(totals.coverage ?? 0, at: "totals.coverage"))
+        let availabilityMarkup = page.percent(totals.availability, at: "totals.availability")
         func earlier(_ figure: ReportNumber, _ key: String) -> HTMLMarkup {
-            before == nil ? "" : "<br>\(page.say("Period before")): \(page.figure(figure, at: "before.\(key)"))"
+            before == nil ? "" : "<br>\(page.localize("Period before")): \(page.figure(figure, at: "before.\(key)"))"
         }
         let count: HTMLMarkup =
             totals.outages == 0
-            ? "\(page.say("no outage"))"
-            : "\(page.say("Outages")): \(page.count(totals.outages, at: "totals.outages"))"
+            ? "\(page.localize("no outage"))"
+            : "\(page.localize("Outages")): \(page.count(totals.outages, at: "totals.outages"))"
         let outages = count + earlier(.count(before?.outages ?? 0), "totals.outages")
         let between: HTMLMarkup =
             (totals.mtbf ?? 0) > 0
-            ? "<br>\(page.say("From one outage of a workload to its next")): \(page.length(totals.mtbf, at: "totals.mtbf"))"
+            ? "<br>\(page.localize("From one outage of a workload to its next")): \(page.duration(totals.mtbf, at: "totals.mtbf"))"
             : ""
         return page.tiles([
             (
-                "Availability", totals.isKnown ? had : "<span class=\"soft\">\(page.say("not known"))</span>",
+                "Availability",
+                totals.isKnown ? availabilityMarkup : "<span class=\"soft\">\(page.localize("not known"))</span>",
                 totals.isKnown || totals.availability == nil
                     ? "\(seen)\(earlier(.percent(before.flatMap { $0.isKnown ? $0.availability : nil }), "totals.availability"))"
-                    : "\(seen)<br>\(page.say("of the observed time")): \(had)"
+                    : "\(seen)<br>\(page.localize("of the observed time")): \(availabilityMarkup)"
             ),
             (
-                "Downtime in total", page.length(totals.secondsDown, at: "totals.secondsDown"),
+                "Downtime in total", page.duration(totals.secondsDown, at: "totals.secondsDown"),
                 """
-                \(page.say("planned")) \(page.length(totals.secondsDownPlanned, at: "totals.secondsDownPlanned"))<br>\
-                \(page.say("unplanned")) \(page.length(totals.secondsDownUnplanned, at: "totals.secondsDownUnplanned"))\
-                \(earlier(.length(before?.secondsDown), "totals.secondsDown"))
+                \(page.localize("planned")) \(page.duration(totals.secondsDownPlanned, at: "totals.secondsDownPlanned"))<br>\
+                \(page.localize("unplanned")) \(page.duration(totals.secondsDownUnplanned, at: "totals.secondsDownUnplanned"))\
+                \(earlier(.duration(before?.secondsDown), "totals.secondsDown"))
                 """
             ),
-            ("Mean time to repair", page.length(totals.mttr, at: "totals.mttr"), "\(outages)\(between)"),
+            ("Mean time to repair", page.duration(totals.mttr, at: "totals.mttr"), "\(outages)\(between)"),
             (
-                "Maintenance of nodes", page.count(report.changes.services, at: "changes.services"),
+                "Maintenance of nodes", page.count(report.changes.maintenances, at: "changes.services"),
                 """
-                \(page.say("failed")): \(page.count(report.changes.failed, at: "changes.failed"))\
-                \(earlier(.count(report.before?.changes.services ?? 0), "changes.services"))
+                \(page.localize("failed")): \(page.count(report.changes.failed, at: "changes.failed"))\
+                \(earlier(.count(report.previous?.changes.maintenances ?? 0), "changes.services"))
                 """
             ),
         ])
@@ -124,10 +130,11 @@ package struct HTMLReportPage {
     // MARK: The details
 
     private var details: HTMLMarkup {
-        let felt = report.workloads.enumerated().filter { $0.element.figures.feltSomething }
+        let affected = report.workloads.enumerated().filter { $0.element.figures.wasAffected }
         let overview =
-            felt.count > Self.charts ? OutageOverviewChart(workloads: felt.map(\.element), page: page).markup : ""
-        let readiness = felt.prefix(overview.text.isEmpty ? Self.charts : Self.chartsAfterAll).map {
+            affected.count > Self.maxCharts
+            ? OutageOverviewChart(workloads: affected.map(\.element), page: page).markup : ""
+        let readiness = affected.prefix(overview.text.isEmpty ? Self.maxCharts : Self.maxChartsWithOverview).map {
             ReadinessChart(workload: $1, path: "workloads.\($0).figures", page: page).markup
         }.joined
         let budgets = report.objectives.enumerated().map {
@@ -149,22 +156,24 @@ package struct HTMLReportPage {
 
     /// A run's nodes as bars, and the parts of their time.
     private func schedule(_ index: Int, _ run: PeriodReport.Run) -> HTMLMarkup {
-        let moved = run.services.enumerated().filter { $0.element.outOfService > 0 }
+        let moved = run.maintenances.enumerated().filter { $0.element.outOfService > 0 }
         if moved.isEmpty { return "" }
-        let (listed, omits) = page.listed(moved) { $0.element.outOfService }
+        let (listed, omits) = page.limitEntries(moved) { $0.element.outOfService }
         return """
             \(GanttChart(run: run, page: page).markup)\
-            \(page.table("Parts of each node's time", ReportColumns.services(of: run), listed, of: "runs.\(index).services"))\
-            \(page.longest(omits))
+            \(page.table("Parts of each node's time", ReportColumns.maintenances(of: run), listed, of: "runs.\(index).services"))\
+            \(page.truncatedTableNote(omits))
             """
     }
 
     private var glossary: HTMLMarkup {
-        let entries = Self.meanings.map { "<dt>\(page.say($0))</dt><dd>\(page.say($1))</dd>" as HTMLMarkup }
+        let entries = Self.glossaryEntries.map {
+            "<dt>\(page.localize($0))</dt><dd>\(page.localize($1))</dd>" as HTMLMarkup
+        }
         return "<dl>\(entries.joined)</dl>"
     }
 
-    static let meanings = [
+    static let glossaryEntries = [
         ("Down", "a workload has no healthy pod although it wants some"),
         ("Below budget", "fewer pods are healthy than a PodDisruptionBudget is to keep"),
         ("Planned", "the outage began while Evenkeel moved pods of that workload, in a run or for a person"),

@@ -6,39 +6,43 @@ struct OutageOverviewChart {
     let workloads: [PeriodReport.Workload]
     let page: HTMLPageContext
 
-    private static let rows = 400
+    private static let maxRows = 400
     /// What an A4 page holds.
-    private static let rowsInPart = 80
+    private static let rowsPerPage = 80
     private static let (label, right, top, height) = (250.0, 988.0, 6.0, 14.0)
 
     private struct Row {
         var name: String
-        var pieces: [ReadinessSegment]
+        var segments: [ReadinessSegment]
     }
 
     /// Nothing where nobody felt anything.
     var markup: HTMLMarkup {
-        let rows = workloads.prefix(Self.rows).map { workload in
-            Row(name: workload.workload, pieces: workload.pieces(until: page.window.end).filter(\.isTrouble))
+        let rows = workloads.prefix(Self.maxRows).map { workload in
+            Row(
+                name: workload.workload,
+                segments: workload.readinessSegments(until: page.window.end).filter(\.isDegraded)
+            )
         }
-        let times = rows.flatMap { $0.pieces.map(\.interval) }
+        let times = rows.flatMap { $0.segments.map(\.interval) }
         guard let start = times.map(\.start).min(), let end = times.map(\.end).max() else { return "" }
         let axis = TimeAxis(
             interval: Interval(from: start, to: end),
             left: Self.label,
             right: Self.right,
-            local: page.local
+            localTime: page.localTime
         )
-        let figures = stride(from: 0, to: rows.count, by: Self.rowsInPart).map {
-            figure(rows.dropFirst($0).prefix(Self.rowsInPart), axis)
+        let figures = stride(from: 0, to: rows.count, by: Self.rowsPerPage).map {
+            figure(rows.dropFirst($0).prefix(Self.rowsPerPage), axis)
         }
-        return page.coarse(workloads.prefix(Self.rows)) + figures.joined + page.more(workloads.count > Self.rows)
+        return page.mergedIntervalsNote(workloads.prefix(Self.maxRows)) + figures.joined
+            + page.truncatedChartNote(workloads.count > Self.maxRows)
     }
 
     private func figure(_ rows: ArraySlice<Row>, _ axis: TimeAxis) -> HTMLMarkup {
         let bottom = Self.top + Double(rows.count) * Self.height
         let drawn = rows.enumerated().map { draw($1, y: Self.top + Double($0) * Self.height, axis) }.joined
-        let name = "\(page.say("When they were down or below budget"))" as HTMLMarkup
+        let name = "\(page.localize("When they were down or below budget"))" as HTMLMarkup
         return """
             <figure class="card"><h3>\(name)</h3>\
             \(page.drawing(name, height: bottom + 24, "\(axis.grid(top: Self.top, bottom: bottom))\(drawn)"))</figure>
@@ -47,7 +51,7 @@ struct OutageOverviewChart {
     }
 
     private func draw(_ row: Row, y: Double, _ axis: TimeAxis) -> HTMLMarkup {
-        let marks = row.pieces.map { piece -> HTMLMarkup in
+        let marks = row.segments.map { piece -> HTMLMarkup in
             let x = axis.x(piece.interval.start)
             let width = max(3, axis.x(piece.interval.end) - x)
             let style = piece.isDown ? "down" : "below"
@@ -57,15 +61,17 @@ struct OutageOverviewChart {
         }.joined
         return """
             <line class="grid" x1="\(Self.label)" y1="\(y + Self.height)" x2="\(Self.right)" y2="\(y + Self.height)"/>\
-            <text class="ink end" x="\(Self.label - 10)" y="\(y + 11)">\(TerminalText.cut(row.name, to: 36))</text>\(marks)
+            <text class="ink end" x="\(Self.label - 10)" y="\(y + 11)">\(TerminalText.truncated(row.name, to: 36))</text>\(marks)
             """
     }
 }
 
 extension HTMLPageContext {
     /// Says that a drawing joins short times of these workloads, where it does.
-    func coarse(_ workloads: some Sequence<PeriodReport.Workload>) -> HTMLMarkup {
-        let isCoarse = workloads.contains { $0.pieces(until: window.end).contains { $0.isMixed && $0.isTrouble } }
+    func mergedIntervalsNote(_ workloads: some Sequence<PeriodReport.Workload>) -> HTMLMarkup {
+        let isCoarse = workloads.contains {
+            $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }
+        }
         return isCoarse
             ? note("Pale parts have too many changes to draw: a workload was down or below budget there only at times.")
             : ""

@@ -11,27 +11,27 @@ struct ReadinessChart {
     private static let (left, right, top, bottom) = (46.0, 990.0, 10.0, 130.0)
 
     var markup: HTMLMarkup {
-        let all = workload.pieces(until: page.window.end)
-        guard let interval = trouble(all) else { return "" }
-        let shown = all.compactMap { $0.cut(to: interval) }
-        let most = max(1, shown.map { max($0.healthy ?? 0, $0.wanted, $0.keep ?? 0) }.max() ?? 1)
-        let axis = TimeAxis(interval: interval, left: Self.left, right: Self.right, local: page.local)
+        let all = workload.readinessSegments(until: page.window.end)
+        guard let interval = degradedInterval(all) else { return "" }
+        let shown = all.compactMap { $0.clamped(to: interval) }
+        let maxCount = max(1, shown.map { max($0.healthy ?? 0, $0.wanted, $0.minHealthy ?? 0) }.max() ?? 1)
+        let axis = TimeAxis(interval: interval, left: Self.left, right: Self.right, localTime: page.localTime)
         let figures = workload.figures
-        let name = page.say(
+        let name = page.localize(
             "Healthy pods of …: down for …, below budget for …",
             "\(workload.workload)",
-            "\(page.length(figures.secondsDown))",
-            "\(page.length(figures.secondsBelowBudget))"
+            "\(page.duration(figures.secondsDown))",
+            "\(page.duration(figures.secondsBelowBudget))"
         )
         return """
-            <figure class="card"><h3>\(page.name(workload.workload)) <span class="soft small">\(workload.kind)</span></h3>\
-            <p class="small soft">\(summary)</p>\(page.coarse([workload]))\
+            <figure class="card"><h3>\(page.untranslated(workload.workload)) <span class="soft small">\(workload.kind)</span></h3>\
+            <p class="small soft">\(summary)</p>\(page.mergedIntervalsNote([workload]))\
             \(page.drawing(name, height: 152, """
-                \(axis.grid(top: Self.top, bottom: Self.bottom))\(scale(most))\
-                \(shown.filter { !$0.isTrouble }.map { block($0, axis, most) }.joined)\
-                \(line(shown.map { ($0.interval, $0.healthy) }, "healthy", axis, most))\
-                \(line(shown.map { ($0.interval, $0.keep) }, "keep", axis, most))\
-                \(shown.filter(\.isTrouble).map { block($0, axis, most) }.joined)
+                \(axis.grid(top: Self.top, bottom: Self.bottom))\(scale(maxCount))\
+                \(shown.filter { !$0.isDegraded }.map { block($0, axis, maxCount) }.joined)\
+                \(line(shown.map { ($0.interval, $0.healthy) }, "healthy", axis, maxCount))\
+                \(line(shown.map { ($0.interval, $0.minHealthy) }, "keep", axis, maxCount))\
+                \(shown.filter(\.isDegraded).map { block($0, axis, maxCount) }.joined)
                 """))</figure>
 
             """
@@ -40,54 +40,55 @@ struct ReadinessChart {
     private var summary: HTMLMarkup {
         let figures = workload.figures
         let text: HTMLMarkup = """
-            \(page.say("Down")) \(page.length(figures.secondsDown, at: path + ".secondsDown")) · \
-            \(page.say("Below budget")) \(page.length(figures.secondsBelowBudget, at: path + ".secondsBelowBudget"))
+            \(page.localize("Down")) \(page.duration(figures.secondsDown, at: path + ".secondsDown")) · \
+            \(page.localize("Below budget")) \(page.duration(figures.secondsBelowBudget, at: path + ".secondsBelowBudget"))
             """
         if workload.budgets.isEmpty { return text }
-        return "\(text) · \(page.say("Budget")): \(page.name(workload.budgets.joined(separator: ", ")))"
+        return "\(text) · \(page.localize("Budget")): \(page.untranslated(workload.budgets.joined(separator: ", ")))"
     }
 
     /// From shortly before the first trouble to shortly after the last.
-    private func trouble(_ pieces: [ReadinessSegment]) -> Interval? {
-        let bad = pieces.filter(\.isTrouble)
+    private func degradedInterval(_ pieces: [ReadinessSegment]) -> Interval? {
+        let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
         let margin = max(.seconds(15), last.since(first) / 8)
         return Interval(from: max(page.window.start, first + (.zero - margin)), to: min(page.window.end, last + margin))
     }
 
-    private func y(_ count: Int, _ most: Int) -> Double {
-        Self.bottom - Double(count) / Double(most) * (Self.bottom - Self.top)
+    private func y(_ count: Int, _ maxCount: Int) -> Double {
+        Self.bottom - Double(count) / Double(maxCount) * (Self.bottom - Self.top)
     }
 
-    private func scale(_ most: Int) -> HTMLMarkup {
-        [0, most].map { count -> HTMLMarkup in
+    private func scale(_ maxCount: Int) -> HTMLMarkup {
+        [0, maxCount].map { count -> HTMLMarkup in
             """
-            <line class="axis" x1="\(Self.left)" y1="\(y(count, most))" x2="\(Self.right)" y2="\(y(count, most))"/>\
-            <text class="end" x="\(Self.left - 6)" y="\(y(count, most) + 4)">\(count)</text>
+            <line class="axis" x1="\(Self.left)" y1="\(y(count, maxCount))" x2="\(Self.right)" y2="\(y(count, maxCount))"/>\
+            <text class="end" x="\(Self.left - 6)" y="\(y(count, maxCount) + 4)">\(count)</text>
             """
         }.joined
     }
 
     /// Grey where nobody looked, red where it was down, and as high as healthy pods elsewhere.
-    private func block(_ piece: ReadinessSegment, _ axis: TimeAxis, _ most: Int) -> HTMLMarkup {
+    private func block(_ piece: ReadinessSegment, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
-        let width = max(piece.isTrouble ? 3 : 1, axis.x(piece.interval.end) - x)
-        let top = piece.isDown ? Self.top : piece.healthy.map { y($0, most) } ?? Self.top
+        let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
+        let top = piece.isDown ? Self.top : piece.healthy.map { y($0, maxCount) } ?? Self.top
         let (style, name) =
             piece.healthy == nil
             ? ("gap", "Unobserved")
             : piece.isDown
-                ? ("down", piece.isMixed ? "At times down" : "Down")
-                : piece.isBelow
-                    ? ("below", piece.isMixed ? "At times below budget" : "Below budget") : ("area", "Healthy pods")
+                ? ("down", piece.isIntermittent ? "At times down" : "Down")
+                : piece.isBelowBudget
+                    ? ("below", piece.isIntermittent ? "At times below budget" : "Below budget")
+                    : ("area", "Healthy pods")
         return """
             <rect class="\(style)" x="\(x)" y="\(top)" width="\(width)" height="\(Self.bottom - top)"\(piece.opacity)>\
-            <title>\(page.say(name))</title></rect>
+            <title>\(page.localize(name))</title></rect>
             """
     }
 
     /// Steps; parted where there is no number.
-    private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ most: Int) -> HTMLMarkup {
+    private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         var path = ""
         var drawing = false
         for (interval, value) in values {
@@ -95,7 +96,7 @@ struct ReadinessChart {
                 drawing = false
                 continue
             }
-            let (from, to, height) = (axis.x(interval.start), axis.x(interval.end), y(value, most))
+            let (from, to, height) = (axis.x(interval.start), axis.x(interval.end), y(value, maxCount))
             let point: HTMLMarkup = "\(from) \(height)"
             let end: HTMLMarkup = "\(to)"
             path += "\(drawing ? "L" : "M")\(point.text)H\(end.text)"

@@ -6,27 +6,27 @@ struct ReadinessSegment {
     var interval: Interval
     var healthy: Int?
     var wanted: Int
-    var keep: Int?
-    var isBelow: Bool
+    var minHealthy: Int?
+    var isBelowBudget: Bool
     /// It was so only at times.
-    var isMixed: Bool
+    var isIntermittent: Bool
 
     var isDown: Bool { healthy == 0 && wanted > 0 }
-    var isTrouble: Bool { isBelow || isDown }
+    var isDegraded: Bool { isBelowBudget || isDown }
     /// Of the mark that it has in a chart.
-    var opacity: HTMLMarkup { isMixed ? " fill-opacity=\"0.4\"" : "" }
+    var opacity: HTMLMarkup { isIntermittent ? " fill-opacity=\"0.4\"" : "" }
 
-    func cut(to window: Interval) -> ReadinessSegment? {
+    func clamped(to window: Interval) -> ReadinessSegment? {
         interval.intersection(window).map {
-            var piece = self
-            piece.interval = $0
-            return piece
+            var segment = self
+            segment.interval = $0
+            return segment
         }
     }
 }
 
 extension PeriodReport.Workload {
-    func pieces(until end: Instant) -> [ReadinessSegment] {
+    func readinessSegments(until end: Instant) -> [ReadinessSegment] {
         let steps = (readiness ?? []).compactMap { step in Instant(text: step.at).map { ($0, step) } }
         return steps.indices.map { index in
             let step = steps[index].1
@@ -34,9 +34,9 @@ extension PeriodReport.Workload {
                 interval: Interval(from: steps[index].0, to: index + 1 < steps.count ? steps[index + 1].0 : end),
                 healthy: step.healthy,
                 wanted: step.wanted ?? 0,
-                keep: step.keep,
-                isBelow: step.belowBudget ?? false,
-                isMixed: step.atTimes ?? false
+                minHealthy: step.minHealthy,
+                isBelowBudget: step.belowBudget ?? false,
+                isIntermittent: step.isIntermittent ?? false
             )
         }
     }

@@ -6,7 +6,7 @@ struct TimeAxis {
     let interval: Interval
     let left: Double
     let right: Double
-    let local: LocalTimeFormatter
+    let localTime: LocalTimeFormatter
 
     private static let steps: [Int64] = [
         1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400, 172_800, 604_800,
@@ -32,7 +32,7 @@ struct TimeAxis {
 
     /// Round moments of the zone's clock, eight at most.
     var ticks: [Instant] {
-        let offset = local.offset(at: interval.start)
+        let offset = localTime.offset(at: interval.start)
         let start = interval.start.milliseconds + offset
         let end = interval.end.milliseconds + offset
         var moment = (start / step) * step
@@ -51,9 +51,9 @@ struct TimeAxis {
     }
 
     private func label(_ instant: Instant) -> String {
-        let text = local.text(instant)
+        let text = localTime.text(instant)
         if step >= 86_400_000 { return String(text.dropFirst(5).prefix(5)) }
-        if interval.duration > .seconds(86_400) { return local.short(instant) }
+        if interval.duration > .seconds(86_400) { return localTime.short(instant) }
         return step < 60_000 ? String(text.suffix(8)) : String(text.suffix(8).prefix(5))
     }
 }

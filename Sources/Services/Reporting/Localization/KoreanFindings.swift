@@ -1,9 +1,10 @@
 /// What a plan says of a cluster, in Korean, by the `id` of its messages. `$1` is the first `…`, and so on.
 enum KoreanFindings {
-    static let words: [String: String] = [
-        counts, headlines, budgets, pods, keepers, places, volumes, jobs, nodes, versions, sources, placeAdvice,
+    static let translations: [String: String] = [
+        counts, headlines, budgets, pods, operators, scheduling, volumes, jobs, nodes, versions, sources,
+        schedulingAdvice,
         budgetAdvice,
-        podAdvice, nodeAdvice, frames, machines,
+        podAdvice, nodeAdvice, connectors, machines,
     ].reduce(into: [:]) { all, part in all.merge(part) { $1 } }
 
     /// What is counted.
@@ -256,7 +257,7 @@ enum KoreanFindings {
     ]
 
     /// What operators do with their budgets, and when.
-    private static let keepers: [String: String] = [
+    private static let operators: [String: String] = [
         "takes it away once the node is cordoned and the users of its volumes have left":
             "노드가 코든되고 볼륨을 쓰는 파드가 모두 나가면 PDB를 없앱니다",
         "migrates the virtual machine to another node when it is to be evicted": "축출할 때 가상 머신을 다른 노드로 마이그레이션합니다",
@@ -278,7 +279,7 @@ enum KoreanFindings {
     ]
 
     /// Why pods find no other place, and why they cannot wait for their own node; both follow a name.
-    private static let places: [String: String] = [
+    private static let scheduling: [String: String] = [
         "can run on no other node: …": "다른 노드에서 실행할 수 없습니다. $1",
         "can run on no other node: …; and it cannot wait for ……": "다른 노드에서 실행할 수 없습니다. $1. $2 노드의 복귀를 기다릴 수도 없습니다$3",
         "can run on no other node: …, which attaches its volume, has registered on none of them":
@@ -575,7 +576,7 @@ enum KoreanFindings {
     ]
 
     /// What helps pods that find no other place.
-    private static let placeAdvice: [String: String] = [
+    private static let schedulingAdvice: [String: String] = [
         "add a node": "노드를 추가하세요", "add a node, or …": "노드를 추가하세요. 또는 $1",
         "bring … back to service first": "먼저 $1 노드를 서비스에 복귀시키세요",
         "bring … back to service first, or …": "먼저 $1 노드를 서비스에 복귀시키세요. 또는 $2",
@@ -1024,7 +1025,7 @@ enum KoreanFindings {
     ]
 
     /// What puts parts together.
-    private static let frames: [String: String] = [
+    private static let connectors: [String: String] = [
         "…": "$1", "… …": "$1: $2", "… … …": "$1 $2 $3", "………": "$1$2$3", "(…)": "($1)", "….…": "$1.$2", " and ": ", ",
     ]
 }

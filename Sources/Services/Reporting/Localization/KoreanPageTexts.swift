@@ -7,10 +7,10 @@ package enum KoreanPageTexts {
     package static var json: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return tryOrLog { try encoder.encode(words) }.map { String(decoding: $0, as: UTF8.self) } ?? "{}"
+        return tryOrLog { try encoder.encode(translations) }.map { String(decoding: $0, as: UTF8.self) } ?? "{}"
     }
 
-    static let words: [String: String] = [
+    static let translations: [String: String] = [
         // What all pages share.
         "Skip to the content": "본문으로 건너뛰기", "Node": "노드", "Nodes": "노드", "Workload": "워크로드", "Workloads": "워크로드",
         "State": "상태", "waiting": "대기", "starting": "시작", "moving pods": "파드 이동", "in maintenance": "점검 중",
@@ -175,17 +175,17 @@ package enum KoreanPageTexts {
     private static let units = ["ms": "밀리초", "s": "초", "min": "분", "h": "시간", "d": "일"]
 
     /// `1 h 20 min`; nil for what is no length of time.
-    static func length(_ text: String) -> String? {
+    static func duration(_ text: String) -> String? {
         if let gap = text.firstRange(of: " to ") {
-            let ends = [text[..<gap.lowerBound], text[gap.upperBound...]].compactMap { length(String($0)) }
+            let ends = [text[..<gap.lowerBound], text[gap.upperBound...]].compactMap { duration(String($0)) }
             return ends.count == 2 ? ends.joined(separator: "~") : nil
         }
         let words = text.split(separator: " ").map(String.init)
         guard !words.isEmpty, words.count % 2 == 0 else { return nil }
         var parts: [String] = []
-        for place in stride(from: 0, to: words.count, by: 2) {
-            guard Double(words[place]) != nil, let unit = units[words[place + 1]] else { return nil }
-            parts.append(words[place] + unit)
+        for index in stride(from: 0, to: words.count, by: 2) {
+            guard Double(words[index]) != nil, let unit = units[words[index + 1]] else { return nil }
+            parts.append(words[index] + unit)
         }
         return parts.joined(separator: " ")
     }

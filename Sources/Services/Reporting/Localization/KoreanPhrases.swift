@@ -3,11 +3,13 @@
 /// A phrase is found by its English text, in which `…` stands for anything: names, numbers, or another phrase.
 package enum KoreanPhrases {
     /// - Returns: nil where no phrase is like the text.
-    package static func translation(of text: String) -> String? { KoreanPageTexts.words[text] ?? phrase(of: text) }
+    package static func translation(of text: String) -> String? {
+        KoreanPageTexts.translations[text] ?? phrase(of: text)
+    }
 
     /// A part of a phrase may be a name that a page has a word for: only phrases and lengths of time are looked up.
     private static func phrase(of text: String) -> String? {
-        if let length = KoreanPageTexts.length(text) { return length }
+        if let length = KoreanPageTexts.duration(text) { return length }
         for phrase in phrases {
             guard let parts = phrase.parts(of: text) else { continue }
             var result = phrase.korean
@@ -48,7 +50,7 @@ package enum KoreanPhrases {
     }
 
     /// The first that fits counts.
-    private static let phrases: [Phrase] = nodes + waits + pages + news
+    private static let phrases: [Phrase] = nodes + waits + pages + logLines
 
     /// What happens on a node.
     private static let nodes = [
@@ -217,7 +219,7 @@ package enum KoreanPhrases {
     ]
 
     /// The log, in the order of `RunLines`.
-    private static let news = [
+    private static let logLines = [
         Phrase("wave …: checked on the live cluster, starts now", "웨이브 $1: 현재 클러스터에서 확인했고, 지금 시작합니다"),
         Phrase(
             "new plan for the last … (this is normal): …",

@@ -5,8 +5,8 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     case en, ko
 
     /// A text of a page, which is written in English in the source.
-    package func say(_ english: String) -> String {
-        self == .en ? english : KoreanPageTexts.words[english] ?? tell(english)
+    package func localize(_ english: String) -> String {
+        self == .en ? english : KoreanPageTexts.translations[english] ?? translate(english)
     }
 
     /// A message whose names and numbers stay as they are.
@@ -18,29 +18,29 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     }
 
     private func translation(of message: LocalizableMessage) -> String? {
-        self == .en ? nil : KoreanPageTexts.words[message.id] ?? KoreanFindings.words[message.id]
+        self == .en ? nil : KoreanPageTexts.translations[message.id] ?? KoreanFindings.translations[message.id]
     }
 
     /// The ids of what can only be said in English, without names and commands.
-    package func untold(in message: LocalizableMessage) -> [String] {
-        let hasWords = message.words.contains { $0.contains(where: \.isLetter) }
+    package func untranslatedIDs(in message: LocalizableMessage) -> [String] {
+        let hasWords = message.literals.contains { $0.contains(where: \.isLetter) }
         let own = self != .en && hasWords && translation(of: message) == nil ? [message.id] : []
         return message.parts.reduce(own) { found, part in
-            if case .message(let inner) = part { found + untold(in: inner) } else { found }
+            if case .message(let inner) = part { found + untranslatedIDs(in: inner) } else { found }
         }
     }
 
     private func text(_ part: LocalizableMessage.InterpolatedArgument) -> String {
         switch part {
-        case .name(let name): KoreanPageTexts.length(name) ?? KoreanPageTexts.terms[name] ?? name
+        case .name(let name): KoreanPageTexts.duration(name) ?? KoreanPageTexts.terms[name] ?? name
         case .message(let message): text(message)
         case .command(let command): "\(command)"
         }
     }
 
     /// A text with something in each `…`; the translation calls the parts `$1`, `$2` and so on.
-    func say(_ english: String, _ parts: [HTMLMarkup]) -> HTMLMarkup {
-        guard self == .ko, let korean = KoreanPageTexts.words[english] else {
+    func localize(_ english: String, _ parts: [HTMLMarkup]) -> HTMLMarkup {
+        guard self == .ko, let korean = KoreanPageTexts.translations[english] else {
             let pieces = english.split(separator: "…", omittingEmptySubsequences: false).map {
                 "\(String($0))" as HTMLMarkup
             }
@@ -52,5 +52,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     }
 
     /// What a run or a tool has said, where it is known how to say it.
-    package func tell(_ text: String) -> String { self == .en ? text : KoreanPhrases.translation(of: text) ?? text }
+    package func translate(_ text: String) -> String {
+        self == .en ? text : KoreanPhrases.translation(of: text) ?? text
+    }
 }

@@ -24,9 +24,9 @@ package struct RecentErrorBudgetBurnRate: Hashable, Sendable {
         let times =
             "\(ReportNumberFormatter.ratio(rate)) times as fast as it may, and must stay below \(ReportNumberFormatter.ratio(limit))"
         return
-            "the error budget of \(name) burns \(times): \(ReportNumberFormatter.length(spent.seconds)) down in the last "
-            + "\(ReportNumberFormatter.length(length.seconds)), where \(ReportNumberFormatter.percent(availability)) allows "
-            + "\(ReportNumberFormatter.length(allowed.seconds)) (\(down))"
+            "the error budget of \(name) burns \(times): \(ReportNumberFormatter.duration(spent.seconds)) down in the last "
+            + "\(ReportNumberFormatter.duration(length.seconds)), where \(ReportNumberFormatter.percent(availability)) allows "
+            + "\(ReportNumberFormatter.duration(allowed.seconds)) (\(down))"
     }
 }
 
@@ -37,7 +37,7 @@ extension AvailabilityHistory {
     /// - Returns: nil where nobody has seen a workload of the objective.
     package func burn(of named: NamedObjective, over length: Duration) -> RecentErrorBudgetBurnRate? {
         let window = Interval(from: now + (.zero - length), to: now)
-        let matching = knownWorkloads.filter { named.matches($0) && hasSeen($0, in: window) }
+        let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
         if matching.isEmpty { return nil }
         let objective = named.objective
         let spent = matching.map {

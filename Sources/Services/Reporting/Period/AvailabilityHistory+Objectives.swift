@@ -14,7 +14,7 @@ extension AvailabilityHistory {
     ) -> PeriodReport.Objective? {
         let end = period.end
         let window = Interval(from: min(period.start, end + (.zero - named.objective.window)), to: end)
-        let matching = knownWorkloads.filter { named.matches($0) && hasSeen($0, in: window) }
+        let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
         switch focus {
         case .everything: break
         case .workloads(let chosen): if !matching.contains(where: chosen) { return nil }
@@ -38,19 +38,19 @@ extension AvailabilityHistory {
             coverage: tally.coverage,
             burnRates: burnRates(named.objective, of: matching, at: end),
             spending: spending(named.objective, of: matching, in: window),
-            kept: Self.isKept(counted, named.objective, tally)
+            isMet: Self.isMet(counted, named.objective, tally)
         )
     }
 
     /// Nil where too little was seen; what is spent is broken, whatever else there was.
-    private static func isKept(
+    private static func isMet(
         _ budget: ErrorBudget,
         _ objective: AvailabilityObjective,
         _ tally: AvailabilityTotals
     ) -> Bool? {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
         guard let availability else { return nil }
-        if !budget.isKept { return false }
+        if !budget.isMet { return false }
         // What was seen may fall short, and the time that nobody saw decides.
         return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
             ? true : nil
@@ -117,7 +117,7 @@ extension PeriodReport.ErrorBudgetUsage {
             availability: objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
             secondsAllowed: budget.allowed.seconds,
             secondsSpent: budget.spent.seconds,
-            secondsLeft: budget.left.seconds,
+            secondsLeft: budget.remaining.seconds,
             spentShare: budget.spentShare
         )
     }

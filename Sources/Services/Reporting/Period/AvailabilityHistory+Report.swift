@@ -44,7 +44,7 @@ extension AvailabilityHistory {
     ) -> PeriodReport {
         var report = report(on: period, about: focus, objectives: objectives)
         let before = previous.map { self.report(on: $0, about: focus) }
-        report.before = before.flatMap { before in
+        report.previous = before.flatMap { before in
             before.totals.secondsObserved > 0
                 ? PeriodReport.PreviousPeriod(period: before.period, totals: before.totals, changes: before.changes)
                 : nil
@@ -68,11 +68,11 @@ extension AvailabilityHistory {
         let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : tallies.map(\.tally)
         return PeriodReport(
             cluster: cluster,
-            customer: addressee.customer,
-            contract: addressee.contract,
+            customer: recipient.customer,
+            contract: recipient.contract,
             period: PeriodReport.Period(period, window),
             totals: PeriodReport.AvailabilityStatistics(parts.reduce(AvailabilityTotals(), +)),
-            changes: changes(served(nodes, in: window, about: focus)),
+            changes: changes(maintainedNodes(nodes, in: window, about: focus)),
             observation: observation(in: window),
             missingRuns: missingRuns > 0 ? missingRuns : nil,
             controlPlane: seen.first(where: \.isControlPlane),
@@ -88,8 +88,8 @@ extension AvailabilityHistory {
 
     private func chosenWorkloads(_ focus: ReportScope, in window: Interval) -> [WorkloadID] {
         switch focus {
-        case .everything: knownWorkloads.filter { hasSeen($0, in: window) }
-        case .workloads(let matches): knownWorkloads.filter { matches($0) && hasSeen($0, in: window) }
+        case .everything: knownWorkloads.filter { hasRecords($0, in: window) }
+        case .workloads(let matches): knownWorkloads.filter { matches($0) && hasRecords($0, in: window) }
         case .node: []
         }
     }
@@ -110,7 +110,7 @@ extension AvailabilityHistory {
     }
 
     /// A report on workloads lists no nodes, and yet the runs that served them.
-    private func served(
+    private func maintainedNodes(
         _ listed: [PeriodReport.Node],
         in window: Interval,
         about focus: ReportScope
@@ -119,22 +119,22 @@ extension AvailabilityHistory {
     }
 
     private func changes(_ nodes: [PeriodReport.Node]) -> PeriodReport.MaintenanceCounts {
-        let services = nodes.reduce(0) { $0 + $1.services }
+        let maintenanceCount = nodes.reduce(0) { $0 + $1.maintenanceCount }
         let failed = nodes.reduce(0) { $0 + $1.failed }
         return PeriodReport.MaintenanceCounts(
-            services: services,
+            maintenances: maintenanceCount,
             failed: failed,
-            failureRate: services > 0 ? Double(failed) / Double(services) : nil
+            failureRate: maintenanceCount > 0 ? Double(failed) / Double(maintenanceCount) : nil
         )
     }
 
     private func observation(in window: Interval) -> PeriodReport.MonitoringCoverage {
-        let seen = looks.compactMap { $0.intersection(window) }
+        let seen = observedIntervals.compactMap { $0.intersection(window) }
         var gaps: [Interval] = []
         var end = window.start
-        for look in seen {
-            gaps.append(Interval(from: end, to: look.start))
-            end = look.end
+        for span in seen {
+            gaps.append(Interval(from: end, to: span.start))
+            end = span.end
         }
         gaps.append(Interval(from: end, to: window.end))
         gaps.removeAll(where: \.isEmpty)

@@ -7,16 +7,16 @@ extension AvailabilityHistory {
     func runs(in window: Interval, about focus: ReportScope) -> [PeriodReport.Run] {
         let owners = PodOwnerResolver(knownWorkloads)
         return listedRuns(in: window).compactMap { account in
-            let stories = account.stories.filter { focus.includes(node: $0.name) }
-            return focus.isNode && stories.isEmpty ? nil : account.summary(stories, about: focus, owners)
+            let timelines = account.nodeTimelines.filter { focus.includes(node: $0.name) }
+            return focus.isNode && timelines.isEmpty ? nil : account.summary(timelines, about: focus, owners)
         }
     }
 
     func steps(in window: Interval, about focus: ReportScope) -> [PeriodReport.StepStatistics] {
         let times = listedRuns(in: window).flatMap {
-            $0.stories.filter { focus.includes(node: $0.name) }.flatMap(\.stepTimes)
+            $0.nodeTimelines.filter { focus.includes(node: $0.name) }.flatMap(\.stepTimes)
         }
-        .filter { window.holds($0.interval.end) }
+        .filter { window.containsInstant($0.interval.end) }
         return Dictionary(grouping: times, by: \.report.name).sorted { $0.key < $1.key }.map(Self.step)
     }
 

@@ -14,9 +14,9 @@ package struct AvailabilityHistory: Sendable {
         /// The earliest first.
         package var evictionRequests: [EvictionRequest] = []
         /// False where no process goes on with it.
-        package var isAtWork = true
+        package var isActive = true
         /// A drain of one node without a plan.
-        package var isDrain: Bool { plan.campaign.awaitsUncordon }
+        package var isManualDrain: Bool { plan.request.awaitsUncordon }
 
         package init(run: RunRecord, plan: Plan, events: [RecordedEvent], samples: [RunHealthSample]) {
             self.run = run
@@ -27,13 +27,13 @@ package struct AvailabilityHistory: Sendable {
 
         /// From the run's begin to its end, or to `now` while it goes on.
         package func interval(now: Instant) -> Interval {
-            RunTimeSpan(of: run, events: events, samples: samples, now: now, isAtWork: isAtWork).interval
+            RunTimeSpan(of: run, events: events, samples: samples, now: now, isActive: isActive).interval
         }
 
         /// The same, and of a drain by hand the time until the node was uncordoned: a person works on it.
-        package func work(now: Instant) -> Interval {
+        package func maintenanceInterval(now: Instant) -> Interval {
             let interval = interval(now: now)
-            if !isDrain { return interval }
+            if !isManualDrain { return interval }
             let back = events.last { if case .uncordoned = $0.event { true } else { false } }?.at
             return Interval(from: interval.start, to: max(interval.end, back ?? now))
         }
@@ -42,7 +42,7 @@ package struct AvailabilityHistory: Sendable {
     let cluster: String
     let now: Instant
     /// Whom its reports are for.
-    package var addressee = ReportCustomerAndContract()
+    package var recipient = ReportCustomerAndContract()
     /// Runs that somebody has removed from the record.
     package var missingRuns = 0
     /// Nil lists every run of the period.
@@ -50,19 +50,19 @@ package struct AvailabilityHistory: Sendable {
     /// The earliest first.
     let runs: [AnalyzedRun]
     /// When runs held any node out of service, and shortly after it, as two clocks may differ.
-    private let absences: [Interval]
+    private let outOfServiceIntervals: [Interval]
     /// The same of nodes that serve the API, or have a member of etcd.
-    let controlPlaneAbsences: [Interval]
+    let controlPlaneMaintenance: [Interval]
     /// When each node was out of service, by its name.
-    private let nodeAbsences: [String: [NodeCordonPeriod]]
+    private let outOfServiceByNode: [String: [NodeCordonPeriod]]
     /// When runs moved the pods of single workloads.
-    let disturbances: VoluntaryDisruptions
+    let disruptions: VoluntaryDisruptions
     /// When anybody looked.
-    let looks: [Interval]
+    let observedIntervals: [Interval]
 
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
-    private(set) var guards: [WorkloadID: [BudgetID]] = [:]
+    private(set) var budgetsByWorkload: [WorkloadID: [BudgetID]] = [:]
     private(set) var nodes: [String: HealthTimeline] = [:]
     /// When each node ceased to be Ready, the earliest first.
     private let nodeLosses: [(at: Instant, node: String)]
@@ -78,17 +78,20 @@ package struct AvailabilityHistory: Sendable {
         runs: [RunEntry],
         now: Instant
     ) {
-        let accounts = Self.accounts(of: runs, now: now)
+        let accounts = Self.analyzedRuns(of: runs, now: now)
         self.cluster = cluster
         self.now = now
         self.runs = accounts
         zones = watch.zones
         self.probes = probes.sorted { $0.id < $1.id }
-        absences = accounts.flatMap { $0.absences() }.map { $0.longer(by: VoluntaryDisruptions.slack) }.union
-        nodeAbsences = NodeCordonPeriod.all(accounts, watch.schedulable, now: now)
-        controlPlaneAbsences =
-            accounts.flatMap(\.controlPlaneAbsences).map { $0.longer(by: VoluntaryDisruptions.slack) }.union
-        looks = (watch.spans + accounts.flatMap(\.looks)).union
+        outOfServiceIntervals =
+            accounts.flatMap { $0.outOfServiceIntervals() }.map { $0.extended(by: VoluntaryDisruptions.clockTolerance) }
+            .union
+        outOfServiceByNode = NodeCordonPeriod.all(accounts, watch.schedulable, now: now)
+        controlPlaneMaintenance =
+            accounts.flatMap(\.controlPlaneMaintenance).map { $0.extended(by: VoluntaryDisruptions.clockTolerance) }
+            .union
+        observedIntervals = (watch.spans + accounts.flatMap(\.observedIntervals)).union
         nodes = watch.nodes
         let watchedLosses: [(at: Instant, node: String)] = watch.nodes.flatMap { node, seen in
             zip(seen.steps, seen.steps.dropFirst()).filter { $0.observed && !$0.isDown && $1.isDown }.map {
@@ -99,19 +102,19 @@ package struct AvailabilityHistory: Sendable {
         let (workloads, budgets, selections) = Self.merged(watch, accounts)
         self.workloads = workloads
         self.budgets = budgets
-        disturbances = VoluntaryDisruptions(accounts, workloads)
+        disruptions = VoluntaryDisruptions(accounts, workloads)
         for (budget, selected) in selections.sorted(by: { $0.key < $1.key }) {
-            for workload in selected { guards[workload, default: []].append(budget) }
+            for workload in selected { budgetsByWorkload[workload, default: []].append(budget) }
         }
     }
 
     /// The earliest first. Only one can be at work, and a clock that was set may have made it start before others.
-    private static func accounts(of runs: [RunEntry], now: Instant) -> [AnalyzedRun] {
+    private static func analyzedRuns(of runs: [RunEntry], now: Instant) -> [AnalyzedRun] {
         let ordered = runs.sorted { ($0.run.startedAt, $0.run.id) < ($1.run.startedAt, $1.run.id) }
-        let present = ordered.lastIndex(where: \.isAtWork)
+        let activeIndex = ordered.lastIndex(where: \.isActive)
         return ordered.enumerated().map { index, entry in
             var entry = entry
-            entry.isAtWork = index == present
+            entry.isActive = index == activeIndex
             return AnalyzedRun(entry, now: now)
         }
     }
@@ -136,14 +139,15 @@ package struct AvailabilityHistory: Sendable {
 
     /// When what befell the workload was a run's doing. Nobody evicts the pods of a DaemonSet: they go with their node.
     func maintenance(of workload: WorkloadID) -> [Interval] {
-        workload.kind == "DaemonSet" ? absences : disturbances.of(workload)
+        workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
     /// From when on one must know what was seen, to tell of every moment from `start` on whether an outage is planned: this
     /// depends on how it began, and on what the workload had before a run came.
-    package static func begin(of runs: [RunEntry], reachingTo start: Instant, now: Instant) -> Instant {
-        let reach = runs.map { VoluntaryDisruptions.reach(of: $0.work(now: now)) }.union
-        return reach.first { $0.holds(start) }?.start ?? start
+    package static func earliestRelevantInstant(of runs: [RunEntry], reachingTo start: Instant, now: Instant) -> Instant
+    {
+        let reach = runs.map { VoluntaryDisruptions.impactInterval(of: $0.maintenanceInterval(now: now)) }.union
+        return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
     /// Workloads that may have been down already when the window began, and came up in it; and those that nobody saw come up
@@ -154,7 +158,7 @@ package struct AvailabilityHistory: Sendable {
             let outages = timeline.outages(in: window)
             guard let first = outages.first, let last = outages.last else { continue }
             let isSeenFirst = timeline.observed(in: window).first?.start == first.start
-            if isSeenFirst, first.repair != nil, presence(of: id, in: window)?.start == window.start {
+            if isSeenFirst, first.repairTime != nil, presence(of: id, in: window)?.start == window.start {
                 start.insert(id)
             }
             if !last.isOver, window.end < now { end.insert(id) }
@@ -172,8 +176,8 @@ package struct AvailabilityHistory: Sendable {
     /// The runs that a report on the window lists; one that crashed at once has a place in it, and no length.
     func listedRuns(in window: Interval) -> [AnalyzedRun] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
-        return runs.filter { !$0.isCordon }.filter {
-            $0.window.interval.intersection(window) != nil || window.holds($0.window.interval.start)
+        return runs.filter { !$0.isCordonOnly }.filter {
+            $0.window.interval.intersection(window) != nil || window.containsInstant($0.window.interval.start)
         }
     }
 
@@ -181,31 +185,32 @@ package struct AvailabilityHistory: Sendable {
     func tally(of id: WorkloadID, in window: Interval) -> AvailabilityTotals {
         AvailabilityTotals(
             own: workloads[id],
-            budgets: guards[id, default: []].compactMap { budgets[$0] },
+            budgets: budgetsByWorkload[id, default: []].compactMap { budgets[$0] },
             window: presence(of: id, in: window) ?? window,
             maintenance: maintenance(of: id),
-            looks: looks
+            observedPeriods: observedIntervals
         )
     }
 
     /// The part of the window in which the workload may have been there; nil of a kind without a number of pods.
     func presence(of id: WorkloadID, in window: Interval) -> Interval? {
-        workloads[id]?.presence(in: window, looks: looks)
+        workloads[id]?.presence(in: window, observed: observedIntervals)
     }
 
     /// Whether the workload has a part in the window: somebody had spoken of it, and it did not want nothing all the time.
-    func hasSeen(_ id: WorkloadID, in window: Interval) -> Bool {
+    func hasRecords(_ id: WorkloadID, in window: Interval) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
-        let timelines = guards[id, default: []].compactMap { budgets[$0] } + (workloads[id].map { [$0] } ?? [])
+        let timelines =
+            budgetsByWorkload[id, default: []].compactMap { budgets[$0] } + (workloads[id].map { [$0] } ?? [])
         return timelines.contains { $0.steps.first.map { $0.at < window.end } ?? false }
     }
 
     /// Every workload that has been spoken of.
-    var knownWorkloads: [WorkloadID] { Set(workloads.keys).union(guards.keys).sorted() }
+    var knownWorkloads: [WorkloadID] { Set(workloads.keys).union(budgetsByWorkload.keys).sorted() }
 
     /// Every node that was watched or taken out of service.
     var knownNodes: [String] {
-        Set(nodes.keys).union(nodeAbsences.keys).union(runs.flatMap { $0.stories.map(\.name) }).sorted()
+        Set(nodes.keys).union(outOfServiceByNode.keys).union(runs.flatMap { $0.nodeTimelines.map(\.name) }).sorted()
     }
 
     /// Nodes that ceased to be Ready within a minute of the moment: as long a cluster takes to give up on a node's pods. Nil where
@@ -216,7 +221,7 @@ package struct AvailabilityHistory: Sendable {
     }
 
     /// When the node was out of service.
-    func absences(of node: String) -> [NodeCordonPeriod] { nodeAbsences[node, default: []] }
+    func outOfServiceIntervals(of node: String) -> [NodeCordonPeriod] { outOfServiceByNode[node, default: []] }
 }
 
 /// One run's share of the ledger.
@@ -226,11 +231,11 @@ struct AnalyzedRun: Sendable {
     let events: [RecordedEvent]
     let evictionRequests: [EvictionRequest]
     let window: RunTimeSpan
-    let stories: [NodeTimeline]
+    let nodeTimelines: [NodeTimeline]
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
     private(set) var budgets: [BudgetID: HealthTimeline] = [:]
     private(set) var selections: [BudgetID: Set<WorkloadID>] = [:]
-    private(set) var looks: [Interval] = []
+    private(set) var observedIntervals: [Interval] = []
 
     init(_ entry: AvailabilityHistory.RunEntry, now: Instant) {
         run = entry.run
@@ -242,38 +247,40 @@ struct AnalyzedRun: Sendable {
             events: entry.events,
             samples: entry.samples,
             now: now,
-            isAtWork: entry.isAtWork
+            isActive: entry.isActive
         )
-        stories = NodeTimelines(of: entry.plan, events: entry.events, until: window.interval.end, now: now).all
-        for (subject, samples) in Dictionary(grouping: entry.samples, by: \.subject) { take(samples, of: subject) }
-        looks = looks.union
+        nodeTimelines = NodeTimelines(of: entry.plan, events: entry.events, until: window.interval.end, now: now).all
+        for (subject, samples) in Dictionary(grouping: entry.samples, by: \.subject) {
+            addSamples(samples, of: subject)
+        }
+        observedIntervals = observedIntervals.union
     }
 
     /// Of nodes that had an API server or a member of etcd, which the kubelet runs from files. Workers have other such pods.
-    fileprivate var controlPlaneAbsences: [Interval] {
+    fileprivate var controlPlaneMaintenance: [Interval] {
         let nodes = events.compactMap { entry -> String? in
             guard case .measured(let node, let fitness) = entry.event else { return nil }
             let pods = fitness.staticPods.map { Pod(id: $0, node: node, isMirror: true) }
             return pods.contains { !ControlPlane.Components(of: $0).isEmpty } ? node : nil
         }
-        return absences { nodes.contains($0) }
+        return outOfServiceIntervals { nodes.contains($0) }
     }
 
     /// A person has drained one node without a plan.
-    var isDrain: Bool { plan.campaign.awaitsUncordon }
+    var isManualDrain: Bool { plan.request.awaitsUncordon }
 
     /// Somebody has cordoned the node, and that is all: it is no work, and the node is out of service all the same.
-    var isCordon: Bool { isDrain && events.areOfCordon }
+    var isCordonOnly: Bool { isManualDrain && events.isCordonOnly }
 
     /// When the run, or the person who drained a node by hand, had nodes out of service to work on them.
-    func absences(of isMeant: (String) -> Bool = { _ in true }) -> [Interval] {
-        let all = stories.filter { isMeant($0.name) }.flatMap { $0.absences.map(\.interval) }
-        return isDrain ? all : all.compactMap { $0.intersection(window.interval) }
+    func outOfServiceIntervals(of isIncluded: (String) -> Bool = { _ in true }) -> [Interval] {
+        let all = nodeTimelines.filter { isIncluded($0.name) }.flatMap { $0.outOfServicePeriods.map(\.interval) }
+        return isManualDrain ? all : all.compactMap { $0.intersection(window.interval) }
     }
 
-    private mutating func take(_ samples: [RunHealthSample], of subject: RunHealthSample.Subject) {
+    private mutating func addSamples(_ samples: [RunHealthSample], of subject: RunHealthSample.Subject) {
         let timeline = window.timeline(samples)
-        looks += timeline.observed(in: window.interval)
+        observedIntervals += timeline.observed(in: window.interval)
         switch subject {
         case .workload(let id): workloads[id] = timeline
         case .budget(let id):
@@ -285,7 +292,7 @@ struct AnalyzedRun: Sendable {
 
 extension [RecordedEvent] {
     /// Whether nothing was done but to cordon a node, and to uncordon it.
-    package var areOfCordon: Bool {
+    package var isCordonOnly: Bool {
         allSatisfy { entry in
             switch entry.event {
             case .cordoned, .uncordoned, .finished: true

@@ -86,7 +86,7 @@ package enum PeriodCSVRenderer {
                 "mtbf": number(figures.mtbf), "mttd": number(figures.mttd), "seconds_out_of_service": number(out),
                 "coverage": number(figures.coverage),
                 "availability_percent": figures.isKnown ? percent(figures.availability) : nil,
-                "downtime": clock(figures.secondsDown),
+                "downtime": durationText(figures.secondsDown),
             ])
         }
 
@@ -95,16 +95,16 @@ package enum PeriodCSVRenderer {
                 "from": objective.from, "to": objective.to, "seconds_down": "\(objective.counted.secondsSpent)",
                 "availability": number(objective.availability), "coverage": number(objective.coverage),
                 "availability_percent": percent(objective.availability),
-                "downtime": clock(objective.counted.secondsSpent),
+                "downtime": durationText(objective.counted.secondsSpent),
                 "target_percent": percent(objective.target), "kept": objective.verdict.word,
-                "error_budget_left": clock(objective.counted.secondsLeft),
+                "error_budget_left": durationText(objective.counted.secondsLeft),
             ])
         }
 
         init(_ outage: PeriodReport.Outage) {
             self.init([
                 "from": outage.from, "to": outage.to, "seconds_down": "\(outage.seconds)",
-                "downtime": clock(outage.seconds),
+                "downtime": durationText(outage.seconds),
                 "planned": outage.planned ? "planned" : "unplanned", "state": outage.over ? "over" : "still down",
                 "reason": outage.reason,
             ])
@@ -112,9 +112,12 @@ package enum PeriodCSVRenderer {
 
         init(_ run: PeriodReport.Run) {
             self.init([
-                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateWord, "nodes_done": "\(run.returned)",
-                "nodes": "\(run.nodesInAll)",
-                "reason": [run.reason, run.undone, run.leftOut.words].compactMap(\.self).joined(separator: "; "),
+                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateLabel,
+                "nodes_done": "\(run.returned)",
+                "nodes": "\(run.totalNodeCount)",
+                "reason": [run.reason, run.unfinishedNodesText, run.skippedNodes.words].compactMap(\.self).joined(
+                    separator: "; "
+                ),
             ])
         }
     }
@@ -127,7 +130,7 @@ package enum PeriodCSVRenderer {
     }
 
     /// `26:03:05`, which a spreadsheet adds up.
-    private static func clock(_ seconds: Double) -> String {
+    private static func durationText(_ seconds: Double) -> String {
         let whole = Int(abs(seconds).rounded())
         func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
         return "\(seconds < 0 ? "-" : "")\(whole / 3600):\(two(whole / 60 % 60)):\(two(whole % 60))"

@@ -11,7 +11,7 @@ extension PeriodMetricsRenderer {
             probes.map { ($0, $1.figures.secondsUnobserved) }
         }
         text.gauge("evenkeel_probe_looks", unit: nil, "Looks of the probe in the period.") {
-            probes.flatMap { labels, probe in looks(probe).map { (labels + [("found", $0)], $1) } }
+            probes.flatMap { labels, probe in resultCounts(probe).map { (labels + [("found", $0)], $1) } }
         }
         text.gauge("evenkeel_probe_latency_seconds", unit: "seconds", "Within which this part of the answers came.") {
             probes.flatMap { labels, probe in latencies(probe).map { (labels + [("part", $0)], $1) } }
@@ -27,13 +27,15 @@ extension PeriodMetricsRenderer {
         ]
     }
 
-    private static func looks(_ probe: PeriodReport.Probe) -> [(String, Double)] {
-        guard let looks = probe.looks else { return [] }
-        return [("good", Double(looks.good)), ("failed", Double(looks.failed)), ("missed", Double(looks.missed))]
+    private static func resultCounts(_ probe: PeriodReport.Probe) -> [(String, Double)] {
+        guard let counts = probe.attempts else { return [] }
+        return [
+            ("good", Double(counts.succeeded)), ("failed", Double(counts.failed)), ("missed", Double(counts.missed)),
+        ]
     }
 
     private static func latencies(_ probe: PeriodReport.Probe) -> [(String, Double)] {
-        guard let latency = probe.looks?.latency else { return [] }
+        guard let latency = probe.attempts?.latency else { return [] }
         return [
             ("0.5", latency.secondsP50), ("0.9", latency.secondsP90), ("0.99", latency.secondsP99),
             ("1", latency.secondsLongest),

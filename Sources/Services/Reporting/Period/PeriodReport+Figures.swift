@@ -51,7 +51,7 @@ extension PeriodReport {
             mttd = tally.meanTimeToDetect?.seconds
         }
 
-        package var feltSomething: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
+        package var wasAffected: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
         /// Enough of the time was observed to speak of the availability in the whole of it.
         var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
     }
@@ -82,7 +82,13 @@ extension PeriodReport {
         /// How the budget went, outage by outage.
         package var spending: [OutageErrorBudgetCost]
         /// Absent where too little was observed to tell.
-        package var kept: Bool?
+        package var isMet: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case workload, workloads, target, windowSeconds, from, to, plannedCounts, availability, counted,
+                withPlanned, withoutPlanned, secondsUnobserved, coverage, burnRates, spending
+            case isMet = "kept"
+        }
     }
 
     package struct ErrorBudgetUsage: Hashable, Sendable, Codable {

@@ -7,11 +7,17 @@ extension PeriodReport {
         package var zone: String?
         /// From each cordon until the node was uncordoned, whoever did it.
         package var secondsOutOfService: Double
-        package var services: Int
+        package var maintenanceCount: Int
         package var failed: Int
         /// Of the node itself: down is not Ready.
         package var figures: AvailabilityStatistics
         package var outages: [Outage]
+
+        private enum CodingKeys: String, CodingKey {
+            case node, zone, secondsOutOfService
+            case maintenanceCount = "services"
+            case failed, figures, outages
+        }
     }
 
     package struct Zone: Hashable, Sendable, Codable {
@@ -25,20 +31,20 @@ extension PeriodReport {
 extension AvailabilityHistory {
     /// Nil for one that was neither out of service in the window nor there.
     func node(_ name: String, in window: Interval) -> PeriodReport.Node? {
-        let absences = absences(of: name)
+        let absences = outOfServiceIntervals(of: name)
         let out = absences.map(\.interval).union
-        let begun = absences.filter { $0.isWork && window.holds($0.interval.start) }
+        let begun = absences.filter { $0.isMaintenance && window.containsInstant($0.interval.start) }
         guard nodes[name].map({ $0.steps.first.map { $0.at < window.end } ?? false }) ?? !out.isEmpty else {
             return nil
         }
         let away = out.compactMap { $0.intersection(window) }
-        let isThere = nodes[name]?.isWanted(in: window) ?? false
-        if !isThere, away.isEmpty { return nil }
+        let exists = nodes[name]?.isWanted(in: window) ?? false
+        if !exists, away.isEmpty { return nil }
         return PeriodReport.Node(
             node: name,
             zone: zones[name],
             secondsOutOfService: away.duration.seconds,
-            services: begun.count,
+            maintenanceCount: begun.count,
             failed: begun.count(where: \.failed),
             figures: PeriodReport.AvailabilityStatistics(tally(ofNode: name, in: window)),
             outages: nodes[name].map { PeriodReport.outages(of: $0, in: window, maintenance(ofNode: name)) } ?? []
@@ -49,14 +55,14 @@ extension AvailabilityHistory {
     func tally(ofNode name: String, in window: Interval) -> AvailabilityTotals {
         AvailabilityTotals(
             own: nodes[name],
-            window: nodes[name]?.presence(in: window, looks: looks) ?? window,
+            window: nodes[name]?.presence(in: window, observed: observedIntervals) ?? window,
             maintenance: maintenance(ofNode: name),
-            looks: looks
+            observedPeriods: observedIntervals
         )
     }
 
     private func maintenance(ofNode name: String) -> [Interval] {
-        absences(of: name).map { $0.work.longer(by: VoluntaryDisruptions.slack) }
+        outOfServiceIntervals(of: name).map { $0.maintenanceInterval.extended(by: VoluntaryDisruptions.clockTolerance) }
     }
 
     func zones(of nodes: [PeriodReport.Node], in window: Interval) -> [PeriodReport.Zone] {
@@ -79,8 +85,8 @@ extension AvailabilityHistory {
 }
 
 extension Interval {
-    func holds(_ instant: Instant) -> Bool { start <= instant && instant < end }
+    func containsInstant(_ instant: Instant) -> Bool { start <= instant && instant < end }
 
     /// The same with a later end.
-    func longer(by length: Duration) -> Interval { Interval(from: start, to: end + length) }
+    func extended(by length: Duration) -> Interval { Interval(from: start, to: end + length) }
 }

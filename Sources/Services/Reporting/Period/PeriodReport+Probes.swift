@@ -21,16 +21,26 @@ extension PeriodReport {
         package var secondsDownByReadiness: Double?
         package var outages: [Outage]
         /// Absent where looks are not counted.
-        package var looks: ProbeAttemptCounts?
+        package var attempts: ProbeAttemptCounts?
+
+        private enum CodingKeys: String, CodingKey {
+            case workload, name, source, secondsInterval, figures, secondsDownAtMost, secondsDownByReadiness, outages
+            case attempts = "looks"
+        }
     }
 
     package struct ProbeAttemptCounts: Hashable, Sendable, Codable {
-        package var good: Int
+        package var succeeded: Int
         package var failed: Int
         /// That went wrong on our side.
         package var missed: Int
         /// Of the good ones, how long the answer took; absent where there was none.
         package var latency: Latency?
+
+        private enum CodingKeys: String, CodingKey {
+            case succeeded = "good"
+            case failed, missed, latency
+        }
     }
 
     /// Each of the first three at most 0.8 % too long, to the microsecond.
@@ -46,7 +56,7 @@ extension PeriodReport.Probe {
     /// - Parameter ready: by the same workload's ready pods.
     init(_ record: ProbeRecord, in window: Interval, maintenance: [Interval], ready: AvailabilityTotals?) {
         // It notices the end of an outage with its next look.
-        let maintenance = maintenance.map { $0.longer(by: record.id.interval) }
+        let maintenance = maintenance.map { $0.extended(by: record.id.interval) }
         self.init(
             workload: record.id.workload,
             name: record.id.name,
@@ -55,17 +65,17 @@ extension PeriodReport.Probe {
             figures: PeriodReport.AvailabilityStatistics(
                 AvailabilityTotals(own: record.timeline, window: window, maintenance: maintenance)
             ),
-            secondsDownAtMost: record.longestDown(record.timeline.outages(in: window)).seconds,
+            secondsDownAtMost: record.maxPossibleDowntime(record.timeline.outages(in: window)).seconds,
             secondsDownByReadiness: ready?.down.seconds,
             outages: PeriodReport.outages(of: record.timeline, in: window, maintenance),
-            looks: record.looks.map(PeriodReport.ProbeAttemptCounts.init)
+            attempts: record.counts.map(PeriodReport.ProbeAttemptCounts.init)
         )
     }
 }
 
 extension PeriodReport.ProbeAttemptCounts {
     init(_ looks: ProbeResultCounts) {
-        good = looks.good
+        succeeded = looks.good
         failed = looks.failed
         missed = looks.missed
         latency = PeriodReport.Latency(looks.latency)
@@ -74,12 +84,12 @@ extension PeriodReport.ProbeAttemptCounts {
 
 extension PeriodReport.Latency {
     init?(_ latency: LatencyHistogram) {
-        guard let median = latency.percentile(0.5), let most = latency.percentile(0.9),
-            let nearlyAll = latency.percentile(0.99)
+        guard let median = latency.percentile(0.5), let p90 = latency.percentile(0.9),
+            let p99 = latency.percentile(0.99)
         else { return nil }
         secondsP50 = Self.seconds(median)
-        secondsP90 = Self.seconds(most)
-        secondsP99 = Self.seconds(nearlyAll)
+        secondsP90 = Self.seconds(p90)
+        secondsP99 = Self.seconds(p99)
         secondsLongest = Self.seconds(latency.longest)
     }
 
@@ -113,7 +123,7 @@ extension AvailabilityHistory {
                 return nil
             }
             let ready = id.map { tally(of: $0, in: window) }
-            let planned = record.id.isControlPlane ? controlPlaneAbsences : id.map { maintenance(of: $0) } ?? []
+            let planned = record.id.isControlPlane ? controlPlaneMaintenance : id.map { maintenance(of: $0) } ?? []
             return PeriodReport.Probe(record, in: window, maintenance: planned, ready: ready)
         }
     }

@@ -21,7 +21,7 @@ extension PeriodReport {
         package var returned: Int
         package var failed: Int
         /// Nodes that the campaign was about and that were not served.
-        package var leftOut: [SkippedNodeEntry]
+        package var skippedNodes: [SkippedNodeEntry]
         /// Every node that turned NotReady during the run; absent if none did.
         package var nodesNotReady: [NotReadyPeriod]?
         /// Nodes that are back in service although no pod has started on them; absent if there is none.
@@ -38,7 +38,15 @@ extension PeriodReport {
         /// Evictions for each pod that the plan moves; absent before the run has finished.
         package var movesPerPod: Double?
         package var waves: [Wave]
-        package var services: [NodeMaintenance]
+        package var maintenances: [NodeMaintenance]
+
+        private enum CodingKeys: String, CodingKey {
+            case id, purpose, label, startedBy, startedAt, endedAt, state, reason, seconds, nodes, returned, failed
+            case skippedNodes = "leftOut"
+            case nodesNotReady, nodesUnproven, notices, evictions, refusals, retries, secondsWaiting, nodeMeanTimeOut,
+                movesPerPod, waves
+            case maintenances = "services"
+        }
     }
 
     package struct Wave: Hashable, Sendable, Codable {
@@ -90,7 +98,7 @@ extension PeriodReport {
 extension AnalyzedRun {
     /// - Parameter stories: of the nodes that the report is about.
     func summary(
-        _ stories: [NodeTimeline],
+        _ timelines: [NodeTimeline],
         about focus: ReportScope,
         _ owners: PodOwnerResolver
     ) -> PeriodReport.Run {
@@ -99,31 +107,31 @@ extension AnalyzedRun {
         let notices = ScriptReportMessage.all(in: events.filter { $0.event.node.map(focus.includes(node:)) ?? false })
         return PeriodReport.Run(
             id: run.id,
-            purpose: isDrain
-                ? "drain \(stories.first?.name ?? "")" : plan.campaign.purpose.words,
-            label: plan.campaign.trialOrRollback == nil ? nil : plan.campaign.title,
+            purpose: isManualDrain
+                ? "drain \(timelines.first?.name ?? "")" : plan.request.purpose.reportText,
+            label: plan.request.trialOrRollback == nil ? nil : plan.request.title,
             startedBy: run.startedBy,
             startedAt: run.startedAt.description,
             endedAt: window.endedAt?.description,
             state: window.state,
             reason: window.reason,
             seconds: window.interval.duration.seconds,
-            nodes: stories.count,
-            returned: stories.count { $0.state == .returned || $0.state == .recovered },
-            failed: stories.count { $0.state == .failed },
-            leftOut: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
+            nodes: timelines.count,
+            returned: timelines.count { $0.state == .returned || $0.state == .recovered },
+            failed: timelines.count { $0.state == .failed },
+            skippedNodes: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
-            nodesUnproven: stories.unprovenNodes,
+            nodesUnproven: timelines.unprovenNodes,
             notices: notices.isEmpty ? nil : notices,
             evictions: evicted,
             refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
-            retries: stories.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
-            secondsWaiting: waiting.seconds,
-            nodeMeanTimeOut: OutageMeanTimes.mean(stories.filter(\.wasOut).map(\.outOfService))?.seconds,
+            retries: timelines.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
+            secondsWaiting: timeBetweenWaves.seconds,
+            nodeMeanTimeOut: OutageMeanTimes.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds,
             movesPerPod: window.state == .finished && focus.isEverything
                 ? SingleRunReport.movesPerPod(plan, evicted) : nil,
             waves: waves,
-            services: stories.map(\.service)
+            maintenances: timelines.map(\.reportEntry)
         )
     }
 
@@ -154,9 +162,9 @@ extension AnalyzedRun {
                     )
                 )
             case .waveFinished(let number):
-                guard let place = waves.lastIndex(where: { $0.number == number }) else { continue }
-                waves[place].to = entry.at.description
-                waves[place].finished = true
+                guard let index = waves.lastIndex(where: { $0.number == number }) else { continue }
+                waves[index].to = entry.at.description
+                waves[index].finished = true
             default: break
             }
         }
@@ -164,7 +172,7 @@ extension AnalyzedRun {
     }
 
     /// From one wave's end to the next one's begin, while the run was at work.
-    private var waiting: Duration {
+    private var timeBetweenWaves: Duration {
         var since: Instant?
         var sum = Duration.zero
         for entry in events {
@@ -183,7 +191,7 @@ extension AnalyzedRun {
 }
 
 extension NodeTimeline {
-    fileprivate var service: PeriodReport.NodeMaintenance {
+    fileprivate var reportEntry: PeriodReport.NodeMaintenance {
         let node = summary
         return PeriodReport.NodeMaintenance(
             node: name,
@@ -209,10 +217,10 @@ extension NodeTimeline {
 }
 
 extension PlanRequest.PlanKind {
-    fileprivate var words: String {
+    fileprivate var reportText: String {
         switch self {
         case .upgrade(let version): "upgrade to \(version)"
-        case .service: "service"
+        case .maintenance: "service"
         case .replace(let node, _): "replace \(node)"
         }
     }

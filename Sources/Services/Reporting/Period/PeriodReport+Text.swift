@@ -6,7 +6,7 @@ extension PeriodReport {
     var run: Run? { runs.first { $0.id == period.name } }
 
     /// Whom it is for, in one line; nil where nobody says so.
-    var addressee: String? {
+    var recipientText: String? {
         let parts = [customer, contract].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
@@ -15,22 +15,22 @@ extension PeriodReport {
     var workloadsWithoutData: Int {
         workloads.map(\.figures).count { figures in
             let isSeenByBudgets = figures.coverage == nil && figures.secondsUnobserved < period.seconds
-            return figures.secondsObserved == 0 && !isSeenByBudgets && !figures.feltSomething
+            return figures.secondsObserved == 0 && !isSeenByBudgets && !figures.wasAffected
         }
     }
 
     /// The outages of all workloads, the longest first, each with where it stands in the JSON.
     var outages: [(path: String, workload: String, outage: Outage)] {
-        workloads.enumerated().flatMap { place, workload in
-            workload.outages.enumerated().map { ("workloads.\(place).outages.\($0)", workload.workload, $1) }
+        workloads.enumerated().flatMap { index, workload in
+            workload.outages.enumerated().map { ("workloads.\(index).outages.\($0)", workload.workload, $1) }
         }.sorted { ($1.outage.seconds, $0.outage.from) < ($0.outage.seconds, $1.outage.from) }
     }
 }
 
 extension PeriodReport {
     /// Outages that had begun before the run cordoned its first node, and so are none of the run's.
-    var downBefore: [(path: String, workload: String, outage: Outage)] {
-        let cordon = run?.services.flatMap { $0.spans.map(\.from) }.min() ?? period.to
+    var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
+        let cordon = run?.maintenances.flatMap { $0.spans.map(\.from) }.min() ?? period.to
         return outages.filter { $0.outage.from <= cordon }
     }
 }
@@ -38,7 +38,7 @@ extension PeriodReport {
 extension PeriodReport.Objective {
     /// What came of the promise.
     var verdict: (word: String, style: TextStyle) {
-        kept.map { $0 ? ("kept", .good) : ("not kept", .bad) } ?? ("not known", .warning)
+        isMet.map { $0 ? ("kept", .good) : ("not kept", .bad) } ?? ("not known", .warning)
     }
 }
 
@@ -60,7 +60,7 @@ extension PeriodReport.Run {
     }
 
     /// As `evenkeel status` calls its state.
-    var stateWord: String {
+    var stateLabel: String {
         switch state {
         case .interrupted: reason == SingleRunReport.Run.State.aborted ? "aborted" : "paused"
         case .finished, .halted, .running, .crashed: state.rawValue
@@ -68,20 +68,20 @@ extension PeriodReport.Run {
     }
 
     /// All that it was about, also what it has left out.
-    var nodesInAll: Int { Set(leftOut.map(\.node)).subtracting(services.map(\.node)).count + nodes }
+    var totalNodeCount: Int { Set(skippedNodes.map(\.node)).subtracting(maintenances.map(\.node)).count + nodes }
 
     /// How it ended, and how far it came: `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
-    var headline: String { "\(title) \(stateWord): \(returned) of \(nodesInAll) nodes done" }
+    var headline: String { "\(title) \(stateLabel): \(returned) of \(totalNodeCount) nodes done" }
 
     /// Nodes that it was at, or that had failed, when it stopped before its end; nil where there are none.
-    var undone: String? {
+    var unfinishedNodesText: String? {
         if [.finished, .running].contains(state) { return nil }
-        let open = services.filter { ![.returned, .recovered, .skipped, .waiting].contains($0.state) }.map(\.node)
+        let open = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
         let rest = open.count > 3 ? " and \(open.count - 3) more" : ""
         return open.isEmpty ? nil : "not done: \(open.prefix(3).joined(separator: ", "))\(rest)"
     }
 
-    var unproven: String? {
+    var unprovenNodesText: String? {
         nodesUnproven.map { nodes in
             let rest = nodes.count > 5 ? " (+\(nodes.count - 5))" : ""
             return
@@ -90,8 +90,8 @@ extension PeriodReport.Run {
     }
 
     /// A node's state. Nothing goes on any more once the run has ended.
-    func word(for service: PeriodReport.NodeMaintenance) -> String {
-        let isAtWork = [.admitted, .draining, .servicing, .verifying, .returning].contains(service.state)
-        return isAtWork && state != .running ? "not done" : service.state.shown
+    func nodeStateLabel(for service: PeriodReport.NodeMaintenance) -> String {
+        let isInProgress = [.admitted, .draining, .inMaintenance, .verifying, .returning].contains(service.state)
+        return isInProgress && state != .running ? "not done" : service.state.label
     }
 }

@@ -43,11 +43,18 @@ extension PeriodReport {
         package var healthy: Int?
         package var wanted: Int?
         /// The most that a budget of it wants to keep.
-        package var keep: Int?
+        package var minHealthy: Int?
         /// True while a budget of it was broken, else absent.
         package var belowBudget: Bool?
         /// True where this held only at times: short steps are joined to the worst of them. Else absent.
-        package var atTimes: Bool?
+        package var isIntermittent: Bool?
+
+        private enum CodingKeys: String, CodingKey {
+            case at, healthy, wanted
+            case minHealthy = "keep"
+            case belowBudget
+            case isIntermittent = "atTimes"
+        }
     }
 }
 
@@ -57,25 +64,25 @@ extension AvailabilityHistory {
 
     func workload(_ id: WorkloadID, _ tally: AvailabilityTotals, in window: Interval) -> PeriodReport.Workload {
         let figures = PeriodReport.AvailabilityStatistics(tally)
-        let steps = figures.feltSomething ? readiness(of: id, in: window) : []
+        let steps = figures.wasAffected ? readiness(of: id, in: window) : []
         return PeriodReport.Workload(
             workload: "\(id.namespace)/\(id.name)",
             kind: id.kind,
-            budgets: guards[id, default: []].map(\.description),
+            budgets: budgetsByWorkload[id, default: []].map(\.description),
             figures: figures,
             outages: workloads[id].map { timeline in
-                PeriodReport.outages(of: timeline, in: window, maintenance(of: id)).map { explained($0, of: id) }
+                PeriodReport.outages(of: timeline, in: window, maintenance(of: id)).map { withCause($0, of: id) }
             } ?? [],
-            readiness: figures.feltSomething ? Self.joined(steps, until: window.end) : nil,
+            readiness: figures.wasAffected ? Self.mergeShortSteps(steps, until: window.end) : nil,
             readinessJoined: steps.count > Self.readinessLimit ? true : nil
         )
     }
 
     /// The same outage with what it came from, as far as that can be told.
-    private func explained(_ outage: PeriodReport.Outage, of id: WorkloadID) -> PeriodReport.Outage {
+    private func withCause(_ outage: PeriodReport.Outage, of id: WorkloadID) -> PeriodReport.Outage {
         guard let start = Instant(text: outage.from) else { return outage }
         var outage = outage
-        outage.cause = disturbances.cause(of: id, at: start)
+        outage.cause = disruptions.cause(of: id, at: start)
         if outage.cause == nil { outage.nodesNotReady = nodesLost(around: start) }
         return outage
     }
@@ -84,7 +91,7 @@ extension AvailabilityHistory {
 
     private func readiness(of id: WorkloadID, in window: Interval) -> [ReadinessStep] {
         let own = workloads[id]
-        let kept = guards[id, default: []].compactMap { budgets[$0] }
+        let kept = budgetsByWorkload[id, default: []].compactMap { budgets[$0] }
         let moments = Set(([own].compactMap(\.self) + kept).flatMap { $0.steps.map(\.at) })
         let inside = moments.filter { $0 > window.start && $0 < window.end }.sorted()
         return ([window.start] + inside).map { at in
@@ -95,7 +102,7 @@ extension AvailabilityHistory {
                 at: at.description,
                 healthy: seen?.healthy,
                 wanted: seen?.wanted,
-                keep: guarding.map(\.wanted).max(),
+                minHealthy: guarding.map(\.wanted).max(),
                 belowBudget: guarding.contains { $0.healthy < $0.wanted } ? true : nil
             )
             return (at, state)
@@ -104,7 +111,8 @@ extension AvailabilityHistory {
 
     /// Of too many steps, short ones that follow each other become one, which is as bad as the worst of them. A long one
     /// stays as it is.
-    private static func joined(_ steps: [ReadinessStep], until end: Instant) -> [PeriodReport.ReadinessSample] {
+    private static func mergeShortSteps(_ steps: [ReadinessStep], until end: Instant) -> [PeriodReport.ReadinessSample]
+    {
         guard steps.count > readinessLimit, let start = steps.first?.at else { return steps.map(\.state) }
         let short = end.since(start) / (readinessLimit / 2)
         var joined: [(length: Duration, state: PeriodReport.ReadinessSample)] = []
@@ -116,7 +124,7 @@ extension AvailabilityHistory {
             }
             var state = step.state.isWorse(than: last.state) ? step.state : last.state
             state.at = last.state.at
-            if last.state.atTimes == true || step.state.rank != last.state.rank { state.atTimes = true }
+            if last.state.isIntermittent == true || step.state.rank != last.state.rank { state.isIntermittent = true }
             joined[joined.count - 1] = (last.length + length, state)
         }
         return joined.map(\.state)

@@ -32,7 +32,7 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     /// By name.
     package var steps: [StepStatistics]
     /// The time before of the same length, or the month before, for comparison; absent where nobody looked then.
-    package var before: PreviousPeriod?
+    package var previous: PreviousPeriod?
 
     package struct PreviousPeriod: Hashable, Sendable, Codable {
         package var period: Period
@@ -51,10 +51,15 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     /// How often something was changed, and how often that failed.
     package struct MaintenanceCounts: Hashable, Sendable, Codable {
         /// Times that a run took a node out of service.
-        package var services: Int
+        package var maintenances: Int
         /// Of these, those in which the node failed.
         package var failed: Int
         package var failureRate: Double?
+
+        private enum CodingKeys: String, CodingKey {
+            case maintenances = "services"
+            case failed, failureRate
+        }
     }
 
     /// When anybody looked, in runs or between them.
@@ -67,5 +72,11 @@ package struct PeriodReport: Hashable, Sendable, Codable {
     package struct MonitoringGap: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind, cluster, customer, contract, period, totals, changes, observation, missingRuns,
+            controlPlane, objectives, workloads, probes, nodes, zones, runs, steps
+        case previous = "before"
     }
 }

@@ -8,15 +8,15 @@ package enum PeriodTextRenderer {
     ///   - height: the terminal's, in rows; nil for a file, which has room for everything.
     ///   - color: false for a file, a pipe or `NO_COLOR`.
     package static func render(_ report: PeriodReport, width: Int, height: Int? = nil, color: Bool) -> String {
-        let head = TextWrapper.text(head(report), width: width, color: color)
-        let workloads = TextTable(ReportColumns.workloads, report.workloads.filter(\.figures.feltSomething))
+        let head = TextWrapper.text(summaryLines(report), width: width, color: color)
+        let workloads = TextTable(ReportColumns.workloads, report.workloads.filter(\.figures.wasAffected))
         let (outages, probes) = (outages(report), TextTable(ReportColumns.probes, report.probes))
         var tables =
             report.run == nil
             ? [objectives(report), workloads, outages, runs(report), nodes(report), probes]
             : [objectives(report), workloads, nodes(report), outages, probes]
         tables.removeAll(where: \.rows.isEmpty)
-        let rest = rest(report)
+        let rest = footer(report)
         // Below the tables stand an empty line, two of text and the prompt.
         let shown = tables.fitted(into: height.map { $0 - head.split(separator: "\n").count - 4 })
         let texts = shown.map { table, omitted in
@@ -29,29 +29,31 @@ package enum PeriodTextRenderer {
 
     // MARK: The summary
 
-    private static func head(_ report: PeriodReport) -> [(String, TextStyle)] {
+    private static func summaryLines(_ report: PeriodReport) -> [(String, TextStyle)] {
         let page = HTMLPageContext(report, .en)
         let (totals, period) = (report.totals, report.period)
-        var lines: [(String, TextStyle)?] = [report.addressee.map { ($0, .bold) }]
+        var lines: [(String, TextStyle)?] = [report.recipientText.map { ($0, .bold) }]
         if let run = report.run {
-            let before = report.downBefore
+            let before = report.preexistingOutages
             let down = totals.secondsDown - before.reduce(0) { $0 + $1.outage.seconds }
-            let who =
+            let subject =
                 "\(before.count.counted("workload")) \(before.count == 1 ? "was" : "were") down before the first cordon"
             lines += [
                 ("\(run.headline) in \(length(run.seconds)), and workloads were down for \(length(down))", .bold),
-                before.isEmpty ? nil : ("\(who): \(names(before.map(\.workload)))", .warning),
-                run.reason.map { ("it stopped: \($0)", .warning) }, run.undone.map { ($0, .warning) },
-                run.leftOut.words.map { ($0, .warning) }, run.unproven.map { ($0, .warning) },
+                before.isEmpty ? nil : ("\(subject): \(names(before.map(\.workload)))", .warning),
+                run.reason.map { ("it stopped: \($0)", .warning) }, run.unfinishedNodesText.map { ($0, .warning) },
+                run.skippedNodes.words.map { ($0, .warning) }, run.unprovenNodesText.map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: false).map { ($0, .warning) },
                 run.nodesNotReady?.summary(inMaintenance: true).map { ($0, .plain) },
                 ("\(run.id) on \(report.cluster) by \(run.startedBy), \(times(period, page))", .dim),
-                (work(run), .plain),
+                (workSummary(run), .plain),
             ]
         } else {
-            lines += [("\(report.cluster), \(period.name): \(promise(report))", .bold), (times(period, page), .dim)]
+            lines += [
+                ("\(report.cluster), \(period.name): \(objectivesSummary(report))", .bold), (times(period, page), .dim),
+            ]
         }
-        lines += [(figures(totals), .plain), before(report).map { ($0, .plain) }, stillDown(report)]
+        lines += [(figures(totals), .plain), previousPeriodText(report).map { ($0, .plain) }, stillDown(report)]
         if let api = report.controlPlane?.figures, api.secondsObserved > 0 {
             let down = "\(length(api.secondsDown)) down (\(length(api.secondsDownUnplanned)) unplanned)"
             lines.append(("control plane: \(availability(api)), \(down)", api.secondsDown > 0 ? .warning : .plain))
@@ -79,15 +81,15 @@ package enum PeriodTextRenderer {
     }
 
     private static func times(_ period: PeriodReport.Period, _ page: HTMLPageContext) -> String {
-        "from \(page.moment(period.from)) to \(page.moment(period.to)), \(period.timeZone)"
+        "from \(page.timeText(period.from)) to \(page.timeText(period.to)), \(period.timeZone)"
     }
 
     /// Whether what was promised was kept, and what was not.
-    private static func promise(_ report: PeriodReport) -> String {
-        let (all, broken) = (report.objectives, report.objectives.filter { $0.kept == false }.map(\.workload))
+    private static func objectivesSummary(_ report: PeriodReport) -> String {
+        let (all, broken) = (report.objectives, report.objectives.filter { $0.isMet == false }.map(\.workload))
         if all.isEmpty { return "no objective is set" }
         if !broken.isEmpty { return "NOT KEPT: \(broken.joined(separator: ", "))" }
-        let unknown = all.filter { $0.kept == nil }.map(\.workload)
+        let unknown = all.filter { $0.isMet == nil }.map(\.workload)
         if !unknown.isEmpty {
             return "not known whether kept, as too little was seen: \(unknown.joined(separator: ", "))"
         }
@@ -96,7 +98,7 @@ package enum PeriodTextRenderer {
 
     /// No percentage stands for a time of which too little was seen.
     private static func availability(_ figures: PeriodReport.AvailabilityStatistics) -> String {
-        let seen = "seen \(ReportNumberFormatter.seen(figures.coverage)) of the time"
+        let seen = "seen \(ReportNumberFormatter.coverage(figures.coverage)) of the time"
         if figures.isKnown { return "\(ReportNumberFormatter.percent(figures.availability)) available, \(seen)" }
         let had = figures.availability.map { " (\(ReportNumberFormatter.percent($0)) of what was seen)" } ?? ""
         return "availability not known: \(seen)\(had)"
@@ -115,11 +117,11 @@ package enum PeriodTextRenderer {
     }
 
     /// The period before, for comparison.
-    private static func before(_ report: PeriodReport) -> String? {
-        report.before.map { "the period before (\($0.period.name)): \(figures($0.totals))" }
+    private static func previousPeriodText(_ report: PeriodReport) -> String? {
+        report.previous.map { "the period before (\($0.period.name)): \(figures($0.totals))" }
     }
 
-    private static func work(_ run: PeriodReport.Run) -> String {
+    private static func workSummary(_ run: PeriodReport.Run) -> String {
         var parts = ["\(run.evictions.counted("pod")) moved"]
         if run.refusals > 0 { parts.append(run.refusals.counted("refusal")) }
         if run.failed > 0 { parts.append("\(run.failed.counted("node")) failed") }
@@ -151,7 +153,7 @@ package enum PeriodTextRenderer {
             table.add([
                 .init(objective.workload), .init(ReportNumberFormatter.percent(objective.target)),
                 .init(ReportNumberFormatter.percent(objective.availability)),
-                .init(ReportNumberFormatter.seen(objective.coverage)),
+                .init(ReportNumberFormatter.coverage(objective.coverage)),
                 .init(length(objective.counted.secondsAllowed)), .init(length(objective.counted.secondsSpent)),
                 .init(length(objective.counted.secondsLeft)), .init(objective.plannedCounts ? "counted" : "excluded"),
                 .init(verdict.word, verdict.style),
@@ -168,7 +170,7 @@ package enum PeriodTextRenderer {
         ])
         for (_, workload, outage) in report.outages {
             table.add([
-                .init(workload), .init(page.moment(outage.from)), .init(length(outage.seconds)),
+                .init(workload), .init(page.timeText(outage.from)), .init(length(outage.seconds)),
                 .init(outage.planned ? "planned" : "unplanned", outage.planned ? .plain : .warning),
                 .init(outage.reason),
             ])
@@ -182,9 +184,9 @@ package enum PeriodTextRenderer {
             let moved = report.nodes.filter { $0.secondsOutOfService > 0 || $0.figures.outages > 0 }
             return TextTable(ReportColumns.nodes, moved)
         }
-        let moved = run.services.filter { $0.outOfService > 0 || $0.state != .waiting }
+        let moved = run.maintenances.filter { $0.outOfService > 0 || $0.state != .pending }
         let isDone: (PeriodReport.NodeMaintenance) -> Bool = { [.returned, .recovered].contains($0.state) }
-        return TextTable(ReportColumns.services(of: run), moved.filter { !isDone($0) } + moved.filter(isDone))
+        return TextTable(ReportColumns.maintenances(of: run), moved.filter { !isDone($0) } + moved.filter(isDone))
     }
 
     private static func runs(_ report: PeriodReport) -> TextTable {
@@ -196,9 +198,9 @@ package enum PeriodTextRenderer {
         let page = HTMLPageContext(report, .en)
         for run in report.runs {
             table.add([
-                .init(run.title), .init(page.moment(run.startedAt)),
-                .init(run.stateWord, run.state == .finished ? .good : .warning),
-                .init("\(run.returned) of \(run.nodesInAll)"),
+                .init(run.title), .init(page.timeText(run.startedAt)),
+                .init(run.stateLabel, run.state == .finished ? .good : .warning),
+                .init("\(run.returned) of \(run.totalNodeCount)"),
                 .init("\(run.evictions)"), .init(length(run.seconds)), .init(run.id, .dim),
             ])
         }
@@ -206,36 +208,36 @@ package enum PeriodTextRenderer {
     }
 
     /// What stands in no table because there is nothing to say of it.
-    private static func rest(_ report: PeriodReport) -> String {
-        let felt = report.workloads.count(where: \.figures.feltSomething)
+    private static func footer(_ report: PeriodReport) -> String {
+        let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData
-        let calm = report.workloads.count - felt - unseen
-        let waiting = report.run?.services.count { $0.outOfService == 0 && $0.state == .waiting } ?? 0
+        let healthy = report.workloads.count - affected - unseen
+        let waiting = report.run?.maintenances.count { $0.outOfService == 0 && $0.state == .pending } ?? 0
         var parts: [String] = []
-        if calm > 0 {
+        if healthy > 0 {
             let longest =
-                report.workloads.filter { !$0.figures.feltSomething }.map(\.figures.secondsUnobserved).max() ?? 0
+                report.workloads.filter { !$0.figures.wasAffected }.map(\.figures.secondsUnobserved).max() ?? 0
             let proviso = report.run != nil && longest > 0 ? "; up to \(length(longest)) not observed" : ""
-            parts.append("\(calm.counted(felt > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")
+            parts.append("\(healthy.counted(affected > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")
         }
         if unseen > 0 { parts.append("no data of \(unseen.counted("workload"))") }
         if waiting > 0 { parts.append("\(waiting.counted("node")) not begun") }
         return parts.isEmpty ? "" : parts.joined(separator: "; ") + "\n"
     }
 
-    private static func length(_ seconds: Double) -> String { ReportNumberFormatter.length(seconds) }
+    private static func length(_ seconds: Double) -> String { ReportNumberFormatter.duration(seconds) }
 }
 
 extension [TextTable] {
     /// The tables cut to so many lines in all, with what each leaves out: the longest gives first.
-    fileprivate func fitted(into room: Int?) -> [(table: TextTable, omitted: Int)] {
-        guard let room else { return map { ($0, 0) } }
+    fileprivate func fitted(into maxLines: Int?) -> [(table: TextTable, omitted: Int)] {
+        guard let maxLines else { return map { ($0, 0) } }
         var counts = map(\.rows.count)
         // A title, an empty line before it, and a line that counts the rest.
         func lines() -> Int { zip(counts, self).reduce(0) { $0 + $1.0 + ($1.0 < $1.1.rows.count ? 3 : 2) } }
-        while lines() > room, let most = counts.max(), let place = counts.lastIndex(of: most) {
+        while lines() > maxLines, let most = counts.max(), let index = counts.lastIndex(of: most) {
             // Where two rows of each are too much, the last tables are left out.
-            if most > 2 { counts[place] -= 1 } else if counts.count > 1 { counts.removeLast() } else { break }
+            if most > 2 { counts[index] -= 1 } else if counts.count > 1 { counts.removeLast() } else { break }
         }
         return zip(self, counts).map { ($0.prefix($1), $0.rows.count - $1) }
     }

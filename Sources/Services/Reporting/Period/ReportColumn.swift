@@ -31,7 +31,7 @@ extension ReportColumn {
             title: .left(title, isExtra: isExtra),
             cell: { .init(word($0)) },
             heading: heading,
-            markup: { row, page, _ in "<td class=\"l\">\(page.tell(word(row)))</td>" }
+            markup: { row, page, _ in "<td class=\"l\">\(page.translate(word(row)))</td>" }
         )
     }
 
@@ -62,30 +62,31 @@ extension ReportColumn {
 /// A figure, and the way in which people read it; nil where nobody can tell.
 enum ReportNumber {
     case count(Int)
-    case length(Double?)
+    case duration(Double?)
     case latency(Double?)
     /// An availability, cut and not rounded.
     case percent(Double?)
     /// How much of the time somebody looked.
-    case seen(Double?)
+    case coverage(Double?)
     /// What is spent or failed, rounded up.
-    case part(Double?)
+    case fraction(Double?)
 
     var value: Double? {
         switch self {
         case .count(let number): Double(number)
-        case .length(let value), .latency(let value), .percent(let value), .seen(let value), .part(let value): value
+        case .duration(let value), .latency(let value), .percent(let value), .coverage(let value), .fraction(let value):
+            value
         }
     }
 
     var text: String? {
         switch self {
         case .count(let number): "\(number)"
-        case .length(let seconds): seconds.map { ReportNumberFormatter.length($0) }
+        case .duration(let seconds): seconds.map { ReportNumberFormatter.duration($0) }
         case .latency(let seconds): seconds.map { ReportNumberFormatter.latency($0) }
         case .percent(let share): share.map { ReportNumberFormatter.percent($0) }
-        case .seen(let share): share.map { ReportNumberFormatter.seen($0) }
-        case .part(let share): share.map { ReportNumberFormatter.part($0) }
+        case .coverage(let share): share.map { ReportNumberFormatter.coverage($0) }
+        case .fraction(let share): share.map { ReportNumberFormatter.fraction($0) }
         }
     }
 }
@@ -112,8 +113,8 @@ extension HTMLPageContext {
         isList: Bool = true
     ) -> HTMLMarkup {
         let shown = columns.filter { $0.markup != nil }
-        let lines = rows.map { place, row in
-            shown.compactMap { $0.markup?(row, self, isList ? "\(list).\(place)" : list) }.joined
+        let lines = rows.map { index, row in
+            shown.compactMap { $0.markup?(row, self, isList ? "\(list).\(index)" : list) }.joined
         }
         let left = shown.prefix { $0.title.alignment == .left }.count
         return table(caption, shown.map(\.heading), left: left, lines)

@@ -3,45 +3,45 @@ enum ReportColumns {
     static var workloads: [ReportColumn<PeriodReport.Workload>] {
         [
             .name("WORKLOAD", "Workload") { $0.workload }, .word("KIND", "Kind") { $0.kind },
-            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .length($0.figures.secondsDown) },
+            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .duration($0.figures.secondsDown) },
             .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned") {
-                .length($0.figures.secondsDownUnplanned)
+                .duration($0.figures.secondsDownUnplanned)
             },
             .figure("OUTAGES", "Outages", at: "figures.outages") { .count($0.figures.outages) },
-            .figure("MTTR", "Mean time to repair", at: "figures.mttr", isExtra: true) { .length($0.figures.mttr) },
+            .figure("MTTR", "Mean time to repair", at: "figures.mttr", isExtra: true) { .duration($0.figures.mttr) },
             .figure("BELOW BUDGET", "Below budget", at: "figures.secondsBelowBudget", isExtra: true, alarm: .warning) {
-                .length($0.figures.secondsBelowBudget)
+                .duration($0.figures.secondsBelowBudget)
             },
             .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
-            .figure("SEEN", "Observed", at: "figures.coverage") { .seen($0.figures.coverage ?? 0) },
+            .figure("SEEN", "Observed", at: "figures.coverage") { .coverage($0.figures.coverage ?? 0) },
         ]
     }
 
     static var nodes: [ReportColumn<PeriodReport.Node>] {
         [
             .name("NODE", "Node") { $0.node }, .word("ZONE", "Zone") { $0.zone ?? "" },
-            .figure("OUT", "Out of service", at: "secondsOutOfService") { .length($0.secondsOutOfService) },
-            .figure("SERVICES", "Maintenances", at: "services") { .count($0.services) },
+            .figure("OUT", "Out of service", at: "secondsOutOfService") { .duration($0.secondsOutOfService) },
+            .figure("SERVICES", "Maintenances", at: "services") { .count($0.maintenanceCount) },
             .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
-            .figure("NOT READY", "Not Ready", at: "figures.secondsDown") { .length($0.figures.secondsDown) },
+            .figure("NOT READY", "Not Ready", at: "figures.secondsDown") { .duration($0.figures.secondsDown) },
             .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned", isExtra: true) {
-                .length($0.figures.secondsDownUnplanned)
+                .duration($0.figures.secondsDownUnplanned)
             },
         ]
     }
 
     /// A node's way out of service and back.
-    static func services(of run: PeriodReport.Run) -> [ReportColumn<PeriodReport.NodeMaintenance>] {
+    static func maintenances(of run: PeriodReport.Run) -> [ReportColumn<PeriodReport.NodeMaintenance>] {
         [
             .name("NODE", "Node") { $0.node },
-            .word("STATE", "State", isExtra: false) { run.word(for: $0) },
-            .figure("OUT", "Out of service", at: "outOfService") { .length($0.outOfService) },
-            .figure("DRAIN", "drain", at: "drain", isExtra: true) { .length($0.drain) },
-            .figure("SERVICE", "service", at: "service", isExtra: true) { .length($0.service) },
-            .figure("REBOOT", "reboot", at: "reboot", isExtra: true) { .length($0.reboot) },
-            .figure("VERIFY", "verify", at: "verify", isExtra: true) { .length($0.verify) },
-            .figure("RETURN", "return", at: "return", isExtra: true) { .length($0.return) },
-            .figure("RECOVERY", "recovery", at: "recovery", isExtra: true) { .length($0.recovery) },
+            .word("STATE", "State", isExtra: false) { run.nodeStateLabel(for: $0) },
+            .figure("OUT", "Out of service", at: "outOfService") { .duration($0.outOfService) },
+            .figure("DRAIN", "drain", at: "drain", isExtra: true) { .duration($0.drain) },
+            .figure("SERVICE", "service", at: "service", isExtra: true) { .duration($0.service) },
+            .figure("REBOOT", "reboot", at: "reboot", isExtra: true) { .duration($0.reboot) },
+            .figure("VERIFY", "verify", at: "verify", isExtra: true) { .duration($0.verify) },
+            .figure("RETURN", "return", at: "return", isExtra: true) { .duration($0.return) },
+            .figure("RECOVERY", "recovery", at: "recovery", isExtra: true) { .duration($0.recovery) },
             .figure("PODS", "Pods moved", at: "evictions") { .count($0.evictions) },
         ]
     }
@@ -51,40 +51,42 @@ enum ReportColumns {
             .name("STEP", "Step") { $0.name }, .figure("TIMES", "Times", at: "count") { .count($0.count) },
             .figure("FAILED", "Failed", at: "failed", alarm: .bad) { .count($0.failed) },
             .figure("RETRIES", "Retries", at: "retries") { .count($0.retries) },
-            .figure("MEDIAN", "Median", at: "secondsMedian") { .length($0.secondsMedian) },
-            .figure("MEAN", "Mean", at: "secondsMean") { .length($0.secondsMean) },
-            .figure("LONGEST", "Longest", at: "secondsLongest") { .length($0.secondsLongest) },
+            .figure("MEDIAN", "Median", at: "secondsMedian") { .duration($0.secondsMedian) },
+            .figure("MEAN", "Mean", at: "secondsMean") { .duration($0.secondsMean) },
+            .figure("LONGEST", "Longest", at: "secondsLongest") { .duration($0.secondsLongest) },
         ]
     }
 
     /// The cluster's API.
-    static var api: [ReportColumn<PeriodReport.Probe>] { [.name("", "Control plane") { _ in "API" }] + seen }
+    static var api: [ReportColumn<PeriodReport.Probe>] {
+        [.name("", "Control plane") { _ in "API" }] + commonProbeColumns
+    }
 
     /// What everybody sees who looks from outside.
-    private static var seen: [ReportColumn<PeriodReport.Probe>] {
+    private static var commonProbeColumns: [ReportColumn<PeriodReport.Probe>] {
         [
             .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
-            .figure("SEEN", "Observed", at: "figures.coverage", isExtra: true) { .seen($0.figures.coverage ?? 0) },
-            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .length($0.figures.secondsDown) },
+            .figure("SEEN", "Observed", at: "figures.coverage", isExtra: true) { .coverage($0.figures.coverage ?? 0) },
+            .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .duration($0.figures.secondsDown) },
             .figure("OUTAGES", "Outages", at: "figures.outages") { .count($0.figures.outages) },
         ]
     }
 
     /// Workloads as they looked from outside.
     static var probes: [ReportColumn<PeriodReport.Probe>] {
-        [.name("PROBED", "Workload") { $0.workload }, probe] + seen + [
-            .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .length($0.secondsDownAtMost) },
+        [.name("PROBED", "Workload") { $0.workload }, probe] + commonProbeColumns + [
+            .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .duration($0.secondsDownAtMost) },
             .figure("BY READY PODS", "By ready pods", at: "secondsDownByReadiness", isExtra: true) {
-                .length($0.secondsDownByReadiness)
+                .duration($0.secondsDownByReadiness)
             },
             .figure("P50", "P50", at: "looks.latency.secondsP50", isExtra: true) {
-                .latency($0.looks?.latency?.secondsP50)
+                .latency($0.attempts?.latency?.secondsP50)
             },
             .figure("P99", "P99", at: "looks.latency.secondsP99", isExtra: true) {
-                .latency($0.looks?.latency?.secondsP99)
+                .latency($0.attempts?.latency?.secondsP99)
             },
             .figure("FAILED", "Failed checks", at: "looks.failed", isExtra: true) {
-                $0.looks.map { .count($0.failed) } ?? .length(nil)
+                $0.attempts.map { .count($0.failed) } ?? .duration(nil)
             },
         ]
     }
@@ -97,8 +99,8 @@ enum ReportColumns {
             heading: "Probe",
             markup: { probe, page, path in
                 """
-                <td class="l wrap">\(page.name(probe.name))<span class="sub">\(page.name(probe.source)), \
-                \(page.length(probe.secondsInterval, at: path + ".secondsInterval"))</span></td>
+                <td class="l wrap">\(page.untranslated(probe.name))<span class="sub">\(page.untranslated(probe.source)), \
+                \(page.duration(probe.secondsInterval, at: path + ".secondsInterval"))</span></td>
                 """
             }
         )

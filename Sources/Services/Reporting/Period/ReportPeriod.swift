@@ -41,7 +41,7 @@ package struct ReportPeriod: Hashable, Sendable {
     }
 
     /// A moment as `2026-10-01` (its midnight in the zone), `2026-10-01T09:30` (in the zone) or RFC 3339 in UTC.
-    package static func moment(_ text: String, zone: TimeZone) -> Instant? {
+    package static func parseInstant(_ text: String, zone: TimeZone) -> Instant? {
         if let instant = Instant(text: text) { return instant }
         let halves = text.split(separator: "T", omittingEmptySubsequences: false)
         let date = halves[0].split(separator: "-").map { Int($0) }

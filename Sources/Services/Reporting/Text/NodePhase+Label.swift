@@ -2,12 +2,12 @@ package import Rollout
 
 extension NodePhase {
     /// As screens show it; the raw value is for programs.
-    package var shown: String {
+    package var label: String {
         switch self {
-        case .waiting: "waiting"
+        case .pending: "waiting"
         case .admitted: "starting"
         case .draining: "moving pods"
-        case .servicing: "in maintenance"
+        case .inMaintenance: "in maintenance"
         case .verifying: "being checked"
         case .returning: "returning"
         case .returned: "back in service"

@@ -4,7 +4,7 @@ package import Planning
 extension PlanRequest {
     /// `trial` or `rollback`; nil for every other run.
     package var trialOrRollback: String? {
-        switch step?.kind {
+        switch trialPhase?.kind {
         case .trial?: "trial"
         case .back?: "rollback"
         case .confirm?, nil: nil
@@ -13,15 +13,15 @@ extension PlanRequest {
 
     /// What a run does: `Upgrade to v1.36.2`.
     package var title: String {
-        switch step?.kind {
-        case .trial?: return "Trial of \(step?.to.description ?? "") on the control plane"
-        case .back?: return "Way back to \(step?.to.description ?? "")"
+        switch trialPhase?.kind {
+        case .trial?: return "Trial of \(trialPhase?.to.description ?? "") on the control plane"
+        case .back?: return "Way back to \(trialPhase?.to.description ?? "")"
         case .confirm?, nil: break
         }
         return switch purpose {
         case .upgrade(let version): "Upgrade to \(version)"
-        case .service: "Maintenance"
-        case .replace(let node, let heir?): "Replacement of \(node) by \(heir)"
+        case .maintenance: "Maintenance"
+        case .replace(let node, let replacementNode?): "Replacement of \(node) by \(replacementNode)"
         case .replace(let node, nil): awaitsUncordon ? "Drain of \(node)" : "Removal of \(node)"
         }
     }

@@ -2,15 +2,15 @@ import ClusterModel
 
 /// Figures as people read them; the same in every form of a report.
 package enum ReportNumberFormatter {
-    static func length(_ seconds: Double) -> String {
+    static func duration(_ seconds: Double) -> String {
         DurationFormatter.text(.milliseconds(Int64((seconds * 1000).rounded())))
     }
 
     /// `61 %`, cut, or `0 %`: how much of the time somebody looked.
-    static func seen(_ share: Double?) -> String { "\(Int64(((share ?? 0) * 100 + 1e-6).rounded(.down))) %" }
+    static func coverage(_ share: Double?) -> String { "\(Int64(((share ?? 0) * 100 + 1e-6).rounded(.down))) %" }
 
     /// `53.4 %`, rounded up: what is spent or failed must not look like less.
-    static func part(_ share: Double) -> String {
+    static func fraction(_ share: Double) -> String {
         let tenths = Int64((share * 1000 - 1e-6).rounded(.up))
         return tenths % 10 == 0 ? "\(tenths / 10) %" : "\(tenths / 10).\(tenths % 10) %"
     }

@@ -3,7 +3,7 @@ import Support
 /// Text as a terminal shows it.
 package enum TerminalText {
     /// The text on one line and without control characters, which a terminal would obey.
-    package static func plain(_ text: String) -> String {
+    package static func sanitized(_ text: String) -> String {
         guard text.unicodeScalars.contains(where: TerminalSafeText.isControl) else { return text }
         return String(String.UnicodeScalarView(text.unicodeScalars.map { TerminalSafeText.isControl($0) ? " " : $0 }))
     }
@@ -16,7 +16,7 @@ package enum TerminalText {
     }
 
     /// The text cut to `width` columns, with `…` where something is missing.
-    package static func cut(_ text: String, to width: Int) -> String {
+    package static func truncated(_ text: String, to width: Int) -> String {
         guard Self.width(text) > width else { return text }
         var result = ""
         var used = 1

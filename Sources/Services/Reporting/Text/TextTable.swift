@@ -31,7 +31,7 @@ package struct TextTable: Hashable, Sendable {
         package var style: TextStyle
 
         package init(_ text: String, _ style: TextStyle = .plain) {
-            self.text = TerminalText.plain(text)
+            self.text = TerminalText.sanitized(text)
             self.style = style
         }
     }
@@ -61,10 +61,10 @@ package struct TextTable: Hashable, Sendable {
     /// - Parameter width: what the terminal has room for, in columns; nil cuts nothing.
     package func render(width: Int? = nil, color: Bool) -> String {
         if rows.isEmpty { return "" }
-        if let width, least > width, let extra = columns.lastIndex(where: \.isExtra) {
+        if let width, minWidth > width, let extra = columns.lastIndex(where: \.isExtra) {
             return without(extra).render(width: width, color: color)
         }
-        let widths = fitted(natural, to: width)
+        let widths = fitted(naturalWidths, to: width)
         return lines.map { line($0, widths, color: color) + "\n" }.joined()
     }
 
@@ -80,17 +80,17 @@ package struct TextTable: Hashable, Sendable {
     // MARK: Widths
 
     private static let gap = "  "
-    private static let narrowest = 8
+    private static let minColumnWidth = 8
 
-    private var natural: [Int] {
+    private var naturalWidths: [Int] {
         let lines = lines
         return columns.indices.map { column in lines.map { TerminalText.width($0[column].text) }.max() ?? 0 }
     }
 
     /// How wide the table is once all that may shrink has.
-    private var least: Int {
-        zip(columns, natural).reduce(Self.gap.count * max(0, columns.count - 1)) { sum, column in
-            sum + (column.0.mayShrink ? min(column.1, Self.narrowest) : column.1)
+    private var minWidth: Int {
+        zip(columns, naturalWidths).reduce(Self.gap.count * max(0, columns.count - 1)) { sum, column in
+            sum + (column.0.mayShrink ? min(column.1, Self.minColumnWidth) : column.1)
         }
     }
 
@@ -99,7 +99,7 @@ package struct TextTable: Hashable, Sendable {
         var widths = natural
         var excess = natural.reduce(0, +) + Self.gap.count * max(0, columns.count - 1) - width
         while excess > 0 {
-            let shrinking = columns.indices.filter { columns[$0].mayShrink && widths[$0] > Self.narrowest }
+            let shrinking = columns.indices.filter { columns[$0].mayShrink && widths[$0] > Self.minColumnWidth }
             guard let widest = shrinking.max(by: { widths[$0] < widths[$1] }) else { break }
             widths[widest] -= 1
             excess -= 1
@@ -117,7 +117,7 @@ package struct TextTable: Hashable, Sendable {
     }
 
     private func padded(_ cell: Cell, column: Int, _ width: Int, color: Bool) -> String {
-        let text = TerminalText.cut(cell.text, to: width)
+        let text = TerminalText.truncated(cell.text, to: width)
         let padding = String(repeating: " ", count: max(0, width - TerminalText.width(text)))
         let styled = cell.style.apply(to: text, color: color)
         return columns[column].alignment == .left ? styled + padding : padding + styled

@@ -9,10 +9,10 @@ package enum TextWrapper {
     package static func lines(_ text: String, width: Int, first: String = "", rest: String = "") -> [String] {
         var lines = [first]
         var isEmpty = true
-        for word in TerminalText.plain(text).split(separator: " ") {
+        for word in TerminalText.sanitized(text).split(separator: " ") {
             let line = lines[lines.count - 1]
-            let room = width - TerminalText.width(line) - (isEmpty ? 0 : 1)
-            if isEmpty || TerminalText.width(String(word)) <= room {
+            let remainingWidth = width - TerminalText.width(line) - (isEmpty ? 0 : 1)
+            if isEmpty || TerminalText.width(String(word)) <= remainingWidth {
                 lines[lines.count - 1] += isEmpty ? String(word) : " \(word)"
             } else {
                 lines.append("\(rest)\(word)")
@@ -34,7 +34,7 @@ package enum TextWrapper {
         _ names: [String],
         width: Int,
         indent: String,
-        most: Int? = nil,
+        maxLines: Int? = nil,
         more: (Int) -> String = { "and \($0) more" }
     ) -> [String] {
         let rest = String(repeating: " ", count: TerminalText.width(indent))
@@ -47,12 +47,12 @@ package enum TextWrapper {
             return Self.lines(words.joined(separator: " "), width: width, first: indent, rest: rest)
                 .map { $0.replacing("\u{A0}", with: " ") }
         }
-        guard let most else { return lines(names.count) }
+        guard let maxLines else { return lines(names.count) }
         // No line holds more names than it has columns.
-        var count = min(names.count, most * max(1, width))
+        var count = min(names.count, maxLines * max(1, width))
         var result = lines(count)
-        while result.count > most, count > 1 {
-            count -= max(1, (result.count - most) * count / (2 * result.count))
+        while result.count > maxLines, count > 1 {
+            count -= max(1, (result.count - maxLines) * count / (2 * result.count))
             result = lines(count)
         }
         return result

@@ -74,7 +74,7 @@ package struct DemoFolder: Sendable {
     }
 
     /// The demo keeps its promise or fails: every node serviced, no budget broken.
-    package func judge() throws {
+    package func verifyReport() throws {
         struct ReportExcerpt: Decodable {
             struct Totals: Decodable {
                 var nodes: Int

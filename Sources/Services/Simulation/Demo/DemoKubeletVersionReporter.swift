@@ -6,12 +6,12 @@ package struct DemoKubeletVersionReporter: Sendable {
     package init(server: FakeAPIServer, folder: DemoFolder) { (self.server, self.folder) = (server, folder) }
 
     /// Goes on until it is cancelled.
-    package func live() async throws {
-        var shown: [String: String] = [:]
+    package func run() async throws {
+        var reported: [String: String] = [:]
         while true {
             try await ContinuousClock().sleep(for: .milliseconds(200))
-            for (node, version) in folder.installedVersions() where shown[node] != version {
-                shown[node] = version
+            for (node, version) in folder.installedVersions() where reported[node] != version {
+                reported[node] = version
                 await server.withCluster { $0.setKubeletVersion(node: node, version: version) }
             }
         }

@@ -23,13 +23,14 @@ package enum DemoSubprocess {
     }
 
     /// Where this very program lies.
-    package static var ownPath: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
+    package static var executablePath: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
     /// Runs a program whose output goes to the terminal.
     ///
     /// - Parameter folder: where it may write; it is empty again afterwards.
     /// - Returns: whether it exited with 0.
-    package static func show(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool {
+    package static func runInTerminal(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool
+    {
         var options = PlatformOptions()
         // What it has started ends with it.
         options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(10))]
@@ -49,7 +50,7 @@ package enum DemoSubprocess {
     /// - Parameter output: the file that takes its results; nil shows them.
     /// - Returns: whether it exited with 0.
     package static func evenkeel(_ arguments: [String], in folder: String, output: String?) async throws -> Bool {
-        let program = Executable.path(FilePath(ownPath))
+        let program = Executable.path(FilePath(executablePath))
         let environment = Environment.inherit.updating([
             "KUBECONFIG": "\(folder)/kubeconfig", "XDG_STATE_HOME": "\(folder)/state",
         ])

@@ -31,13 +31,13 @@ package struct FakeMachineIdentity: Hashable, Sendable {
             try Data("\(identity.bootID)\n".utf8).write(to: URL(fileURLWithPath: own + "/boot_id"))
         }
         let script = "\(folder)/identities/session"
-        try Data(session(in: folder).utf8).write(to: URL(fileURLWithPath: script))
+        try Data(sessionScript(in: folder).utf8).write(to: URL(fileURLWithPath: script))
         try files.setAttributes([.posixPermissions: 0o755], ofItemAtPath: script)
         return script
     }
 
     /// All machines share the files of this one; a command that names one of the two gets that of the dialled address.
-    private static func session(in folder: String) -> String {
+    private static func sessionScript(in folder: String) -> String {
         #"""
         #!/bin/sh
         # Runs the SSH client's command as the simulated machine whose address the client connected to.

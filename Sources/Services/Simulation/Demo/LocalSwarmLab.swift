@@ -5,7 +5,7 @@ import Foundation
 /// It is made by the shell scripts in `Engines`, which the program brings along.
 package struct LocalSwarmLab: Sendable {
     /// What it needs, and the Debian package that has it.
-    private static let programs = [
+    private static let requiredPrograms = [
         ("dockerd", "docker.io"), ("docker", "docker.io"), ("iptables", "iptables"), ("busybox", "busybox-static"),
         ("sshd", "openssh-server"), ("ssh-keygen", "openssh-client"), ("ip", "iproute2"), ("unshare", "util-linux"),
         ("setpriv", "util-linux"), ("bash", "bash"),
@@ -19,7 +19,7 @@ package struct LocalSwarmLab: Sendable {
     /// Why this machine cannot run one, in one line; nil where it can.
     package static func obstacle(user: UInt32, path: [String]) -> String? {
         if user != 0 { return "Docker engines need root: run it with sudo" }
-        let missing = programs.filter { program in
+        let missing = requiredPrograms.filter { program in
             !path.contains { FileManager.default.isExecutableFile(atPath: "\($0)/\(program.0)") }
         }
         if missing.isEmpty { return nil }

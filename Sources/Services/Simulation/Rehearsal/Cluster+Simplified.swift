@@ -5,12 +5,12 @@ extension Cluster {
     /// for is subtracted from what their nodes offer.
     ///
     /// A night costs what may change in it.
-    var withoutStillPods: Cluster {
-        let areCounted = mapByTraits { pod in pod.isDaemon && budgets.contains { $0.selects(pod) } }
+    var withoutInertPods: Cluster {
+        let areCounted = mapByTemplate { pod in pod.isDaemon && budgets.contains { $0.selects(pod) } }
         var taken: [String: Resources] = [:]
         var others: [Pod] = []
         for (pod, isCounted) in zip(pods, areCounted) {
-            guard let node = pod.node, pod.isStill, !isCounted else {
+            guard let node = pod.node, pod.isInert, !isCounted else {
                 others.append(pod)
                 continue
             }
@@ -26,7 +26,7 @@ extension Cluster {
     }
 
     /// The same cluster once all pods have ended that are about to; those that nobody has replaced yet are there again.
-    var withoutEndingPods: Cluster {
+    var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {
             if let id = pod.workload { staying[id, default: 0] += 1 }
@@ -49,8 +49,8 @@ extension Cluster {
 
 extension Pod {
     /// Belongs to a DaemonSet or has come to its end, and no rule of a pod counts it.
-    fileprivate var isStill: Bool {
+    fileprivate var isInert: Bool {
         (isDaemon || isFinished) && !isMirror && podAffinity.isEmpty && podAntiAffinity.isEmpty && hostPorts.isEmpty
-            && claims.isEmpty && holding == nil && !leads
+            && claims.isEmpty && maintenanceHold == nil && !isPrimary
     }
 }

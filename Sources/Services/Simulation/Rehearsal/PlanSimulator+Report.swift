@@ -19,30 +19,30 @@ extension PlanSimulator {
     /// - Parameters:
     ///   - window: seconds; nil for as long as it takes.
     ///   - isQuick: no node fails by itself, and nothing is tried that might help.
-    package func played(
-        nights count: Int,
+    package func simulateAndReport(
+        runs count: Int,
         within window: Double?,
         isQuick: Bool
     ) async -> (nights: [SimulatedRun], report: SimulationReport) {
         progress.begin("simulating runs", of: count)
-        let played = await nights(count)
+        let played = await simulateRuns(count)
         var part: WavesFittingMaintenanceWindow?
-        if let window, Self.isShort(window, for: played) {
-            part = await self.part(within: window, nights: min(count, 50))
+        if let window, Self.isWindowTooShort(window, for: played) {
+            part = await self.fittingPrefix(within: window, runs: min(count, 50))
         }
-        if isQuick { return (played, SimulationReport(self, played, window: window, part: part)) }
+        if isQuick { return (played, SimulationReport(self, played, window: window, fittingPrefix: part)) }
         let report = SimulationReport(
             self,
             played,
             window: window,
-            part: part,
-            deaths: await deaths(most: Self.cases(nodes: cluster.nodes.count)),
-            badUpdate: await badUpdate(nights: min(count, 20)),
-            remedies: await remedies(nights: min(count, 50))
+            fittingPrefix: part,
+            nodeFailures: await simulateNodeFailures(maxCases: Self.maxFailureCases(nodes: cluster.nodes.count)),
+            badUpdate: await simulateBadUpdate(runs: min(count, 20)),
+            remedies: await simulateAlternatives(runs: min(count, 50))
         )
         return (played, report)
     }
 
     /// How many cases of failing nodes are played: a big cluster's nights take longer.
-    private static func cases(nodes: Int) -> Int { min(max(4_000 / max(nodes, 1), 50), 400) }
+    private static func maxFailureCases(nodes: Int) -> Int { min(max(4_000 / max(nodes, 1), 50), 400) }
 }

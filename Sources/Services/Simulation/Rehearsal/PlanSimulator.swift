@@ -11,7 +11,7 @@ package struct PlanSimulator: Sendable {
     package let pace: NextWaveStartPolicy
     private let drainAhead: CountOrPercent?
     package let seed: UInt64
-    private let ground: SimulationInput
+    private let input: SimulationInput
     private let expected: ExpectedDurations
     private let proofs: WaveValidationCache
     package let progress: SimulationProgress
@@ -29,12 +29,12 @@ package struct PlanSimulator: Sendable {
         progress: SimulationProgress = SimulationProgress(),
         judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) {
-        let plan = plan.withLastingWaivers
+        let plan = plan.withExtendedWaivers
         // Whoever takes a node's place gets its labels and taints before the first pod leaves.
-        let cluster = plan.campaign.foreseen(in: cluster)
+        let cluster = plan.request.expectedCluster(from: cluster)
         (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
         (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
-        ground = SimulationInput(cluster.withoutEndingPods.withoutStillPods)
+        input = SimulationInput(cluster.withoutTerminatingPods.withoutInertPods)
         expected = ExpectedDurations(conditions.times)
         proofs = WaveValidationCache(plan, on: cluster, by: opinion)
     }
@@ -42,36 +42,36 @@ package struct PlanSimulator: Sendable {
     /// The nights from 1 to `count`, side by side.
     ///
     /// - Parameter lastWave: where each run ends; nil for the whole plan.
-    package func nights(_ count: Int, until lastWave: Int? = nil) async -> [SimulatedRun] {
+    package func simulateRuns(_ count: Int, until lastWave: Int? = nil) async -> [SimulatedRun] {
         await withTaskGroup(of: SimulatedRun.self) { group in
-            for number in 1...max(count, 1) { group.addTask { night(number, until: lastWave).night } }
+            for number in 1...max(count, 1) { group.addTask { simulateRun(number, until: lastWave).night } }
             return await group.reduce(into: []) { $0.append($1) }.sorted { $0.number < $1.number }
         }
     }
 
     /// One night, always the same for the same seed and number, with all that its run wrote.
-    package func night(
+    package func simulateRun(
         _ number: Int,
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
-        let luck = KeyedRandom(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
-        return play(SimulationScenario(ground, conditions, luck), number, until: lastWave)
+        let random = KeyedRandom(seed: seed &+ UInt64(number) &* 0x1_0000_0001)
+        return simulate(SimulationScenario(input, conditions, random), number, until: lastWave)
     }
 
-    private func play(
+    private func simulate(
         _ times: SimulationScenario,
         _ number: Int,
         until lastWave: Int? = nil
     ) -> (night: SimulatedRun, record: SimulatedRunBackend.JournalContents) {
         defer { progress.advance() }
-        let played = SimulatedRunBackend.play(
+        let played = SimulatedRunBackend.simulate(
             plan,
             pace: pace,
             drainAhead: drainAhead,
             expecting: expected,
             until: lastWave,
             sharing: proofs,
-            on: SimulatedCluster(ground, times)
+            on: SimulatedCluster(input, times)
         )
         let isDoneForNow = played.record.events.contains {
             if case .halted(_, .lastWave) = $0.event { true } else { false }
@@ -99,37 +99,37 @@ package struct NodeFailureAnalysis: Sendable {
     /// Cases after which the run waits for a person.
     package var halted = 0
     /// The worst case of each workload, the worst first.
-    package var harms: [CausedOutage] = []
+    package var causedOutages: [CausedOutage] = []
     /// Cases in which any workload was harmed.
-    package var harmful = 0
+    package var casesWithOutage = 0
 }
 
 extension PlanSimulator {
     /// Lets every node fail at every stage of a night in which nothing else goes wrong; if that makes more than `most` cases,
     /// an even choice of them.
-    package func deaths(most: Int) async -> NodeFailureAnalysis {
-        let calm = SimulationScenario(
-            ground,
+    package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
+        let faultless = SimulationScenario(
+            input,
             SimulationParameters(times: conditions.times, rates: .none),
             KeyedRandom(seed: seed)
         )
-        let (usual, record) = play(calm, 0)
+        let (usual, record) = simulate(faultless, 0)
         let stages: [(node: String, at: Double)] = record.events.compactMap { entry in
             guard case .cordoned(let node) = entry.event else { return nil }
             return (node, entry.at.since(SimulatedCluster.start) / .seconds(1) + 1)
         }
         let nodes = cluster.nodes.indices.filter { cluster.nodes[$0].ready }
         let all = stages.flatMap { stage in nodes.map { (stage: stage, node: $0) } }
-        let step = max(1, (all.count + most - 1) / max(most, 1))
+        let step = max(1, (all.count + maxCases - 1) / max(maxCases, 1))
         let chosen = stride(from: 0, to: all.count, by: step).map { all[$0] }
         progress.begin("letting nodes fail one by one", of: chosen.count)
         let usuallyDown = Set(usual.outages.map(\.workload))
         let nights = await withTaskGroup(of: (Int, SimulatedRun).self) { group in
             for (index, entry) in chosen.enumerated() {
                 group.addTask {
-                    var times = calm
-                    times.deaths = [entry.node: entry.stage.at]
-                    return (index, play(times, 0).night)
+                    var times = faultless
+                    times.machineFailures = [entry.node: entry.stage.at]
+                    return (index, simulate(times, 0).night)
                 }
             }
             return await group.reduce(into: [Int: SimulatedRun]()) { $0[$1.0] = $1.1 }
@@ -141,8 +141,8 @@ extension PlanSimulator {
             if night.end != .done { sweep.halted += 1 }
             let name = cluster.nodes[entry.node].name
             // A workload of one pod is down wherever it stands.
-            let harmed = night.outages.filter { !usuallyDown.contains($0.workload) && !isSingle($0.workload) }
-            if !harmed.isEmpty { sweep.harmful += 1 }
+            let harmed = night.outages.filter { !usuallyDown.contains($0.workload) && !hasSinglePod($0.workload) }
+            if !harmed.isEmpty { sweep.casesWithOutage += 1 }
             for outage in harmed where outage.seconds > worst[outage.workload]?.seconds ?? 0 {
                 worst[outage.workload] = NodeFailureAnalysis.CausedOutage(
                     workload: outage.workload,
@@ -152,12 +152,12 @@ extension PlanSimulator {
                 )
             }
         }
-        sweep.harms = worst.values.sorted { ($0.seconds, $1.workload) > ($1.seconds, $0.workload) }
+        sweep.causedOutages = worst.values.sorted { ($0.seconds, $1.workload) > ($1.seconds, $0.workload) }
         return sweep
     }
 
-    private func isSingle(_ workload: String) -> Bool {
-        ground.names.firstIndex(of: workload).map { ground.replicas[$0] == 1 } ?? false
+    private func hasSinglePod(_ workload: String) -> Bool {
+        input.names.firstIndex(of: workload).map { input.replicas[$0] == 1 } ?? false
     }
 }
 
@@ -166,25 +166,25 @@ extension PlanSimulator {
 /// The same nights with something changed.
 package struct SimulatedPlanImprovement: Sendable {
     package var change: String
-    package var nights: [SimulatedRun]
+    package var runs: [SimulatedRun]
 }
 
 extension PlanSimulator {
     /// Plans again with one node more, and with one more node out at the same time.
-    package func remedies(nights count: Int) async -> [SimulatedPlanImprovement] {
+    package func simulateAlternatives(runs count: Int) async -> [SimulatedPlanImprovement] {
         progress.begin("trying what would help", of: 2 * count)
         var remedies: [SimulatedPlanImprovement] = []
         if var spare = cluster.nodes.last(where: { !cluster.controlPlane.contains($0.name) && $0.ready }) {
             spare.name += "-more"
             var larger = cluster
             larger.apply(.node(spare))
-            var campaign = plan.campaign
-            campaign.skippedNodes.append(spare.name)
-            if let other = replanned(on: larger, plan.policy, campaign) {
+            var request = plan.request
+            request.skippedNodes.append(spare.name)
+            if let other = replanned(on: larger, plan.policy, request) {
                 remedies.append(
                     SimulatedPlanImprovement(
                         change: "one more node like \(spare.name.dropLast(5))",
-                        nights: await other.nights(count)
+                        runs: await other.simulateRuns(count)
                     )
                 )
             }
@@ -192,19 +192,20 @@ extension PlanSimulator {
         var policy = plan.policy
         let limit = policy.nodesOut(of: cluster.nodes.count) + 1
         policy.maxOut = .count(limit)
-        if let other = replanned(on: cluster, policy, plan.campaign) {
-            remedies.append(SimulatedPlanImprovement(change: "--max-out \(limit)", nights: await other.nights(count)))
+        if let other = replanned(on: cluster, policy, plan.request) {
+            remedies.append(
+                SimulatedPlanImprovement(change: "--max-out \(limit)", runs: await other.simulateRuns(count))
+            )
         }
         return remedies
     }
 
     /// Nil where not as many nodes can be planned.
-    private func replanned(on cluster: Cluster, _ policy: MaintenancePolicy, _ campaign: PlanRequest) -> PlanSimulator?
-    {
+    private func replanned(on cluster: Cluster, _ policy: MaintenancePolicy, _ request: PlanRequest) -> PlanSimulator? {
         let planner = Planner(
             cluster: cluster,
             policy: policy,
-            campaign: campaign,
+            request: request,
             playbook: plan.playbook,
             createdAt: plan.createdAt,
             estimates: conditions.times
@@ -225,7 +226,7 @@ extension PlanSimulator {
 
 extension Plan {
     /// What is waived when the plan is made is so through every night, which has a date of its own.
-    fileprivate var withLastingWaivers: Plan {
+    fileprivate var withExtendedWaivers: Plan {
         var plan = self
         plan.policy.waivers = policy.waivers.filter { createdAt < $0.expires }.map { waiver in
             var waiver = waiver

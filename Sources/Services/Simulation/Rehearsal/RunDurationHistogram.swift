@@ -3,77 +3,77 @@ import Reporting
 /// How many nights end when, as bars.
 struct RunDurationHistogram {
     /// Seconds, in ascending order.
-    let lengths: [Double]
+    let durations: [Double]
     let window: Double?
     let page: HTMLPageContext
 
-    init(_ lengths: [Double], _ window: Double?, _ page: HTMLPageContext) {
-        (self.lengths, self.window, self.page) = (lengths, window, page)
+    init(_ durations: [Double], _ window: Double?, _ page: HTMLPageContext) {
+        (self.durations, self.window, self.page) = (durations, window, page)
     }
 
     private static let (left, right, top, bottom) = (56.0, 988.0, 30.0, 250.0)
     private static let steps: [Double] = [60, 120, 300, 600, 900, 1800, 3600, 7200, 14_400, 28_800, 86_400]
-    private static let mostBars = 30.0
+    private static let maxBars = 30.0
 
     var markup: HTMLMarkup {
-        guard let last = lengths.last else { return "" }
+        guard let last = durations.last else { return "" }
         let end = max(last, window ?? 0)
-        let step = Self.steps.first { end / $0 <= Self.mostBars } ?? end / Self.mostBars
+        let step = Self.steps.first { end / $0 <= Self.maxBars } ?? end / Self.maxBars
         let count = Int(end / step) + 1
         var bars = Array(repeating: 0, count: count)
-        for length in lengths { bars[Int(length / step)] += 1 }
-        let most = Double(bars.max() ?? 1)
+        for length in durations { bars[Int(length / step)] += 1 }
+        let maxCount = Double(bars.max() ?? 1)
         let width = (Self.right - Self.left) / Double(count)
-        let name = page.say(
+        let name = page.localize(
             "Runs by the time that they take, from … to …",
-            "\(page.tell(SimulationTextRenderer.length(lengths[0])))",
-            "\(page.tell(SimulationTextRenderer.length(last)))"
+            "\(page.translate(SimulationTextRenderer.duration(durations[0])))",
+            "\(page.translate(SimulationTextRenderer.duration(last)))"
         )
         return """
             <figure class="card">\(page.drawing(name, height: 280, """
-                \(scale(most))\(bars.enumerated().map { bar($0, $1, step, width, most) }.joined)\
-                \(labels(count, step, width))\(close(width / step))
+                \(scale(maxCount))\(bars.enumerated().map { bar($0, $1, step, width, maxCount) }.joined)\
+                \(labels(count, step, width))\(windowEndLine(width / step))
                 """))</figure>
             """
     }
 
-    private func bar(_ index: Int, _ nights: Int, _ step: Double, _ width: Double, _ most: Double) -> HTMLMarkup {
-        if nights == 0 { return "" }
-        let height = Double(nights) / most * (Self.bottom - Self.top)
+    private func bar(_ index: Int, _ runCount: Int, _ step: Double, _ width: Double, _ maxCount: Double) -> HTMLMarkup {
+        if runCount == 0 { return "" }
+        let height = Double(runCount) / maxCount * (Self.bottom - Self.top)
         let isLate = window.map { Double(index) * step >= $0 } ?? false
-        let from = SimulationTextRenderer.length(Double(index) * step)
-        let to = SimulationTextRenderer.length(Double(index + 1) * step)
+        let from = SimulationTextRenderer.duration(Double(index) * step)
+        let to = SimulationTextRenderer.duration(Double(index + 1) * step)
         return """
             <rect class="\(isLate ? "over" : "spent")" x="\(Self.left + Double(index) * width + 1)" \
             y="\(Self.bottom - height)" width="\(max(1, width - 2))" height="\(height)" rx="2">\
-            <title>\(page.tell("\(from) to \(to)")): \(nights)</title></rect>
+            <title>\(page.translate("\(from) to \(to)")): \(runCount)</title></rect>
             """
     }
 
-    private func scale(_ most: Double) -> HTMLMarkup {
+    private func scale(_ maxCount: Double) -> HTMLMarkup {
         """
         <line class="axis" x1="\(Self.left)" y1="\(Self.bottom)" x2="\(Self.right)" y2="\(Self.bottom)"/>\
         <line class="grid" x1="\(Self.left)" y1="\(Self.top)" x2="\(Self.right)" y2="\(Self.top)"/>\
-        <text class="end" x="\(Self.left - 8)" y="\(Self.top + 4)">\(Int(most))</text>\
+        <text class="end" x="\(Self.left - 8)" y="\(Self.top + 4)">\(Int(maxCount))</text>\
         <text class="end" x="\(Self.left - 8)" y="\(Self.bottom + 4)">0</text>
         """
     }
 
     private func labels(_ count: Int, _ step: Double, _ width: Double) -> HTMLMarkup {
         stride(from: 0, through: count, by: max(1, (count + 7) / 8)).map { index -> HTMLMarkup in
-            let name = index == 0 ? "0" : page.tell(SimulationTextRenderer.length(Double(index) * step))
+            let name = index == 0 ? "0" : page.translate(SimulationTextRenderer.duration(Double(index) * step))
             return
                 "<text class=\"mid\" x=\"\(Self.left + Double(index) * width)\" y=\"\(Self.bottom + 20)\">\(name)</text>"
         }.joined
     }
 
     /// Where the window closes.
-    private func close(_ scale: Double) -> HTMLMarkup {
+    private func windowEndLine(_ scale: Double) -> HTMLMarkup {
         guard let window else { return "" }
         let x = Self.left + window * scale
         return """
             <path class="keep" d="M\(x) \(Self.top - 8)V\(Self.bottom)"/>\
-            <text class="\(x > 850 ? "end" : "")" x="\(x > 850 ? x - 6 : x + 6)" y="\(Self.top - 12)">\(page.say("the window closes"))</text>
+            <text class="\(x > 850 ? "end" : "")" x="\(x > 850 ? x - 6 : x + 6)" y="\(Self.top - 12)">\(page.localize("the window closes"))</text>
             """
     }
 }

@@ -32,12 +32,12 @@ struct SchedulingRelevantPodsIndex: Sendable {
         related = Array(repeating: [], count: rows.count)
         let byNamespace = Dictionary(grouping: rows.indices) { rows[$0].sample.id.namespace }
         let withPorts = rows.indices.filter { !rows[$0].sample.hostPorts.isEmpty }
-        for (row, pod) in rows.map(\.sample).enumerated() where pod.hasNeighbourRules {
+        for (row, pod) in rows.map(\.sample).enumerated() where pod.hasInterPodRules {
             let terms = pod.podAffinity + pod.podAntiAffinity
             let isWide = terms.contains { $0.namespaceSelector != nil }
             let names = isWide ? Set(byNamespace.keys) : Set(terms.flatMap(\.namespaces) + [pod.id.namespace])
             let candidates = names.flatMap { byNamespace[$0] ?? [] } + (pod.hostPorts.isEmpty ? [] : withPorts)
-            for other in candidates where pod.minds(rows[other].sample, namespaces: namespaces) {
+            for other in candidates where pod.hasRule(about: rows[other].sample, namespaces: namespaces) {
                 related[row].insert(other)
                 related[other].insert(row)
             }
@@ -47,5 +47,5 @@ struct SchedulingRelevantPodsIndex: Sendable {
     func hasAny(_ pod: Int) -> Bool { !related[rowOfPod[pod]].isEmpty }
 
     /// In no order; the pod itself may be among them.
-    func of(_ pod: Int) -> [RelatedPod] { related[rowOfPod[pod]].flatMap { rows[$0].members } }
+    func relatedPods(_ pod: Int) -> [RelatedPod] { related[rowOfPod[pod]].flatMap { rows[$0].members } }
 }

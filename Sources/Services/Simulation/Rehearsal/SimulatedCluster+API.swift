@@ -3,7 +3,7 @@ package import BackendAPI
 /// What the cluster's API does and answers where a run asks for something.
 extension SimulatedCluster {
     package mutating func cordon(node name: String, owner: String) -> CordonOutcome {
-        guard let node = ground.node(name), !isDeleted(node) else { return .gone }
+        guard let node = input.node(name), !isDeleted(node) else { return .gone }
         if nodes.isCordoned[node] {
             return nodes.owners[node] == owner ? .alreadyOurs : .foreign(owner: nodes.owners[node])
         }
@@ -13,9 +13,9 @@ extension SimulatedCluster {
 
     /// Somebody else's cordon stays.
     package mutating func uncordon(node name: String, owner: String) -> UncordonOutcome {
-        guard let node = ground.node(name) else { return .nothingToDo }
+        guard let node = input.node(name) else { return .nothingToDo }
         if nodes.isCordoned[node], nodes.owners[node] != owner {
-            noteReturn()
+            recordNodeReturn()
             return .foreign(owner: nodes.owners[node])
         }
         uncordon(node)

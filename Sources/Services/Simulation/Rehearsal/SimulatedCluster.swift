@@ -4,10 +4,10 @@ package import ClusterModel
 ///
 /// Nobody preempts, and calls take no time.
 package struct SimulatedCluster: Sendable {
-    package let ground: SimulationInput
+    package let input: SimulationInput
     package let times: SimulationScenario
     var clock = SimulationEventQueue()
-    var places: SimulatedPodPlacement
+    var placement: SimulatedPodPlacement
     var nodes: SimulatedNodeStates
     var faults = SimulatedMachineFaults()
     var downtime: SimulatedOutages
@@ -15,8 +15,8 @@ package struct SimulatedCluster: Sendable {
     var changes: [ClusterChange] = []
 
     /// By pod.
-    private(set) var visits: [Int]
-    private(set) var present: [Pod]
+    private(set) var moveCounts: [Int]
+    private(set) var currentPods: [Pod]
     /// As `ground` has them.
     private var budgets: [SimulatedDisruptionBudget]
     private var missing: Set<Int> = []
@@ -33,20 +33,22 @@ package struct SimulatedCluster: Sendable {
     package private(set) var returns: [Instant] = []
 
     /// Seconds before a place is looked for again.
-    private static let patience = 10.0
+    private static let schedulingRetrySeconds = 10.0
 
-    package init(_ ground: SimulationInput, _ times: SimulationScenario) {
-        self.ground = ground
+    package init(_ input: SimulationInput, _ times: SimulationScenario) {
+        self.input = input
         self.times = times
-        places = SimulatedPodPlacement(ground)
-        nodes = SimulatedNodeStates(ground.cluster.nodes)
-        downtime = SimulatedOutages(workloads: ground.replicas.count)
-        visits = Array(repeating: 0, count: ground.pods.count)
-        present = ground.pods
-        budgets = ground.budgets
-        podNumbers = Dictionary(zip(ground.pods.map(\.uid), 0...), uniquingKeysWith: { first, _ in first })
-        for pod in ground.pods.indices { settle(pod, on: ground.home[pod]) }
-        for (node, seconds) in times.deaths { clock.schedule(.dies(node: node), at: Self.instant(seconds)) }
+        placement = SimulatedPodPlacement(input)
+        nodes = SimulatedNodeStates(input.cluster.nodes)
+        downtime = SimulatedOutages(workloads: input.replicas.count)
+        moveCounts = Array(repeating: 0, count: input.pods.count)
+        currentPods = input.pods
+        budgets = input.budgets
+        podNumbers = Dictionary(zip(input.pods.map(\.uid), 0...), uniquingKeysWith: { first, _ in first })
+        for pod in input.pods.indices { bind(pod, on: input.initialNode[pod]) }
+        for (node, seconds) in times.machineFailures {
+            clock.schedule(.machineFails(node: node), at: Self.instant(seconds))
+        }
         for (node, seconds) in times.deletions { clock.schedule(.deleted(node: node), at: Self.instant(seconds)) }
     }
 
@@ -60,20 +62,20 @@ package struct SimulatedCluster: Sendable {
     }
 
     /// What a process sees that has not followed the changes.
-    package var picture: Cluster {
-        let moving = Set(ground.pods.map(\.uid))
-        let staying = present.indices.filter { !ended.contains($0) }.map { present[$0] }
-        var picture = ground.cluster.withPods(ground.cluster.pods.filter { !moving.contains($0.uid) } + staying)
-        for node in ground.cluster.nodes.indices {
-            picture.apply(isDeleted(node) ? .nodeGone(ground.cluster.nodes[node].name) : .node(look(at: node)))
-            if let change = serverChange(on: node) { picture.apply(change) }
+    package var snapshot: Cluster {
+        let moving = Set(input.pods.map(\.uid))
+        let staying = currentPods.indices.filter { !ended.contains($0) }.map { currentPods[$0] }
+        var snapshot = input.cluster.withPods(input.cluster.pods.filter { !moving.contains($0.uid) } + staying)
+        for node in input.cluster.nodes.indices {
+            snapshot.apply(isDeleted(node) ? .nodeGone(input.cluster.nodes[node].name) : .node(nodeObject(at: node)))
+            if let change = serverChange(on: node) { snapshot.apply(change) }
         }
-        for budget in budgets where budget.pods > 0 { picture.apply(.budget(budget.shown)) }
-        return picture
+        for budget in budgets where budget.pods > 0 { snapshot.apply(.budget(budget.apiObject)) }
+        return snapshot
     }
 
     /// The campaign is through with a node.
-    mutating func noteReturn() {
+    mutating func recordNodeReturn() {
         end = now
         returns.append(now)
     }
@@ -83,23 +85,25 @@ package struct SimulatedCluster: Sendable {
     /// - Parameter isForced: it is deleted, and nobody asks its budget.
     /// - Returns: false where the pod's budget is spent.
     package mutating func evict(_ pod: Int, isForced: Bool = false) -> Bool {
-        if present[pod].terminating || replacing.contains(pod) { return true }
+        if currentPods[pod].terminating || replacing.contains(pod) { return true }
         if !isForced {
-            if ground.startsFirst(pod) {
+            if input.startsFirst(pod) {
                 replace(pod)
                 return true
             }
-            if !missing.contains(pod), let budget = ground.budget[pod], !budgets[budget].letsGo(from: places.at[pod]) {
+            if !missing.contains(pod), let budget = input.budget[pod],
+                !budgets[budget].allowsEviction(from: placement.nodeOfPod[pod])
+            {
                 return false
             }
         }
-        miss(pod)
+        markUnavailable(pod)
         evictions += 1
-        leave(pod)
-        schedule(.gone(pod: pod), after: times.grace(of: pod, visit: visits[pod]))
-        visits[pod] += 1
-        present[pod].terminating = true
-        changes.append(.pod(present[pod]))
+        markLeaving(pod)
+        schedule(.gone(pod: pod), after: times.grace(of: pod, visit: moveCounts[pod]))
+        moveCounts[pod] += 1
+        currentPods[pod].terminating = true
+        changes.append(.pod(currentPods[pod]))
         return true
     }
 
@@ -107,111 +111,114 @@ package struct SimulatedCluster: Sendable {
     private mutating func replace(_ pod: Int) {
         evictions += 1
         replacing.insert(pod)
-        leave(pod)
-        let (start, end) = (times.readiness(of: pod, visit: visits[pod]), times.grace(of: pod, visit: visits[pod]))
+        markLeaving(pod)
+        let (start, end) = (
+            times.readiness(of: pod, visit: moveCounts[pod]), times.grace(of: pod, visit: moveCounts[pod])
+        )
         schedule(.gone(pod: pod), after: start + end)
-        visits[pod] += 1
+        moveCounts[pod] += 1
     }
 
     /// Its machine has failed.
     mutating func fail(_ pod: Int) {
-        miss(pod)
-        present[pod].ready = false
-        changes.append(.pod(present[pod]))
+        markUnavailable(pod)
+        currentPods[pod].ready = false
+        changes.append(.pod(currentPods[pod]))
     }
 
     /// Its machine has failed for good; if it was on its way out already, it is gone by itself.
-    mutating func giveUp(_ pod: Int) {
-        if present[pod].terminating || replacing.contains(pod) { return }
-        leave(pod)
-        visits[pod] += 1
+    mutating func removeFromDeadNode(_ pod: Int) {
+        if currentPods[pod].terminating || replacing.contains(pod) { return }
+        markLeaving(pod)
+        moveCounts[pod] += 1
         remove(pod)
     }
 
     /// One that is to be replaced stays as long as there is no place for the next.
     mutating func end(_ pod: Int) {
-        if replacing.contains(pod), !isDead(places.at[pod]), bestPlace(for: pod) == nil {
-            schedule(.gone(pod: pod), after: Self.patience)
+        if replacing.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
+            schedule(.gone(pod: pod), after: Self.schedulingRetrySeconds)
         } else {
             remove(pod)
         }
     }
 
     private mutating func remove(_ pod: Int) {
-        vacate(pod)
-        changes.append(.podGone(present[pod].id, uid: present[pod].uid))
-        podNumbers[present[pod].uid] = nil
+        releaseCapacity(pod)
+        changes.append(.podGone(currentPods[pod].id, uid: currentPods[pod].uid))
+        podNumbers[currentPods[pod].uid] = nil
         // Nobody makes a bare pod again.
-        if ground.pods[pod].owner == nil {
+        if input.pods[pod].owner == nil {
             ended.insert(pod)
             return
         }
-        present[pod].id.name = "\(ground.pods[pod].id.name)-\(visits[pod])"
-        present[pod].uid = "\(ground.pods[pod].uid)-\(visits[pod])"
-        present[pod].node = nil
-        present[pod].phase = .pending
-        present[pod].ready = false
-        present[pod].terminating = false
-        podNumbers[present[pod].uid] = pod
-        if !place(pod) {
+        currentPods[pod].id.name = "\(input.pods[pod].id.name)-\(moveCounts[pod])"
+        currentPods[pod].uid = "\(input.pods[pod].uid)-\(moveCounts[pod])"
+        currentPods[pod].node = nil
+        currentPods[pod].phase = .pending
+        currentPods[pod].ready = false
+        currentPods[pod].terminating = false
+        podNumbers[currentPods[pod].uid] = pod
+        if !trySchedule(pod) {
             pending.insert(pod)
-            changes.append(.pod(present[pod]))
-        } else if ground.neighbours.hasAny(pod) {
-            placePending()
+            changes.append(.pod(currentPods[pod]))
+        } else if input.neighbours.hasAny(pod) {
+            schedulePendingPods()
         }
     }
 
     // MARK: Pods that come
 
-    mutating func placePending() {
+    mutating func schedulePendingPods() {
         let before = pending.count
-        for pod in pending.sorted() where place(pod) { pending.remove(pod) }
+        for pod in pending.sorted() where trySchedule(pod) { pending.remove(pod) }
         // One that has found a place may be what another waits for.
-        if pending.count < before, pending.contains(where: ground.neighbours.hasAny) { placePending() }
+        if pending.count < before, pending.contains(where: input.neighbours.hasAny) { schedulePendingPods() }
     }
 
-    private mutating func place(_ pod: Int) -> Bool {
-        guard let node = bestPlace(for: pod) else { return false }
-        settle(pod, on: node)
-        present[pod].node = ground.cluster.nodes[node].name
-        present[pod].phase = .running
-        changes.append(.pod(present[pod]))
+    private mutating func trySchedule(_ pod: Int) -> Bool {
+        guard let node = bestNode(for: pod) else { return false }
+        bind(pod, on: node)
+        currentPods[pod].node = input.cluster.nodes[node].name
+        currentPods[pod].phase = .running
+        changes.append(.pod(currentPods[pod]))
         let isReady = replacing.remove(pod) != nil
-        let start = isReady ? 0 : times.readiness(of: pod, visit: visits[pod] - 1)
-        schedule(.ready(pod: pod, visit: visits[pod]), after: start)
+        let start = isReady ? 0 : times.readiness(of: pod, visit: moveCounts[pod] - 1)
+        schedule(.ready(pod: pod, visit: moveCounts[pod]), after: start)
         return true
     }
 
     mutating func recover(_ pod: Int) {
-        if isDead(places.at[pod]) { return }
-        present[pod].ready = true
-        changes.append(.pod(present[pod]))
+        if isDead(placement.nodeOfPod[pod]) { return }
+        currentPods[pod].ready = true
+        changes.append(.pod(currentPods[pod]))
         guard missing.remove(pod) != nil else { return }
-        downtime.recover(ground.workload[pod], at: now)
-        guard let budget = ground.budget[pod] else { return }
+        downtime.recover(input.workload[pod], at: now)
+        guard let budget = input.budget[pod] else { return }
         budgets[budget].recover()
-        changes.append(.budget(budgets[budget].shown))
+        changes.append(.budget(budgets[budget].apiObject))
     }
 
     // MARK: Their budgets
 
-    private mutating func miss(_ pod: Int) {
+    private mutating func markUnavailable(_ pod: Int) {
         guard missing.insert(pod).inserted else { return }
-        let workload = ground.workload[pod]
-        downtime.miss(workload, of: ground.replicas[workload], at: now)
-        guard let budget = ground.budget[pod] else { return }
-        let node = places.at[pod]
-        let fellows = budgets[budget].isNodewise ? places.residents[node].count { ground.budget[$0] == budget } : 1
-        budgets[budget].miss(on: node, of: fellows)
-        changes.append(.budget(budgets[budget].shown))
+        let workload = input.workload[pod]
+        downtime.markUnavailable(workload, of: input.replicas[workload], at: now)
+        guard let budget = input.budget[pod] else { return }
+        let node = placement.nodeOfPod[pod]
+        let podsOnNode =
+            budgets[budget].isNodewise ? placement.podsOnNode[node].count { input.budget[$0] == budget } : 1
+        budgets[budget].markUnavailable(on: node, of: podsOnNode)
+        changes.append(.budget(budgets[budget].apiObject))
     }
 
     /// The owner of the workload's budgets changes their rule; one without a budget stays so.
-    package mutating func retune(_ workload: Int, to rule: DisruptionBudget.Rule) {
-        let pods = ground.pods.indices.filter { ground.workload[$0] == workload }
-        for budget in Set(pods.compactMap { ground.budget[$0] }).sorted() {
-            budgets[budget].retune(to: rule)
-            changes.append(.budget(budgets[budget].shown))
+    package mutating func changeBudgetRule(_ workload: Int, to rule: DisruptionBudget.Rule) {
+        let pods = input.pods.indices.filter { input.workload[$0] == workload }
+        for budget in Set(pods.compactMap { input.budget[$0] }).sorted() {
+            budgets[budget].changeRule(to: rule)
+            changes.append(.budget(budgets[budget].apiObject))
         }
     }
 }

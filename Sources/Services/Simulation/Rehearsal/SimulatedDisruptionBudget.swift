@@ -9,52 +9,52 @@ struct SimulatedDisruptionBudget: Sendable {
     /// Its operator has the work of a pod go on elsewhere before the pod ends.
     let startsFirst: Bool
     private var budget: DisruptionBudget
-    private var mayMiss: Int
-    private var missing = 0
+    private var maxUnavailable: Int
+    private var unavailable = 0
     /// The node whose pods are missing first, and how many it had; only where nodes count.
-    private var leaving: (node: Int, pods: Int)?
+    private var drainingNode: (node: Int, pods: Int)?
 
     init(_ budget: DisruptionBudget, pods: Int) {
-        let room = pods - budget.rule.desiredHealthy(of: pods)
-        let keeper = budget.keeper
-        let isLifted = room <= 0 || room == 1 && keeper?.letsNodesGo == true
-        isNodewise = keeper != nil && keeper?.condition == nil && isLifted
-        startsFirst = keeper?.movesWhileRunning ?? false
-        (self.budget, self.pods, mayMiss) = (budget, pods, room)
+        let allowed = pods - budget.rule.desiredHealthy(of: pods)
+        let managingOperator = budget.managingOperator
+        let isLifted = allowed <= 0 || allowed == 1 && managingOperator?.releasesWholeNodes == true
+        isNodewise = managingOperator != nil && managingOperator?.condition == nil && isLifted
+        startsFirst = managingOperator?.migratesLive ?? false
+        (self.budget, self.pods, maxUnavailable) = (budget, pods, allowed)
     }
 
     /// How many of its pods may be missing at once; all of them where nodes count.
-    var mostMissing: Int { isNodewise ? pods : max(0, mayMiss) }
+    var effectiveMaxUnavailable: Int { isNodewise ? pods : max(0, maxUnavailable) }
 
-    func letsGo(from node: Int) -> Bool {
-        isNodewise ? leaving.map { $0.node == node } ?? true : missing < mayMiss
+    func allowsEviction(from node: Int) -> Bool {
+        isNodewise ? drainingNode.map { $0.node == node } ?? true : unavailable < maxUnavailable
     }
 
     /// - Parameter pods: how many of its pods the node has.
-    mutating func miss(on node: Int, of pods: Int) {
-        missing += 1
-        if isNodewise, leaving == nil { leaving = (node, pods) }
+    mutating func markUnavailable(on node: Int, of pods: Int) {
+        unavailable += 1
+        if isNodewise, drainingNode == nil { drainingNode = (node, pods) }
     }
 
     mutating func recover() {
-        missing -= 1
-        if missing == 0 { leaving = nil }
+        unavailable -= 1
+        if unavailable == 0 { drainingNode = nil }
     }
 
     /// Its owner changes the rule.
-    mutating func retune(to rule: DisruptionBudget.Rule) {
+    mutating func changeRule(to rule: DisruptionBudget.Rule) {
         budget.rule = rule
-        mayMiss = pods - rule.desiredHealthy(of: pods)
+        maxUnavailable = pods - rule.desiredHealthy(of: pods)
     }
 
     /// As the cluster shows it. While a node leaves, the rest of its pods may go as well.
-    var shown: DisruptionBudget {
+    var apiObject: DisruptionBudget {
         var shown = budget
-        if let leaving { shown.rule = .maxUnavailable(.count(leaving.pods)) }
-        let allowed = leaving?.pods ?? mayMiss
+        if let drainingNode { shown.rule = .maxUnavailable(.count(drainingNode.pods)) }
+        let allowed = drainingNode?.pods ?? maxUnavailable
         shown.status = DisruptionBudget.Status(
-            disruptionsAllowed: max(0, allowed - missing),
-            currentHealthy: pods - missing,
+            disruptionsAllowed: max(0, allowed - unavailable),
+            currentHealthy: pods - unavailable,
             desiredHealthy: pods - allowed,
             expectedPods: pods
         )

@@ -10,7 +10,7 @@ struct SimulatedMachineFaults: Sendable {
     fileprivate(set) var broken: Set<Int> = []
 
     /// After so many seconds a cluster replaces the pods of a node that does not answer (`tolerationSeconds`).
-    fileprivate static let toleration = 300.0
+    fileprivate static let tolerationSeconds = 300.0
 }
 
 extension SimulatedCluster {
@@ -22,42 +22,42 @@ extension SimulatedCluster {
     func isDeleted(_ node: Int) -> Bool { faults.deleted.contains(node) }
 
     /// The node is not Ready any more, and nobody mends it.
-    mutating func breakDown(_ node: Int) {
+    mutating func markBroken(_ node: Int) {
         faults.broken.insert(node)
-        show(node)
+        publishNode(node)
     }
 
     package mutating func delete(_ node: Int) {
-        if !isDead(node) { die(node) }
+        if !isDead(node) { takeMachineDown(node) }
         abandon(node)
         faults.deleted.insert(node)
-        changes.append(.nodeGone(ground.cluster.nodes[node].name))
+        changes.append(.nodeGone(input.cluster.nodes[node].name))
     }
 
     /// The machine fails, or goes down for its reboot.
-    package mutating func die(_ node: Int) {
-        places.isOpen[node] = false
-        let due = moment(after: SimulatedMachineFaults.toleration)
+    package mutating func takeMachineDown(_ node: Int) {
+        placement.isSchedulable[node] = false
+        let due = moment(after: SimulatedMachineFaults.tolerationSeconds)
         faults.dead[node] = due
-        darken(node)
-        show(node)
-        for pod in places.residents[node].sorted() { fail(pod) }
+        beginNodeBoundOutages(node)
+        publishNode(node)
+        for pod in placement.podsOnNode[node].sorted() { fail(pod) }
         clock.schedule(.abandoned(node: node), at: due)
     }
 
     /// The machine answers again, and so do the pods that it still has.
-    package mutating func revive(_ node: Int) {
+    package mutating func bringMachineUp(_ node: Int) {
         guard isDead(node), !isDeleted(node) else { return }
         faults.dead[node] = nil
-        relight(node)
-        places.isOpen[node] = !nodes.isCordoned[node]
-        show(node)
-        for pod in places.residents[node].sorted() where !present[pod].terminating { recover(pod) }
-        placePending()
+        endNodeBoundOutages(node)
+        placement.isSchedulable[node] = !nodes.isCordoned[node]
+        publishNode(node)
+        for pod in placement.podsOnNode[node].sorted() where !currentPods[pod].terminating { recover(pod) }
+        schedulePendingPods()
     }
 
     /// The cluster has waited long enough for the machine.
     mutating func abandon(_ node: Int) {
-        for pod in places.residents[node].sorted() { giveUp(pod) }
+        for pod in placement.podsOnNode[node].sorted() { removeFromDeadNode(pod) }
     }
 }

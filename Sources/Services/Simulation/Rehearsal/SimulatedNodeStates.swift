@@ -14,44 +14,46 @@ extension SimulatedCluster {
     /// - Parameter owner: nil for somebody who leaves no name.
     package mutating func cordon(_ node: Int, owner: String?) {
         nodes.isCordoned[node] = true
-        places.isOpen[node] = false
+        placement.isSchedulable[node] = false
         nodes.owners[node] = owner
-        show(node)
+        publishNode(node)
     }
 
     package mutating func uncordon(_ node: Int) {
         nodes.isCordoned[node] = false
-        places.isOpen[node] = !isDead(node)
+        placement.isSchedulable[node] = !isDead(node)
         nodes.owners[node] = nil
-        noteReturn()
-        show(node)
-        placePending()
+        recordNodeReturn()
+        publishNode(node)
+        schedulePendingPods()
     }
 
     /// The machine reports itself at this version from now on.
     mutating func upgrade(_ node: Int, to version: Version) {
         nodes.versions[node] = version
         changes += serverChange(on: node).map { [$0] } ?? []
-        show(node)
+        publishNode(node)
     }
 
     /// The API server of a machine is raised together with its kubelet.
     func serverChange(on node: Int) -> ClusterChange? {
-        let name = ground.cluster.nodes[node].name
-        guard let version = nodes.versions[node], ground.cluster.serverBehaviours[name] != nil else { return nil }
-        return .serverBehaviour(node: name, version)
+        let name = input.cluster.nodes[node].name
+        guard let version = nodes.versions[node], input.cluster.effectiveServerVersions[name] != nil else { return nil }
+        return .effectiveServerVersion(node: name, version)
     }
 
-    mutating func show(_ node: Int) {
-        if !isDeleted(node) { changes.append(.node(look(at: node))) }
+    mutating func publishNode(_ node: Int) {
+        if !isDeleted(node) { changes.append(.node(nodeObject(at: node))) }
     }
 
-    func look(at node: Int) -> Node {
-        var seen = ground.cluster.nodes[node]
-        seen.cordonOwner = nodes.owners[node]
-        seen.unschedulable = nodes.isCordoned[node]
-        seen.ready = seen.ready && !isDead(node) && !faults.broken.contains(node)
-        if let version = nodes.versions[node] { seen.kubeletVersion = version.following(seen.kubeletVersion) }
-        return seen
+    func nodeObject(at node: Int) -> Node {
+        var object = input.cluster.nodes[node]
+        object.cordonOwner = nodes.owners[node]
+        object.unschedulable = nodes.isCordoned[node]
+        object.ready = object.ready && !isDead(node) && !faults.broken.contains(node)
+        if let version = nodes.versions[node] {
+            object.kubeletVersion = version.keepingDistribution(object.kubeletVersion)
+        }
+        return object
     }
 }

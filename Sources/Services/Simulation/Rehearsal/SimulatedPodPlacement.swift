@@ -4,120 +4,127 @@ import Foundation
 /// Where the pods of a simulated cluster stand, and what room they leave.
 struct SimulatedPodPlacement: Sendable {
     /// By pod: its node.
-    fileprivate(set) var at: [Int]
+    fileprivate(set) var nodeOfPod: [Int]
     /// By pod: it has a node, and nobody has asked it to leave.
-    fileprivate var isSettled: [Bool]
+    fileprivate var isBound: [Bool]
     /// By node: its pods.
-    fileprivate(set) var residents: [Set<Int>]
+    fileprivate(set) var podsOnNode: [Set<Int>]
     /// By node: it takes pods, as it is neither cordoned nor dead.
-    var isOpen: [Bool]
+    var isSchedulable: [Bool]
     /// By node.
     fileprivate var free: [[Double]]
     /// What the scheduler sees in a node: free room in points, less what a mark costs.
-    fileprivate var appeal: [Double]
-    fileprivate var marked: Set<Int> = []
+    fileprivate var baseScore: [Double]
+    fileprivate var steeredNodes: Set<Int> = []
     /// By workload and node, and by workload and zone: pods that nobody has asked to leave.
     fileprivate var count: [[Int]]
     fileprivate var inZone: [[Int]]
 
-    fileprivate static let mark = 300.0
+    fileprivate static let steeringPenalty = 300.0
 
     /// No pod takes any room yet.
-    init(_ ground: SimulationInput) {
-        let nodes = ground.cluster.nodes.count
-        at = ground.home
-        isSettled = Array(repeating: false, count: ground.pods.count)
-        residents = Array(repeating: [], count: nodes)
-        isOpen = ground.cluster.nodes.map { !$0.unschedulable }
-        free = ground.room
-        appeal = Array(repeating: 100, count: nodes)
-        count = Array(repeating: Array(repeating: 0, count: nodes), count: ground.replicas.count)
-        inZone = Array(repeating: Array(repeating: 0, count: ground.zoneCount), count: ground.replicas.count)
+    init(_ input: SimulationInput) {
+        let nodes = input.cluster.nodes.count
+        nodeOfPod = input.initialNode
+        isBound = Array(repeating: false, count: input.pods.count)
+        podsOnNode = Array(repeating: [], count: nodes)
+        isSchedulable = input.cluster.nodes.map { !$0.unschedulable }
+        free = input.capacity
+        baseScore = Array(repeating: 100, count: nodes)
+        count = Array(repeating: Array(repeating: 0, count: nodes), count: input.replicas.count)
+        inZone = Array(repeating: Array(repeating: 0, count: input.zoneCount), count: input.replicas.count)
     }
 }
 
 extension SimulatedCluster {
-    package var residents: [Set<Int>] { places.residents }
+    package var podsOnNode: [Set<Int>] { placement.podsOnNode }
 
     /// Whether the scheduler is to prefer other nodes.
-    mutating func mark(_ node: Int, _ isMarked: Bool) {
-        let isNew = isMarked ? places.marked.insert(node).inserted : places.marked.remove(node) != nil
-        if isNew { places.appeal[node] += isMarked ? -SimulatedPodPlacement.mark : SimulatedPodPlacement.mark }
+    mutating func setSteeringTaint(_ node: Int, _ isMarked: Bool) {
+        let isNew = isMarked ? placement.steeredNodes.insert(node).inserted : placement.steeredNodes.remove(node) != nil
+        if isNew {
+            placement.baseScore[node] +=
+                isMarked ? -SimulatedPodPlacement.steeringPenalty : SimulatedPodPlacement.steeringPenalty
+        }
     }
 
-    mutating func settle(_ pod: Int, on node: Int) {
-        let workload = ground.workload[pod]
-        places.at[pod] = node
-        places.isSettled[pod] = true
-        places.residents[node].insert(pod)
-        places.count[workload][node] += 1
-        places.inZone[workload][ground.zones[node]] += 1
-        for column in places.free[node].indices { places.free[node][column] -= ground.needs[pod][column] }
-        places.appeal[node] -= points(of: pod, on: node)
+    mutating func bind(_ pod: Int, on node: Int) {
+        let workload = input.workload[pod]
+        placement.nodeOfPod[pod] = node
+        placement.isBound[pod] = true
+        placement.podsOnNode[node].insert(pod)
+        placement.count[workload][node] += 1
+        placement.inZone[workload][input.zones[node]] += 1
+        for column in placement.free[node].indices { placement.free[node][column] -= input.requests[pod][column] }
+        placement.baseScore[node] -= points(of: pod, on: node)
     }
 
     /// The pod is asked to leave, and keeps its room until it is gone.
-    mutating func leave(_ pod: Int) {
-        let (workload, node) = (ground.workload[pod], places.at[pod])
-        places.isSettled[pod] = false
-        places.count[workload][node] -= 1
-        places.inZone[workload][ground.zones[node]] -= 1
+    mutating func markLeaving(_ pod: Int) {
+        let (workload, node) = (input.workload[pod], placement.nodeOfPod[pod])
+        placement.isBound[pod] = false
+        placement.count[workload][node] -= 1
+        placement.inZone[workload][input.zones[node]] -= 1
     }
 
     /// The pod is gone.
-    mutating func vacate(_ pod: Int) {
-        let node = places.at[pod]
-        places.residents[node].remove(pod)
-        for column in places.free[node].indices { places.free[node][column] += ground.needs[pod][column] }
-        places.appeal[node] += points(of: pod, on: node)
+    mutating func releaseCapacity(_ pod: Int) {
+        let node = placement.nodeOfPod[pod]
+        placement.podsOnNode[node].remove(pod)
+        for column in placement.free[node].indices { placement.free[node][column] += input.requests[pod][column] }
+        placement.baseScore[node] += points(of: pod, on: node)
     }
 
     /// Where the default scheduler would put the pod.
-    func bestPlace(for pod: Int) -> Int? {
-        let workload = ground.workload[pod]
-        let (mask, needs, rules) = (ground.masks[ground.rules[pod]], ground.needs[pod], neighbourRules(of: pod))
-        let fitting = places.isOpen.indices.filter { node in
-            places.isOpen[node] && mask[node] && needs.indices.allSatisfy { places.free[node][$0] >= needs[$0] }
-                && rules?.obstacle(on: ground.cluster.nodes[node]) == nil
+    func bestNode(for pod: Int) -> Int? {
+        let workload = input.workload[pod]
+        let (mask, requests, rules) = (input.masks[input.rules[pod]], input.requests[pod], neighbourRules(of: pod))
+        let fitting = placement.isSchedulable.indices.filter { node in
+            placement.isSchedulable[node] && mask[node]
+                && requests.indices.allSatisfy { placement.free[node][$0] >= requests[$0] }
+                && rules?.failure(on: input.cluster.nodes[node]) == nil
         }
-        let (byNode, byZone) = (Self.spread(places.isOpen.count), Self.spread(ground.zoneCount))
+        let (byNode, byZone) = (
+            Self.topologyWeight(placement.isSchedulable.count), Self.topologyWeight(input.zoneCount)
+        )
         func crowd(_ node: Int) -> Double {
-            Double(places.count[workload][node]) * byNode
-                + Double(places.inZone[workload][ground.zones[node]]) * byZone
+            Double(placement.count[workload][node]) * byNode
+                + Double(placement.inZone[workload][input.zones[node]]) * byZone
         }
-        let most = max(1, fitting.lazy.map(crowd).max() ?? 1)
+        let maxCrowding = max(1, fitting.lazy.map(crowd).max() ?? 1)
         func score(_ node: Int) -> Double {
-            places.appeal[node] - points(of: pod, on: node) - crowd(node) * 200 / most
-                + times.tie(of: pod, visit: visits[pod], on: node)
+            placement.baseScore[node] - points(of: pod, on: node) - crowd(node) * 200 / maxCrowding
+                + times.tieBreaker(of: pod, visit: moveCounts[pod], on: node)
         }
         return fitting.map { (score($0), $0) }.max { $0.0 < $1.0 }?.1
     }
 
     /// Nil for a pod that has nothing to do with others.
     private func neighbourRules(of pod: Int) -> InterPodFilters? {
-        guard ground.neighbours.hasAny(pod) || ground.pods[pod].hasNeighbourRules else { return nil }
-        let all = ground.cluster.nodes
-        let neighbours: [InterPodFilters.ScheduledPod] = ground.neighbours.of(pod).compactMap { member in
+        guard input.neighbours.hasAny(pod) || input.pods[pod].hasInterPodRules else { return nil }
+        let all = input.cluster.nodes
+        let neighbours: [InterPodFilters.ScheduledPod] = input.neighbours.relatedPods(pod).compactMap { member in
             switch member {
-            case .moving(let other): places.isSettled[other] ? (present[other], all[places.at[other]]) : nil
+            case .moving(let other):
+                placement.isBound[other] ? (currentPods[other], all[placement.nodeOfPod[other]]) : nil
             case .staying(let other, let node): isDeleted(node) ? nil : (other, all[node])
             }
         }
         let nodes = all.indices.lazy.filter { !isDeleted($0) }.map { all[$0] }
         return InterPodFilters(
-            of: present[pod],
+            of: currentPods[pod],
             beside: neighbours,
             among: nodes,
-            namespaces: ground.cluster.namespaces
+            namespaces: input.cluster.namespaces
         )
     }
 
     /// How much of a node's CPU and memory the pod takes, of 100 points in all.
     private func points(of pod: Int, on node: Int) -> Double {
-        let (needs, room) = (ground.needs[pod], ground.room[node])
-        return 50 * (needs[0] / max(room[0], 1e-9) + needs[1] / max(room[1], 1e-9))
+        let (requests, capacity) = (input.requests[pod], input.capacity[node])
+        return 50 * (requests[0] / max(capacity[0], 1e-9) + requests[1] / max(capacity[1], 1e-9))
     }
 
     /// The weight of a topology with so many domains, as `PodTopologySpread` has it.
-    private static func spread(_ domains: Int) -> Double { log(Double(domains + 2)) }
+    private static func topologyWeight(_ domains: Int) -> Double { log(Double(domains + 2)) }
 }

@@ -25,13 +25,13 @@ package struct SimulatedRun: Sendable {
     package var number: Int
     package var end: RunOutcome
     /// Seconds from the start until each node was back, in their order.
-    package var returns: [Double]
+    package var returnTimes: [Double]
     package var outages: [WorkloadDowntime]
     /// How many nodes were not Ready after their service, and stay so.
-    package var broken: Int
+    package var brokenNodeCount: Int
 
     /// Seconds until the last node was back; nil where not all came back.
-    package var length: Double? { end == .done ? returns.last ?? 0 : nil }
+    package var duration: Double? { end == .done ? returnTimes.last ?? 0 : nil }
 
     init(_ number: Int, _ fleet: SimulatedCluster, _ end: RunConclusion?, isDoneForNow: Bool) {
         self.number = number
@@ -42,12 +42,12 @@ package struct SimulatedRun: Sendable {
             case .halted(let reason): .halted(reason: reason)
             case .aborted, nil: .stuck
             }
-        broken = fleet.broken.count
-        returns = fleet.returns.map { $0.since(SimulatedCluster.start) / .seconds(1) }
+        brokenNodeCount = fleet.broken.count
+        returnTimes = fleet.returns.map { $0.since(SimulatedCluster.start) / .seconds(1) }
         outages = fleet.allOutages.map { workload, times in
             let lengths = times.map { $0.upperBound.since($0.lowerBound) / .seconds(1) }
             return WorkloadDowntime(
-                workload: fleet.ground.names[workload],
+                workload: fleet.input.names[workload],
                 longest: lengths.max() ?? 0,
                 seconds: lengths.reduce(0, +)
             )

@@ -16,27 +16,27 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     }
 
     private let state: Mutex<SimulatedCluster>
-    private let stage: VirtualTimeExecutor
+    private let executor: VirtualTimeExecutor
     private let watchers = Mutex<[AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation]>([])
-    private let ground: SimulationInput
+    private let input: SimulationInput
     private let record: Mutex<JournalContents>
     /// The versions that each node is brought to, one after another.
     private let versions: [String: [Version]]
-    private let served: Mutex<[String: Int]>
+    private let maintenanceCounts: Mutex<[String: Int]>
     /// Whatever it still calls does nothing.
     private let isKilled = Mutex(false)
 
     private init(
         _ fleet: SimulatedCluster,
         _ plan: Plan,
-        on stage: VirtualTimeExecutor,
+        on executor: VirtualTimeExecutor,
         after earlier: SimulatedRunBackend? = nil
     ) {
-        ground = fleet.ground
+        input = fleet.input
         state = Mutex(fleet)
-        self.stage = stage
+        self.executor = executor
         record = Mutex(earlier?.record.withLock(\.self) ?? JournalContents(run: Self.start))
-        served = Mutex(earlier?.served.withLock(\.self) ?? [:])
+        maintenanceCounts = Mutex(earlier?.maintenanceCounts.withLock(\.self) ?? [:])
         versions = plan.waves.reduce(into: [:]) { versions, wave in
             guard let version = wave.version else { return }
             for node in wave.nodes { versions[node, default: []].append(version) }
@@ -57,7 +57,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     ///   - lastWave: where the run ends; nil for the whole plan.
     ///   - proofs: what other nights of the same plan on the same cluster have asked already.
     /// - Returns: the cluster afterwards, how the run ended (nil where it never would), and what it wrote.
-    package static func play(
+    package static func simulate(
         _ plan: Plan,
         pace: NextWaveStartPolicy,
         drainAhead: CountOrPercent? = nil,
@@ -68,8 +68,8 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     ) -> (fleet: SimulatedCluster, end: RunConclusion?, record: JournalContents) {
         let stage = VirtualTimeExecutor(at: SimulatedCluster.start)
         func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunConclusion? {
-            let run = ports.campaign(plan, pace, drainAhead, expected, until: lastWave, proofs)
-            let result = stage.play(
+            let run = ports.makeRunExecutor(plan, pace, drainAhead, expected, until: lastWave, proofs)
+            let result = stage.run(
                 { try await run.run() },
                 until: end,
                 pass: { ports.pass(to: $0) },
@@ -78,19 +78,19 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             return try? result?.get()
         }
         var ports = SimulatedRunBackend(fleet, plan, on: stage)
-        let absence = fleet.times.absence.map {
+        let killedInterval = fleet.times.killedInterval.map {
             SimulatedCluster.instant($0.lowerBound)...SimulatedCluster.instant($0.upperBound)
         }
-        var end = play(ports, until: absence?.lowerBound)
-        if end == nil, let absence, stage.now >= absence.lowerBound {
-            _ = stage.play({ try await stage.sleep(until: absence.upperBound) }, pass: { ports.pass(to: $0) })
+        var end = play(ports, until: killedInterval?.lowerBound)
+        if end == nil, let killedInterval, stage.now >= killedInterval.lowerBound {
+            _ = stage.run({ try await stage.sleep(until: killedInterval.upperBound) }, pass: { ports.pass(to: $0) })
             ports = SimulatedRunBackend(ports.state.withLock(\.self), plan, on: stage, after: ports)
             end = play(ports)
         }
         return (ports.state.withLock(\.self), end, ports.record.withLock(\.self))
     }
 
-    private func campaign(
+    private func makeRunExecutor(
         _ plan: Plan,
         _ pace: NextWaveStartPolicy,
         _ drainAhead: CountOrPercent?,
@@ -101,12 +101,12 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         let outline = RunSpec(
             waves: plan.waves,
             steps: Dictionary(uniqueKeysWithValues: plan.nodes.map { ($0, ["service"]) }),
-            targetVersion: plan.campaign.targetVersion,
+            targetVersion: plan.request.targetVersion,
             defaultBudget: plan.policy.defaultBudget,
             soak: plan.policy.canary?.soak ?? .zero,
             jobs: plan.policy.jobs,
             waivers: plan.policy.waivers,
-            returnsNodes: plan.campaign.returnsNodes,
+            returnsNodes: plan.request.returnsNodes,
             steers: plan.policy.steering,
             rebalances: plan.policy.rebalance,
             pace: pace,
@@ -123,17 +123,17 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             )
         }
         let run = record.withLock(\.run)
-        let judge = LiveWaveValidator(
+        let validator = LiveWaveValidator(
             policy: plan.policy,
-            campaign: plan.campaign,
+            planRequest: plan.request,
             run: run.id,
-            time: stage,
+            time: executor,
             drainAhead: drainAhead
         )
         return RunExecutor(
             RunSetup(
                 run: run,
-                outline: outline,
+                spec: outline,
                 jobs: Dictionary(uniqueKeysWithValues: jobs),
                 // Nobody else asks for it, and each renewal costs time.
                 leaseDuration: .seconds(3600),
@@ -142,87 +142,87 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             control: self,
             shell: self,
             journal: self,
-            time: stage,
-            judge: proofs?.judge(judge, time: stage) ?? judge,
-            settle: { [stage] in await stage.settle() },
+            time: executor,
+            validator: proofs?.cachingValidator(validator, time: executor) ?? validator,
+            waitForPendingInputs: { [executor] in await executor.waitUntilIdle() },
             report: { _ in }
         )
     }
 
     private func pass(to instant: Instant) -> Instant? {
-        let next = state.withLock { $0.pass(to: instant) }
-        show()
+        let next = state.withLock { $0.advance(to: instant) }
+        publishChanges()
         return next
     }
 
-    private func show() {
+    private func publishChanges() {
         let changes = state.withLock { $0.takeChanges() }
         for watcher in watchers.withLock({ $0 }) { for change in changes { watcher.yield(.change(change)) } }
     }
 
-    private func act<Value: Sendable>(_ body: (inout SimulatedCluster) -> Value) -> Value {
+    private func mutateCluster<Value: Sendable>(_ body: (inout SimulatedCluster) -> Value) -> Value {
         let value = state.withLock { fleet in
-            _ = fleet.pass(to: stage.now)
+            _ = fleet.advance(to: executor.now)
             return body(&fleet)
         }
-        show()
+        publishChanges()
         return value
     }
 
     /// Where the API server is away, the client asks again until it is back.
     private func awaitServer() async throws {
-        try refuseKilled()
-        guard let silence = state.withLock(\.times.silence) else { return }
-        let now = stage.now.since(SimulatedCluster.start) / .seconds(1)
-        guard silence.contains(now) else { return }
-        try await stage.sleep(until: SimulatedCluster.instant(silence.upperBound) + .milliseconds(1))
-        try refuseKilled()
+        try throwIfKilled()
+        guard let apiOutage = state.withLock(\.times.apiOutage) else { return }
+        let now = executor.now.since(SimulatedCluster.start) / .seconds(1)
+        guard apiOutage.contains(now) else { return }
+        try await executor.sleep(until: SimulatedCluster.instant(apiOutage.upperBound) + .milliseconds(1))
+        try throwIfKilled()
     }
 
-    private func refuseKilled() throws {
+    private func throwIfKilled() throws {
         if isKilled.withLock(\.self) { throw CancellationError() }
     }
 
     // MARK: Cluster
 
-    package func snapshot() async throws -> Cluster { state.withLock(\.picture) }
+    package func snapshot() async throws -> Cluster { state.withLock(\.snapshot) }
 
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
         watchers.withLock { $0.append(continuation) }
         let isNew = record.withLock(\.events.isEmpty)
-        continuation.yield(.snapshot(isNew ? ground.cluster : state.withLock(\.picture)))
+        continuation.yield(.snapshot(isNew ? input.cluster : state.withLock(\.snapshot)))
         return stream
     }
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         try await awaitServer()
-        return act { $0.cordon(node: node, owner: owner) }
+        return mutateCluster { $0.cordon(node: node, owner: owner) }
     }
 
     package func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
         try await awaitServer()
-        return act { $0.uncordon(node: node, owner: owner) }
+        return mutateCluster { $0.uncordon(node: node, owner: owner) }
     }
 
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         try await awaitServer()
-        return act { $0.evict(uid: uid) }
+        return mutateCluster { $0.evict(uid: uid) }
     }
 
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome {
         try await awaitServer()
-        return act { $0.delete(uid: uid) }
+        return mutateCluster { $0.delete(uid: uid) }
     }
 
-    package func mark(node: String, owner: String) async throws {
+    package func addSteeringTaint(node: String, owner: String) async throws {
         try await awaitServer()
-        if let number = ground.node(node) { act { $0.mark(number, true) } }
+        if let number = input.node(node) { mutateCluster { $0.setSteeringTaint(number, true) } }
     }
 
-    package func unmark(node: String) async throws {
+    package func removeSteeringTaint(node: String) async throws {
         try await awaitServer()
-        if let number = ground.node(node) { act { $0.mark(number, false) } }
+        if let number = input.node(node) { mutateCluster { $0.setSteeringTaint(number, false) } }
     }
 
     package func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
@@ -234,10 +234,10 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
 
     // MARK: Machines
 
-    package func reach(_ node: NodeSSHTarget) async throws {}
+    package func checkConnection(_ node: NodeSSHTarget) async throws {}
 
-    package func ask(
-        needed script: String,
+    package func checkNeeded(
+        script: String,
         on node: NodeSSHTarget,
         variables: [String: String]
     ) async throws -> StepReport { StepReport(name: "needed", outcome: .done) }
@@ -250,37 +250,39 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         rebootedFrom: String?,
         pass: StepGuard
     ) async throws -> StepReport {
-        guard let node = ground.node(target.node) else { return StepReport(name: step.name, outcome: .done) }
-        let (end, trouble) = act { fleet in
-            fleet.darken(node)
-            return (fleet.moment(after: fleet.times.service[node]), fleet.times.troubles[node])
+        guard let node = input.node(target.node) else { return StepReport(name: step.name, outcome: .done) }
+        let (end, failure) = mutateCluster { fleet in
+            fleet.beginNodeBoundOutages(node)
+            return (fleet.moment(after: fleet.times.maintenance[node]), fleet.times.maintenanceFailures[node])
         }
-        try await stage.sleep(until: end)
-        if trouble == .staysAway { try await stage.sleep(until: stage.now + rebootTimeout) }
-        try refuseKilled()
+        try await executor.sleep(until: end)
+        if failure == .neverReturns { try await executor.sleep(until: executor.now + rebootTimeout) }
+        try throwIfKilled()
         let (isDead, isUpdateBad) = state.withLock { ($0.isDead(node), $0.times.isUpdateBad) }
-        if isDead || trouble != nil {
-            let why = trouble == .stepFails && !isDead ? "exit status 1" : "the machine does not answer"
+        if isDead || failure != nil {
+            let why = failure == .stepFails && !isDead ? "exit status 1" : "the machine does not answer"
             return StepReport(name: step.name, outcome: .failed, failure: why)
         }
-        let count = served.withLock { served in
+        let count = maintenanceCounts.withLock { served in
             served[target.node, default: 0] += 1
             return served[target.node, default: 1]
         }
-        act { isUpdateBad ? $0.breakDown(node) : $0.relight(node) }
-        if let steps = versions[target.node] { act { $0.upgrade(node, to: steps[min(count, steps.count) - 1]) } }
+        mutateCluster { isUpdateBad ? $0.markBroken(node) : $0.endNodeBoundOutages(node) }
+        if let steps = versions[target.node] {
+            mutateCluster { $0.upgrade(node, to: steps[min(count, steps.count) - 1]) }
+        }
         return StepReport(name: step.name, outcome: .done)
     }
 
     // MARK: Journal
 
     package func begin(_ run: RunRecord) async throws {}
-    package func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
+    package func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     package func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
-        try refuseKilled()
+        try throwIfKilled()
         record.withLock { $0.events.append(RecordedEvent(at: instant, event: event)) }
     }
-    package func observe(_ samples: [RunHealthSample], run: String) async throws {
+    package func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
         record.withLock { $0.samples += samples }
     }
     package func runs() async throws -> [RunRecord] { [] }

@@ -27,15 +27,15 @@ extension SimulatedCluster {
         case gone(pod: Int)
         case ready(pod: Int, visit: Int)
         /// A machine fails, and does not come back by itself.
-        case dies(node: Int)
+        case machineFails(node: Int)
         /// Its machine goes too.
         case deleted(node: Int)
         /// The cluster gives up the pods of a machine that has failed.
         case abandoned(node: Int)
         /// A peer's service of a node is over.
-        case served(node: Int)
+        case maintenanceDone(node: Int)
         /// A peer asks for a refused eviction again.
-        case asks(pod: Int)
+        case evictionRetry(pod: Int)
     }
 
     package static let start = Instant(milliseconds: 1_800_000_000_000)
@@ -52,7 +52,7 @@ extension SimulatedCluster {
     }
 
     func moment(after seconds: Double) -> Instant {
-        guard let beat = times.beat else { return now + .milliseconds(Int64(seconds * 1000)) }
+        guard let beat = times.timeResolution else { return now + .milliseconds(Int64(seconds * 1000)) }
         let passed = now.since(Self.start) / .seconds(1) + seconds
         return max(now, Self.instant((passed / beat).rounded() * beat))
     }
@@ -63,17 +63,17 @@ extension SimulatedCluster {
         clock.now = max(now, entry.at)
         switch entry.event {
         case .gone(let pod): end(pod)
-        case .ready(let pod, let visit): if visits[pod] == visit { recover(pod) }
-        case .dies(let node): die(node)
+        case .ready(let pod, let visit): if moveCounts[pod] == visit { recover(pod) }
+        case .machineFails(let node): takeMachineDown(node)
         case .deleted(let node): delete(node)
         case .abandoned(let node): if faults.dead[node] == entry.at { abandon(node) }
-        case .served, .asks: break
+        case .maintenanceDone, .evictionRetry: break
         }
         return entry.event
     }
 
     /// - Returns: when the next event is due.
-    package mutating func pass(to instant: Instant) -> Instant? {
+    package mutating func advance(to instant: Instant) -> Instant? {
         while let next = nextEvent, next <= instant { _ = step() }
         clock.now = max(now, instant)
         return nextEvent

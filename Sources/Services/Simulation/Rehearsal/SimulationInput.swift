@@ -8,12 +8,12 @@ package struct SimulationInput: Sendable {
     package let zones: [Int]
     package let zoneCount: Int
     /// By node: what is left for pods that move, without what its own agents take.
-    private(set) var room: [[Double]]
+    private(set) var capacity: [[Double]]
     /// Those that a drain evicts.
     package private(set) var pods: [Pod] = []
     /// By pod: what it asks for, where it stands, and whose it is.
-    package private(set) var needs: [[Double]] = []
-    package private(set) var home: [Int] = []
+    package private(set) var requests: [[Double]] = []
+    package private(set) var initialNode: [Int] = []
     package private(set) var workload: [Int] = []
     /// By pod: the budget that counts it, as a place in `budgets`; nil for none.
     private(set) var budget: [Int?] = []
@@ -29,7 +29,7 @@ package struct SimulationInput: Sendable {
     /// By workload, `NAMESPACE/NAME`.
     package private(set) var names: [String] = []
     /// By node: workloads whose only pod no drain moves; it is down as long as the machine.
-    private(set) var anchored: [Int: [Int]] = [:]
+    private(set) var nodeBoundWorkloads: [Int: [Int]] = [:]
 
     private let restartingMachines: Set<PodID>
     private let resources: [String]
@@ -54,20 +54,20 @@ package struct SimulationInput: Sendable {
         resources = Set(cluster.nodes.flatMap(\.allocatable.extended.keys)).sorted()
         nodeNumbers = Dictionary(zip(cluster.nodes.map(\.name), 0...), uniquingKeysWith: { first, _ in first })
         let resources = resources
-        room = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
+        capacity = cluster.nodes.map { Self.amounts($0.allocatable, resources) }
         var workloads: [String: Int] = [:]
         var masksByRules: [PodNodeConstraints: Int] = [:]
         let images = ImageRequirementsFinder(cluster)
         // Those of DaemonSets count as well, though nobody evicts them.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
-        let places = zip(Self.budgets(in: cluster), cluster.rowNumbers)
+        let places = zip(Self.budgets(in: cluster), cluster.templateNumbers)
         for (pod, (selecting, row)) in zip(cluster.pods, places) where !pod.isFinished {
             guard let node = pod.node.flatMap({ nodeNumbers[$0] }) else { continue }
             for budget in selecting { selected[budget] += 1 }
             let needs = Self.amounts(pod.requests, resources)
-            neighbours.add(pod.role == .stays ? .staying(pod, node: node) : .moving(pods.count), pod, row: row)
-            if pod.role == .stays {
-                for column in needs.indices { room[node][column] -= needs[column] }
+            neighbours.add(pod.drainBehavior == .stays ? .staying(pod, node: node) : .moving(pods.count), pod, row: row)
+            if pod.drainBehavior == .stays {
+                for column in needs.indices { capacity[node][column] -= needs[column] }
                 continue
             }
             let name = pod.workload.map { "\($0)" } ?? "\(pod.id)"
@@ -75,39 +75,39 @@ package struct SimulationInput: Sendable {
             if number == replicas.count { addWorkload(of: pod) }
             workloads[name] = number
             replicas[number] += 1
-            let rules = PodNodeConstraints(of: pod, needing: images.needs(of: pod), in: cluster)
+            let rules = PodNodeConstraints(of: pod, needing: images.requirements(of: pod), in: cluster)
             if masksByRules[rules] == nil {
                 masksByRules[rules] = masks.count
                 masks.append(cluster.nodes.map(rules.admit))
             }
             pods.append(pod)
-            self.needs.append(needs)
-            home.append(node)
+            self.requests.append(needs)
+            initialNode.append(node)
             workload.append(number)
             budget.append(selecting.first)
             self.rules.append(masksByRules[rules] ?? 0)
         }
         neighbours.relate(namespaces: cluster.namespaces)
         budgets = zip(cluster.budgets, selected).map { SimulatedDisruptionBudget($0, pods: $1) }
-        for service in cluster.loneServices { add(service) }
+        for service in cluster.singleNodeServices { add(service) }
     }
 
     /// By pod of the cluster: the budgets that select it.
     private static func budgets(in cluster: Cluster) -> [[Int]] {
         let budgets = cluster.budgets
-        return cluster.mapByTraits { pod in budgets.indices.filter { budgets[$0].selects(pod) } }
+        return cluster.mapByTemplate { pod in budgets.indices.filter { budgets[$0].selects(pod) } }
     }
 
     package func node(_ name: String) -> Int? { nodeNumbers[name] }
 
     /// How many pods its budget lets be missing at once; nil without one.
-    package func mayMiss(with pod: Int) -> Int? { budget[pod].map { budgets[$0].mostMissing } }
+    package func maxUnavailable(with pod: Int) -> Int? { budget[pod].map { budgets[$0].effectiveMaxUnavailable } }
 
     /// Its orchestrator starts the next pod before this one ends; Kubernetes does so for single pods only.
     func startsFirst(_ pod: Int) -> Bool {
         if pods[pod].isVirtualMachine { return !restartingMachines.contains(pods[pod].id) }
         if let budget = budget[pod] { return budgets[budget].startsFirst }
-        return pods[pod].startsFirst && (replicas[workload[pod]] == 1 || pods[pod].waitsForSuccessor)
+        return pods[pod].startsFirst && (replicas[workload[pod]] == 1 || pods[pod].waitsForReplacement)
     }
 
     private mutating func addWorkload(of pod: Pod) {
@@ -119,7 +119,7 @@ package struct SimulationInput: Sendable {
         guard let node = service.pod.node.flatMap({ nodeNumbers[$0] }) else { return }
         var pod = service.pod
         pod.workload = service.workload
-        anchored[node, default: []].append(replicas.count)
+        nodeBoundWorkloads[node, default: []].append(replicas.count)
         addWorkload(of: pod)
         replicas[replicas.count - 1] = 1
     }
@@ -134,13 +134,13 @@ package struct SimulationInput: Sendable {
 private struct PodNodeConstraints: Hashable {
     private var requirements: PodNodeRequirements
     /// The only node it is for.
-    private var home: String?
+    private var requiredNode: String?
 
     init(of pod: Pod, needing images: ImageRequirements, in cluster: Cluster) {
         let volumes = pod.claims.isEmpty ? [] : cluster.volumes(of: pod)
         requirements = PodNodeRequirements(of: pod, images: images, volumes: volumes)
-        home = pod.role == .leavesWithNode ? pod.node : nil
+        requiredNode = pod.drainBehavior == .leavesWithNode ? pod.node : nil
     }
 
-    func admit(_ node: Node) -> Bool { (home ?? node.name) == node.name && requirements.admit(node) }
+    func admit(_ node: Node) -> Bool { (requiredNode ?? node.name) == node.name && requirements.areMet(by: node) }
 }

@@ -56,7 +56,7 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deadNode = "dead-node"
 
     /// What its rate is a share of.
-    package var chances: String {
+    package var rateUnit: String {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
         case .slowPod: "moves"
@@ -107,11 +107,11 @@ extension FaultRates {
     }
 
     /// In words, for the line of assumptions.
-    package var words: String {
+    package var summaryText: String {
         let rates = SimulatedFault.allCases.map { fault in
             let percent = (self[fault] * 1000).rounded() / 10
             let number = percent == percent.rounded() ? "\(Int(percent))" : "\(percent)"
-            return "\(fault.rawValue) \(number) % of \(fault.chances)"
+            return "\(fault.rawValue) \(number) % of \(fault.rateUnit)"
         }
         return "Faults: \(rates.joined(separator: ", "))."
     }
@@ -128,7 +128,7 @@ struct KeyedRandom {
     }
 
     /// From 0 up to 1.
-    func share(_ subject: RandomPurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
+    func uniform(_ subject: RandomPurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
         var value = seed &* 0x9E37_79B9_7F4A_7C15
         for part in [subject.rawValue, UInt64(thing), UInt64(time)] {
             value = Self.mix(value ^ (part &+ 0x632B_E59B_D9B4_E019))
@@ -147,62 +147,62 @@ struct KeyedRandom {
     func seconds(_ range: TimeEstimate, _ subject: RandomPurpose, _ thing: Int, _ time: Int = 0) -> Double {
         let (low, high) = (max(range.low, 0.5), max(range.high, 0.6))
         let bell =
-            sqrt(-2 * log(1 - share(subject, thing, time * 2))) * cos(2 * .pi * share(subject, thing, time * 2 + 1))
+            sqrt(-2 * log(1 - uniform(subject, thing, time * 2))) * cos(2 * .pi * uniform(subject, thing, time * 2 + 1))
         return exp(log(low * high) / 2 + bell * log(max(high / low, 1)) / 2.563)
     }
 }
 
 extension SimulationScenario {
     /// One night's luck.
-    init(_ ground: SimulationInput, _ conditions: SimulationParameters, _ luck: KeyedRandom) {
-        let (times, rates, nodes) = (conditions.times, conditions.rates, ground.cluster.nodes)
+    init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandom) {
+        let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)
         func service(_ node: Int, _ subject: KeyedRandom.RandomPurpose) -> Double {
-            luck.seconds(times.serviceByNode[nodes[node].name] ?? times.service, subject, node)
+            random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
         // A round is a pod's end and its successor's start.
         let (end, start) = (times.round.part(0.25), times.round.part(0.75))
         self.init(
-            service: nodes.indices.map {
-                service($0, .service) + (luck.share(.slowNode, $0) < rates.slowNode ? 1800 : 0)
+            maintenance: nodes.indices.map {
+                service($0, .service) + (random.uniform(.slowNode, $0) < rates.slowNode ? 1800 : 0)
             },
-            earlier: nodes.indices.map { service($0, .earlier) },
-            grace: ground.pods.indices.map { pod in
-                (0..<Self.visits).map { luck.seconds(end, .grace, pod, $0) }
+            previousMaintenance: nodes.indices.map { service($0, .earlier) },
+            grace: input.pods.indices.map { pod in
+                (0..<Self.samplesPerPod).map { random.seconds(end, .grace, pod, $0) }
             },
-            readiness: ground.pods.indices.map { pod in
-                (0..<Self.visits).map { visit in
-                    let isSlow = luck.share(.slowPod, pod, visit) < rates.slowPod
-                    return luck.seconds(start, .readiness, pod, visit) + (isSlow ? 300 : 0)
+            readiness: input.pods.indices.map { pod in
+                (0..<Self.samplesPerPod).map { visit in
+                    let isSlow = random.uniform(.slowPod, pod, visit) < rates.slowPod
+                    return random.seconds(start, .readiness, pod, visit) + (isSlow ? 300 : 0)
                 }
             },
-            ties: (0..<Self.turns * nodes.count).map { luck.share(.tie, $0) },
-            shuffled: Array(nodes.indices).sorted { luck.share(.order, $0) < luck.share(.order, $1) }
+            tieBreakers: (0..<Self.tieBreakerRows * nodes.count).map { random.uniform(.tie, $0) },
+            shuffled: Array(nodes.indices).sorted { random.uniform(.order, $0) < random.uniform(.order, $1) }
         )
         for node in nodes.indices {
-            let chance = luck.share(.trouble, node)
-            if chance < rates.failingStep { troubles[node] = .stepFails }
-            if chance > 1 - rates.lostNode { troubles[node] = .staysAway }
+            let chance = random.uniform(.trouble, node)
+            if chance < rates.failingStep { maintenanceFailures[node] = .stepFails }
+            if chance > 1 - rates.lostNode { maintenanceFailures[node] = .neverReturns }
             if rates.deadNode > 0 {
-                let hours = -log(1 - luck.share(.death, node)) / rates.deadNode * Self.hoursAYear
-                if hours < 24 { deaths[node] = hours * 3600 }
+                let hours = -log(1 - random.uniform(.death, node)) / rates.deadNode * Self.hoursPerYear
+                if hours < 24 { machineFailures[node] = hours * 3600 }
             }
         }
-        if luck.share(.silence) < rates.silentServer {
-            let start = luck.share(.silence, 1) * 3600
-            silence = start...(start + 60)
+        if random.uniform(.silence) < rates.silentServer {
+            let start = random.uniform(.silence, 1) * 3600
+            apiOutage = start...(start + 60)
         }
-        if luck.share(.absence) < rates.killedRun {
-            let start = luck.share(.absence, 1) * 3600
-            absence = start...(start + 900)
+        if random.uniform(.absence) < rates.killedRun {
+            let start = random.uniform(.absence, 1) * 3600
+            killedInterval = start...(start + 900)
         }
-        if luck.share(.deletion) < rates.deletedNode {
-            deletions[Int(luck.share(.deletion, 1) * Double(nodes.count))] = luck.share(.deletion, 2) * 3600
+        if random.uniform(.deletion) < rates.deletedNode {
+            deletions[Int(random.uniform(.deletion, 1) * Double(nodes.count))] = random.uniform(.deletion, 2) * 3600
         }
-        isUpdateBad = luck.share(.update) < rates.badUpdate
-        beat = min(10, max(times.service.low, 1) / 6)
+        isUpdateBad = random.uniform(.update) < rates.badUpdate
+        timeResolution = min(10, max(times.maintenance.low, 1) / 6)
     }
 
-    private static let hoursAYear = 8766.0
+    private static let hoursPerYear = 8766.0
 }
 
 extension TimeEstimate {

@@ -9,19 +9,31 @@ package struct SimulationReport: Sendable, Encodable {
         package var share: Double
         /// The most seconds of one night, and its number.
         package var worst: Double
-        package var night: Int
+        package var worstRun: Int
+
+        private enum CodingKeys: String, CodingKey {
+            case workload, share, worst
+            case worstRun = "night"
+        }
     }
 
     package struct SuggestedChange: Hashable, Sendable, Encodable {
         package var change: String
-        package var fits: Double
+        package var finishRate: Double
         package var median: Double?
-        package var ninetieth: Double?
+        package var p90: Double?
+
+        private enum CodingKeys: String, CodingKey {
+            case change
+            case finishRate = "fits"
+            case median
+            case p90 = "ninetieth"
+        }
     }
 
     package let apiVersion = "evenkeel/v1"
     package let kind = "Rehearsal"
-    package var nights: Int
+    package var runs: Int
     package var seed: UInt64
     package var nodes: Int
     /// Seconds that a night has; nil for as long as it takes.
@@ -30,75 +42,81 @@ package struct SimulationReport: Sendable, Encodable {
     package var fits: Double
     /// Seconds that half of the finished nights take at most, and nine in ten.
     package var median: Double?
-    package var ninetieth: Double?
+    package var p90: Double?
     /// The share of nights after which the run waits for a person, with the commonest reason.
     package var halted: Double
     package var reason: String?
     /// How many nodes are done within the window in at least 95 of 100 nights.
-    package var surelyDone: Int
+    package var nodesReliablyDone: Int
     /// The worst first.
     package var workloads: [AffectedWorkload]
-    package var deaths: NodeFailureSummary?
+    package var nodeFailures: NodeFailureSummary?
     package var badUpdate: BadUpdateSimulationResult?
     /// Where the run may end if the window is too short for all of it.
-    package var part: WavesFittingMaintenanceWindow?
+    package var fittingPrefix: WavesFittingMaintenanceWindow?
     package var changes: [SuggestedChange] = []
 
     package struct NodeFailureSummary: Hashable, Sendable, Encodable {
         package var cases: Int
         package var possible: Int
         package var halted: Int
-        package var harmful: Int
-        package var harms: [NodeFailureAnalysis.CausedOutage]
+        package var casesWithOutage: Int
+        package var causedOutages: [NodeFailureAnalysis.CausedOutage]
 
         init(_ sweep: NodeFailureAnalysis) {
             (cases, possible, halted) = (sweep.cases, sweep.possible, sweep.halted)
-            (harmful, harms) = (sweep.harmful, sweep.harms)
+            (casesWithOutage, causedOutages) = (sweep.casesWithOutage, sweep.causedOutages)
+        }
+
+        private enum CodingKeys: String, CodingKey {
+            case cases, possible, halted
+            case casesWithOutage = "harmful"
+            case causedOutages = "harms"
         }
     }
 
     /// - Parameter window: seconds; nil for as long as it takes.
     package init(
-        _ rehearsal: PlanSimulator,
-        _ nights: [SimulatedRun],
+        _ simulator: PlanSimulator,
+        _ runs: [SimulatedRun],
         window: Double?,
-        part: WavesFittingMaintenanceWindow? = nil,
-        deaths: NodeFailureAnalysis? = nil,
+        fittingPrefix: WavesFittingMaintenanceWindow? = nil,
+        nodeFailures: NodeFailureAnalysis? = nil,
         badUpdate: BadUpdateSimulationResult? = nil,
         remedies: [SimulatedPlanImprovement] = []
     ) {
-        self.nights = nights.count
-        seed = rehearsal.seed
-        nodes = rehearsal.plan.nodes.count
+        self.runs = runs.count
+        seed = simulator.seed
+        nodes = simulator.plan.nodes.count
         self.window = window
-        fits = Self.fits(nights, window)
-        (median, ninetieth) = (Self.length(nights, 0.5), Self.length(nights, 0.9))
-        let stopped = nights.compactMap { if case .halted(let reason) = $0.end { reason } else { nil } }
-        halted = Double(nights.count { $0.end != .done }) / Double(max(nights.count, 1))
+        fits = Self.fits(runs, window)
+        (median, p90) = (Self.durationPercentile(runs, 0.5), Self.durationPercentile(runs, 0.9))
+        let stopped = runs.compactMap { if case .halted(let reason) = $0.end { reason } else { nil } }
+        halted = Double(runs.count { $0.end != .done }) / Double(max(runs.count, 1))
         // The same trouble names other pods each night.
-        let byTrouble = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
-        reason = byTrouble.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
-        let done = nights.map { night in night.returns.count { $0 <= window ?? .infinity } }.sorted()
-        surelyDone = done.isEmpty ? 0 : done[done.count / 20]
-        workloads = Self.workloads(nights)
-        (self.part, self.badUpdate) = (part, badUpdate)
-        self.deaths = deaths.map(NodeFailureSummary.init)
+        let byReason = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
+        reason = byReason.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
+        let done = runs.map { night in night.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
+        nodesReliablyDone = done.isEmpty ? 0 : done[done.count / 20]
+        workloads = Self.workloads(runs)
+        (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
+        self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
         // Only what helps is advice: beside the plan as it is shown, and beside the same nights.
-        let present = [nights, Array(nights.prefix(remedies.first?.nights.count ?? 0))].map {
+        let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }
-        changes = remedies.map { SuggestedChange($0.change, $0.nights, window) }.filter { change in
+        changes = remedies.map { SuggestedChange($0.change, $0.runs, window) }.filter { change in
             present.allSatisfy(change.isBetter)
         }
     }
 
     fileprivate static func fits(_ nights: [SimulatedRun], _ window: Double?) -> Double {
-        let fitting = nights.count { night in night.length.map { $0 <= window ?? .infinity } ?? false }
+        let fitting = nights.count { night in night.duration.map { $0 <= window ?? .infinity } ?? false }
         return Double(fitting) / Double(max(nights.count, 1))
     }
 
-    fileprivate static func length(_ nights: [SimulatedRun], _ share: Double) -> Double? {
-        let lengths = nights.compactMap(\.length).sorted()
+    fileprivate static func durationPercentile(_ nights: [SimulatedRun], _ share: Double) -> Double? {
+        let lengths = nights.compactMap(\.duration).sorted()
         return lengths.isEmpty ? nil : lengths[min(lengths.count - 1, Int(Double(lengths.count) * share))]
     }
 
@@ -117,9 +135,23 @@ package struct SimulationReport: Sendable, Encodable {
                 workload: name,
                 share: Double(entry.count) / Double(nights.count),
                 worst: entry.worst,
-                night: entry.night
+                worstRun: entry.night
             )
         }.sorted { ($0.worst, $1.workload) > ($1.worst, $0.workload) }
+    }
+
+    private enum CodingKeys: String, CodingKey {
+        case apiVersion, kind
+        case runs = "nights"
+        case seed, nodes, window, fits, median
+        case p90 = "ninetieth"
+        case halted, reason
+        case nodesReliablyDone = "surelyDone"
+        case workloads
+        case nodeFailures = "deaths"
+        case badUpdate
+        case fittingPrefix = "part"
+        case changes
     }
 }
 
@@ -127,14 +159,14 @@ extension SimulationReport.SuggestedChange {
     fileprivate init(_ change: String, _ nights: [SimulatedRun], _ window: Double?) {
         self.init(
             change: change,
-            fits: SimulationReport.fits(nights, window),
-            median: SimulationReport.length(nights, 0.5),
-            ninetieth: SimulationReport.length(nights, 0.9)
+            finishRate: SimulationReport.fits(nights, window),
+            median: SimulationReport.durationPercentile(nights, 0.5),
+            p90: SimulationReport.durationPercentile(nights, 0.9)
         )
     }
 
     /// More nights finish, or as many and the long ones sooner.
     fileprivate func isBetter(than other: Self) -> Bool {
-        (fits, -(ninetieth ?? .infinity)) > (other.fits, -(other.ninetieth ?? .infinity))
+        (finishRate, -(p90 ?? .infinity)) > (other.finishRate, -(other.p90 ?? .infinity))
     }
 }

@@ -12,7 +12,7 @@ package struct SimulationTextRenderer {
     package let width: Int
     package let usesColor: Bool
 
-    private static let mostWorkloads = 12
+    private static let maxWorkloads = 12
 
     /// - Parameters:
     ///   - plan: its file, as a shell reads it.
@@ -32,21 +32,22 @@ package struct SimulationTextRenderer {
 
     package var text: String {
         // Who has waited for minutes sees the end of it.
-        [answer, part, users, deaths, badUpdate, changes, assumed, Array(answer.prefix(1))].filter { !$0.isEmpty }.map {
-            $0.joined(separator: "\n")
-        }
-        .joined(separator: "\n\n")
+        [summary, fittingPrefix, affectedWorkloads, nodeFailures, badUpdate, changes, footer, Array(summary.prefix(1))]
+            .filter { !$0.isEmpty }.map {
+                $0.joined(separator: "\n")
+            }
+            .joined(separator: "\n\n")
     }
 
     // MARK: Parts
 
-    private var answer: [String] {
+    private var summary: [String] {
         let count = report.nodes == 1 ? "1 node" : "\(report.nodes) nodes"
-        let goal = report.window.map { "within \(Self.length($0))" } ?? "without help"
-        var lines = ["\(Self.percent(report.fits)) of \(report.nights) simulated runs finish \(count) \(goal)."]
-        if let median = report.median, let ninetieth = report.ninetieth {
+        let goal = report.window.map { "within \(Self.duration($0))" } ?? "without help"
+        var lines = ["\(Self.percent(report.fits)) of \(report.runs) simulated runs finish \(count) \(goal)."]
+        if let median = report.median, let ninetieth = report.p90 {
             lines.append(
-                "Half of the finished runs take up to \(Self.length(median)), nine in ten up to \(Self.length(ninetieth))."
+                "Half of the finished runs take up to \(Self.duration(median)), nine in ten up to \(Self.duration(ninetieth))."
             )
         }
         if report.halted > 0 {
@@ -54,52 +55,52 @@ package struct SimulationTextRenderer {
                 "In \(Self.percent(report.halted)) the run stops and waits for you. Mostly: \(report.reason ?? "it waits without end")"
             )
         }
-        if report.surelyDone < report.nodes {
-            let place = report.window == nil ? "in the end" : "when the time is over"
-            lines.append("At least \(report.surelyDone) of \(count) are done \(place), in 95 of 100 runs.")
+        if report.nodesReliablyDone < report.nodes {
+            let when = report.window == nil ? "in the end" : "when the time is over"
+            lines.append("At least \(report.nodesReliablyDone) of \(count) are done \(when), in 95 of 100 runs.")
         }
         return lines
     }
 
-    private var part: [String] {
-        guard let part = report.part else { return [] }
+    private var fittingPrefix: [String] {
+        guard let part = report.fittingPrefix else { return [] }
         return [
             "To be done in time, end after wave \(part.wave):  evenkeel run \(plan) --until-wave \(part.wave)",
-            "That finishes \(part.nodes.counted("node")) in time, in \(Self.percent(part.fits)) of runs. Later, `evenkeel resume` continues.",
+            "That finishes \(part.nodes.counted("node")) in time, in \(Self.percent(part.finishRate)) of runs. Later, `evenkeel resume` continues.",
         ]
     }
 
     var badUpdate: [String] {
         guard let bad = report.badUpdate else { return [] }
-        let nodes = bad.usual == 1 ? "1 node is" : "\(bad.usual) nodes are"
+        let nodes = bad.median == 1 ? "1 node is" : "\(bad.median) nodes are"
         var lines = ["If the update is bad for every node:"]
         if bad.unnoticed > 0 {
-            return lines + ["  The run does not notice it in \(bad.unnoticed) of \(bad.nights) runs."]
+            return lines + ["  The run does not notice it in \(bad.unnoticed) of \(bad.runs) runs."]
         }
-        let worst = bad.worst > bad.usual ? ", at most \(bad.worst)" : ""
+        let worst = bad.worst > bad.median ? ", at most \(bad.worst)" : ""
         lines.append("  The run stops by itself. By then \(nodes) out of service\(worst).")
         if bad.worst > 1 { lines.append("  With `evenkeel plan … --canary 1` it is 1 node.") }
         return lines
     }
 
-    var users: [String] {
+    var affectedWorkloads: [String] {
         guard !report.workloads.isEmpty else { return ["No workload was down in any run."] }
         var table = TextTable([
             .left("WORKLOAD", mayShrink: true), .right("DOWN IN"), .right("LONGEST"), .right("RUN"),
         ])
-        for entry in report.workloads.prefix(Self.mostWorkloads) {
+        for entry in report.workloads.prefix(Self.maxWorkloads) {
             table.add([
-                .init(entry.workload), .init("\(Self.percent(entry.share)) of runs"), .init(Self.length(entry.worst)),
-                .init("\(entry.night)"),
+                .init(entry.workload), .init("\(Self.percent(entry.share)) of runs"), .init(Self.duration(entry.worst)),
+                .init("\(entry.worstRun)"),
             ])
         }
-        let rest = report.workloads.count - Self.mostWorkloads
+        let rest = report.workloads.count - Self.maxWorkloads
         let end = rest > 0 ? ["and \(rest) more"] : ["All other workloads stay up."]
         return ["Who notices:"] + lines(table) + end
     }
 
-    var deaths: [String] {
-        guard let deaths = report.deaths, deaths.cases > 0 else { return [] }
+    var nodeFailures: [String] {
+        guard let deaths = report.nodeFailures, deaths.cases > 0 else { return [] }
         let scope =
             deaths.cases == deaths.possible
             ? "every node at every stage, \(deaths.cases) cases" : "\(deaths.cases) of \(deaths.possible) cases"
@@ -107,11 +108,11 @@ package struct SimulationTextRenderer {
         lines.append(
             "  The run finishes in \(deaths.cases - deaths.halted) cases, and stops safely in \(deaths.halted)."
         )
-        if deaths.harms.isEmpty { return lines + ["  No workload with several pods goes down."] }
-        lines.append("  Workloads with several pods go down in \(deaths.harmful) cases:")
-        for harm in deaths.harms.prefix(5) {
+        if deaths.causedOutages.isEmpty { return lines + ["  No workload with several pods goes down."] }
+        lines.append("  Workloads with several pods go down in \(deaths.casesWithOutage) cases:")
+        for harm in deaths.causedOutages.prefix(5) {
             lines += wrap(
-                "\(harm.workload) for \(Self.length(harm.seconds)), if \(harm.node) fails when \(harm.after) has just left",
+                "\(harm.workload) for \(Self.duration(harm.seconds)), if \(harm.node) fails when \(harm.after) has just left",
                 indent: "    "
             )
         }
@@ -121,28 +122,28 @@ package struct SimulationTextRenderer {
     var changes: [String] {
         guard !report.changes.isEmpty else { return [] }
         var table = TextTable([.left("WITH", mayShrink: true), .right("FINISHED"), .right("NINE IN TEN")])
-        for change in withPresent {
+        for change in changesWithBaseline {
             table.add([
-                .init(change.change), .init("\(Self.percent(change.fits)) of runs"),
-                .init(change.ninetieth.map { "up to \(Self.length($0))" } ?? "-"),
+                .init(change.change), .init("\(Self.percent(change.finishRate)) of runs"),
+                .init(change.p90.map { "up to \(Self.duration($0))" } ?? "-"),
             ])
         }
         return ["What would help:"] + lines(table)
     }
 
     /// What would help, after the plan as it is.
-    var withPresent: [SimulationReport.SuggestedChange] {
+    var changesWithBaseline: [SimulationReport.SuggestedChange] {
         let now = SimulationReport.SuggestedChange(
             change: "the plan as it is",
-            fits: report.fits,
+            finishRate: report.fits,
             median: report.median,
-            ninetieth: report.ninetieth
+            p90: report.p90
         )
         return [now] + report.changes
     }
 
-    private var assumed: [String] {
-        let night = report.workloads.first?.night ?? 1
+    private var footer: [String] {
+        let night = report.workloads.first?.worstRun ?? 1
         return wrap("This is a simulation. \(assumptions)")
             + ["See one run:  \(command) --show-run \(night)"]
     }
@@ -157,7 +158,7 @@ package struct SimulationTextRenderer {
         TextWrapper.lines(text, width: min(width, 100), first: indent, rest: indent)
     }
 
-    static func length(_ seconds: Double) -> String {
+    static func duration(_ seconds: Double) -> String {
         DurationFormatter.text(.seconds(seconds < 60 ? seconds.rounded() : (seconds / 60).rounded() * 60))
     }
 

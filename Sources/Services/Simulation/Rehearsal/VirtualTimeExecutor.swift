@@ -15,10 +15,10 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         var next = 0
         var sleepers: [Int: CheckedContinuation<Void, any Error>] = [:]
         /// The next one last; those of sleepers that were cancelled are passed over.
-        var alarms: [WakeupTimer] = []
+        var timers: [WakeupTimer] = []
         var cancelled: Set<Int> = []
         /// Those who wait until nobody else has anything to do.
-        var idlers: [CheckedContinuation<Void, Never>] = []
+        var idleWaiters: [CheckedContinuation<Void, Never>] = []
         var count = 0
         var now: Instant
     }
@@ -38,8 +38,8 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     }
 
     /// Returns once nobody else has anything to do at this moment.
-    package func settle() async {
-        await withCheckedContinuation { continuation in state.withLock { $0.idlers.append(continuation) } }
+    package func waitUntilIdle() async {
+        await withCheckedContinuation { continuation in state.withLock { $0.idleWaiters.append(continuation) } }
     }
 
     package func sleep(until instant: Instant) async throws {
@@ -52,8 +52,8 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
                 let isCancelled = state.withLock { state in
                     if state.cancelled.contains(id) { return true }
                     state.sleepers[id] = continuation
-                    let place = state.alarms.lastIndex { $0.due > instant }
-                    state.alarms.insert(WakeupTimer(due: instant, order: id), at: place.map { $0 + 1 } ?? 0)
+                    let index = state.timers.lastIndex { $0.due > instant }
+                    state.timers.insert(WakeupTimer(due: instant, order: id), at: index.map { $0 + 1 } ?? 0)
                     return false
                 }
                 if isCancelled { continuation.resume(throwing: CancellationError()) }
@@ -73,7 +73,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     ///   - end: when `body` is broken off.
     ///   - pass: called with each new time before anybody wakes.
     ///   - stop: called before `body` is broken off.
-    package func play<Value: Sendable>(
+    package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,
         until end: Instant? = nil,
         pass: (Instant) -> Instant?,
@@ -111,8 +111,8 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
                 continue
             }
             let idlers = state.withLock { state in
-                defer { state.idlers = [] }
-                return state.idlers
+                defer { state.idleWaiters = [] }
+                return state.idleWaiters
             }
             if idlers.isEmpty { return }
             for idler in idlers { idler.resume() }
@@ -122,8 +122,8 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     /// To the next moment at which somebody wakes or the world changes; false where there is none before `end`.
     private func advance(_ pass: (Instant) -> Instant?, until end: Instant?) -> Bool {
         let alarm = state.withLock { state in
-            while let last = state.alarms.last, state.sleepers[last.order] == nil { state.alarms.removeLast() }
-            return state.alarms.last
+            while let last = state.timers.last, state.sleepers[last.order] == nil { state.timers.removeLast() }
+            return state.timers.last
         }
         let now = now
         let world = pass(now)
@@ -136,9 +136,9 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         _ = pass(self.now)
         let awake = state.withLock { state in
             var ready: [Int] = []
-            while let last = state.alarms.last, last.due <= state.now {
+            while let last = state.timers.last, last.due <= state.now {
                 ready.append(last.order)
-                state.alarms.removeLast()
+                state.timers.removeLast()
             }
             return ready.sorted().compactMap { state.sleepers.removeValue(forKey: $0) }
         }

@@ -13,31 +13,31 @@ package final class WaveValidationCache: Sendable {
     }
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
-    private let guests = Mutex<[Key: [EarlyStart]]>([:])
+    private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
     /// Waivers and holds end by the clock.
-    private let mindsTime: Bool
-    private let opinion: ValidatorDecorator
+    private let dependsOnTime: Bool
+    private let decorator: ValidatorDecorator
 
     /// Who judges in place of the product's own judge, which it may ask.
     package typealias ValidatorDecorator = @Sendable (any WaveValidator) -> any WaveValidator
 
-    init(_ plan: Plan, on cluster: Cluster, by opinion: @escaping ValidatorDecorator) {
-        self.opinion = opinion
-        mindsTime = !plan.policy.waivers.isEmpty || !cluster.foreignWork.isEmpty
+    init(_ plan: Plan, on cluster: Cluster, by decorator: @escaping ValidatorDecorator) {
+        self.decorator = decorator
+        dependsOnTime = !plan.policy.waivers.isEmpty || !cluster.externalMaintenance.isEmpty
     }
 
     /// Asks `judge` only what nobody has asked before.
-    func judge(_ judge: any WaveValidator, time: any WallClock) -> any WaveValidator {
-        CachingValidator(proofs: self, judge: opinion(judge), time: time)
+    func cachingValidator(_ validator: any WaveValidator, time: any WallClock) -> any WaveValidator {
+        CachingValidator(cache: self, validator: decorator(validator), time: time)
     }
 
     private struct CachingValidator: WaveValidator {
-        let proofs: WaveValidationCache
-        let judge: any WaveValidator
+        let cache: WaveValidationCache
+        let validator: any WaveValidator
         let time: any WallClock
 
-        func verdict(
-            on wave: Wave,
+        func validate(
+            _ wave: Wave,
             remaining: [String],
             settled: Set<String>,
             in cluster: Cluster
@@ -47,24 +47,24 @@ package final class WaveValidationCache: Sendable {
                 hasher.combine(remaining)
                 hasher.combine(settled)
             }
-            if let known = proofs.verdicts.withLock({ $0[key] }) { return known }
-            let verdict = judge.verdict(on: wave, remaining: remaining, settled: settled, in: cluster)
-            proofs.verdicts.withLock { $0[key] = verdict }
+            if let known = cache.verdicts.withLock({ $0[key] }) { return known }
+            let verdict = validator.validate(wave, remaining: remaining, settled: settled, in: cluster)
+            cache.verdicts.withLock { $0[key] = verdict }
             return verdict
         }
 
-        func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+        func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
             let key = key(cluster) { $0.combine(request) }
-            if let known = proofs.guests.withLock({ $0[key] }) { return known }
-            let guests = judge.guests(of: request, in: cluster)
-            proofs.guests.withLock { $0[key] = guests }
+            if let known = cache.earlyStarts.withLock({ $0[key] }) { return known }
+            let guests = validator.earlyStarts(for: request, in: cluster)
+            cache.earlyStarts.withLock { $0[key] = guests }
             return guests
         }
 
         private func key(_ cluster: Cluster, _ question: (inout Hasher) -> Void) -> Key {
             var hasher = Hasher()
             question(&hasher)
-            if proofs.mindsTime { hasher.combine(time.now.milliseconds / 60_000) }
+            if cache.dependsOnTime { hasher.combine(time.now.milliseconds / 60_000) }
             return Key(question: hasher.finalize(), cluster: cluster.digestOfChanges)
         }
     }
@@ -89,7 +89,7 @@ extension Cluster {
             hasher.combine(pod.ready)
             hasher.combine(pod.terminating)
         }
-        hasher.combine(serverBehaviours)
+        hasher.combine(effectiveServerVersions)
         for budget in budgets { hasher.combine(budget.status) }
         return hasher.finalize()
     }

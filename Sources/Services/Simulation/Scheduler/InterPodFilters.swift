@@ -19,11 +19,11 @@ package struct InterPodFilters {
     /// The names of nodes on which a port is taken that the pod needs.
     private var portsTaken: Set<String> = []
     /// By topology key: the domains that the pod must keep out of.
-    private var repelling: [String: Set<String>] = [:]
+    private var antiAffinityDomains: [String: Set<String>] = [:]
     /// By topology key: the domains that the pod must be in; nil where any will do.
-    private var attracting: [String: Set<String>?] = [:]
+    private var affinityDomains: [String: Set<String>?] = [:]
     /// For each constraint: the domains that one more pod would put too far ahead.
-    private var full: [(topologyKey: String, domains: Set<String>)] = []
+    private var spreadViolatingDomains: [(topologyKey: String, domains: Set<String>)] = []
 
     /// - Parameters:
     ///   - neighbours: all others, or at least those of which `Pod.minds(_:namespaces:)` holds in one direction.
@@ -42,24 +42,29 @@ package struct InterPodFilters {
                 + other.podAntiAffinity.filter { $0.selects(pod, namespaces: namespaces) }
             for term in terms {
                 if let domain = node.labels[term.topologyKey] {
-                    repelling[term.topologyKey, default: []].insert(domain)
+                    antiAffinityDomains[term.topologyKey, default: []].insert(domain)
                 }
             }
         }
-        attract(pod, to: neighbours, namespaces)
-        full = pod.topologySpread.map { ($0.topologyKey, Self.fullDomains(under: $0, of: pod, neighbours, nodes)) }
+        findAffinityDomains(pod, to: neighbours, namespaces)
+        spreadViolatingDomains = pod.topologySpread.map {
+            ($0.topologyKey, Self.fullDomains(under: $0, of: pod, neighbours, nodes))
+        }
     }
 
     /// Only a pod that meets all terms attracts.
-    private mutating func attract(_ pod: Pod, to neighbours: [ScheduledPod], _ namespaces: [String: Labels]) {
+    private mutating func findAffinityDomains(_ pod: Pod, to neighbours: [ScheduledPod], _ namespaces: [String: Labels])
+    {
         if pod.podAffinity.isEmpty { return }
         func isWanted(_ other: Pod) -> Bool { pod.podAffinity.allSatisfy { $0.selects(other, namespaces: namespaces) } }
         let wanted = neighbours.filter { isWanted($0.pod) }
         for key in pod.podAffinity.map(\.topologyKey) {
-            attracting[key] = Set(wanted.compactMap { $0.node.labels[key] })
+            affinityDomains[key] = Set(wanted.compactMap { $0.node.labels[key] })
         }
         // The first pod of a group that wants its own kind may start anywhere.
-        if attracting.values.allSatisfy({ $0 == [] }), isWanted(pod) { attracting = attracting.mapValues { _ in nil } }
+        if affinityDomains.values.allSatisfy({ $0 == [] }), isWanted(pod) {
+            affinityDomains = affinityDomains.mapValues { _ in nil }
+        }
     }
 
     private static func fullDomains(
@@ -70,36 +75,40 @@ package struct InterPodFilters {
     ) -> Set<String> {
         let eligible = PodNodeRequirements(of: rule, in: pod)
         var counts: [String: Int] = [:]
-        for node in nodes where eligible.admit(node) { counts[node.labels[rule.topologyKey] ?? ""] = 0 }
-        for (other, node) in neighbours where !other.terminating && rule.counts(other, for: pod) && eligible.admit(node)
-        {
+        for node in nodes where eligible.areMet(by: node) { counts[node.labels[rule.topologyKey] ?? ""] = 0 }
+        for (other, node) in neighbours
+        where !other.terminating && rule.counts(other, for: pod) && eligible.areMet(by: node) {
             counts[node.labels[rule.topologyKey] ?? "", default: 0] += 1
         }
-        let least = counts.count < rule.minDomains ?? 1 ? 0 : counts.values.min() ?? 0
+        let minCount = counts.count < rule.minDomains ?? 1 ? 0 : counts.values.min() ?? 0
         let own = rule.counts(pod, for: pod) ? 1 : 0
-        return Set(counts.filter { $0.value + own - least > rule.maxSkew }.keys)
+        return Set(counts.filter { $0.value + own - minCount > rule.maxSkew }.keys)
     }
 
     /// Nil where the other pods leave the node open to this one.
-    package func obstacle(on node: Node) -> FilterFailure? {
+    package func failure(on node: Node) -> FilterFailure? {
         if !portsTaken.isEmpty, portsTaken.contains(node.name) { return .ports }
-        for (key, domains) in repelling where node.labels[key].map(domains.contains) == true { return .antiAffinity }
-        for (key, domains) in attracting {
+        for (key, domains) in antiAffinityDomains where node.labels[key].map(domains.contains) == true {
+            return .antiAffinity
+        }
+        for (key, domains) in affinityDomains {
             guard let domain = node.labels[key], domains?.contains(domain) ?? true else { return .affinity }
         }
-        for (key, domains) in full where node.labels[key].map(domains.contains) ?? true { return .spread }
+        for (key, domains) in spreadViolatingDomains where node.labels[key].map(domains.contains) ?? true {
+            return .spread
+        }
         return nil
     }
 }
 
 extension Pod {
     /// Whether it has a rule about other pods.
-    package var hasNeighbourRules: Bool {
+    package var hasInterPodRules: Bool {
         !hostPorts.isEmpty || !podAntiAffinity.isEmpty || !podAffinity.isEmpty || !topologySpread.isEmpty
     }
 
     /// Whether one of its own rules is about the other pod.
-    package func minds(_ other: Pod, namespaces: [String: Labels]) -> Bool {
+    package func hasRule(about other: Pod, namespaces: [String: Labels]) -> Bool {
         sharesPort(with: other) || topologySpread.contains { $0.counts(other, for: self) }
             || podAntiAffinity.contains { $0.selects(other, namespaces: namespaces) }
             || podAffinity.contains { $0.selects(other, namespaces: namespaces) }

@@ -11,7 +11,7 @@ import TestSupport
 
 /// A random night of a practice cluster: calm hours with mishaps around a campaign with faults and kills.
 struct RandomIncidentSimulation {
-    private(set) var campaign: VirtualTimeRun
+    private(set) var virtualRun: VirtualTimeRun
     private var random: SplitMix
     private let apps: [RandomRunScenario.ScenarioWorkload]
     private let zones: [String: String]
@@ -20,31 +20,33 @@ struct RandomIncidentSimulation {
     private(set) var runStart: Instant
 
     init(seed: UInt64) {
-        campaign = VirtualTimeRun(seed: seed, isPlanned: seed % 5 == 0, pace: seed % 3 == 0 ? .eager : .wave)
-        campaign.chronicle = SimulationRecording(seed: seed)
+        virtualRun = VirtualTimeRun(seed: seed, isPlanned: seed % 5 == 0, pace: seed % 3 == 0 ? .eager : .wave)
+        virtualRun.recording = SimulationRecording(seed: seed)
         apps = RandomRunScenario(seed: seed).apps
-        zones = Dictionary(uniqueKeysWithValues: campaign.cluster.view().nodes.map { ($0.name, $0.zone ?? "") })
+        zones = Dictionary(
+            uniqueKeysWithValues: virtualRun.cluster.directSnapshot().nodes.map { ($0.name, $0.zone ?? "") }
+        )
         random = SplitMix(seed: seed ^ 0xA5A5)
-        start = campaign.cluster.now
+        start = virtualRun.cluster.now
         runStart = start
     }
 
-    var end: Instant { campaign.cluster.now }
-    var chronicle: SimulationRecording { campaign.chronicle ?? SimulationRecording(seed: 0) }
-    var events: [RecordedEvent] { campaign.events }
+    var end: Instant { virtualRun.cluster.now }
+    var chronicle: SimulationRecording { virtualRun.recording ?? SimulationRecording(seed: 0) }
+    var events: [RecordedEvent] { virtualRun.events }
 
-    mutating func live() {
-        campaign.look(runIsThere: false)
-        for _ in 0..<12 { mishap() }
-        mend()
-        runStart = campaign.cluster.now
+    mutating func simulate() {
+        virtualRun.observe(runIsThere: false)
+        for _ in 0..<12 { injectRandomIncident() }
+        restoreCluster()
+        runStart = virtualRun.cluster.now
         // A quarter of the runs die somewhere, and nobody resumes them.
-        _ = campaign.drive(dyingAfter: random.below(4) == 0 ? 30 + random.below(300) : .max)
+        _ = virtualRun.drive(dyingAfter: random.below(4) == 0 ? 30 + random.below(300) : .max)
         let last = events.last?.at
-        campaign.chronicle?.die(lastEvent: last)
-        for _ in 0..<12 { mishap() }
+        virtualRun.recording?.die(lastEvent: last)
+        for _ in 0..<12 { injectRandomIncident() }
         let end = end
-        campaign.chronicle?.finish(at: end)
+        virtualRun.recording?.finish(at: end)
     }
 
     /// What the watcher wrote down, through its file.
@@ -61,7 +63,7 @@ struct RandomIncidentSimulation {
     /// What the run and the watcher wrote down.
     func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
         var entry = AvailabilityHistory.RunEntry(run: run, plan: plan, events: events, samples: chronicle.samples)
-        entry.isAtWork = false
+        entry.isActive = false
         return AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
     }
 
@@ -74,7 +76,7 @@ struct RandomIncidentSimulation {
             samples: samples,
             watch: watch,
             now: end,
-            isAtWork: false
+            isActive: false
         )
     }
 
@@ -84,17 +86,17 @@ struct RandomIncidentSimulation {
 
     var plan: Plan {
         Plan(
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             policy: MaintenancePolicy(),
             createdAt: runStart,
-            waves: campaign.waves,
+            waves: virtualRun.waves,
             findings: [],
             bounds: PlanCostLowerBounds(waves: 1, rounds: 1, evictions: 0)
         )
     }
 
     /// A stretch of the night, or all of it.
-    var somePeriod: ReportPeriod {
+    var randomPeriod: ReportPeriod {
         var dice = random
         let length = end.since(start).milliseconds
         let from = dice.below(2) == 0 ? 0 : Int64(dice.below(Int(length / 2)))
@@ -109,11 +111,11 @@ struct RandomIncidentSimulation {
 
     private static let budgets = "/apis/policy/v1/namespaces/shop/poddisruptionbudgets"
 
-    private mutating func mishap() {
+    private mutating func injectRandomIncident() {
         let app = apps[random.below(apps.count)]
         let node = nodes[random.below(nodes.count)]
         switch random.below(9) {
-        case 0: campaign.cluster.reboot(node: node, duration: .seconds(5 + random.below(60)))
+        case 0: virtualRun.cluster.reboot(node: node, duration: .seconds(5 + random.below(60)))
         case 1, 2: scale(app, to: random.below(5))
         case 3: change(app, to: ["maxUnavailable": FakeAPIJSONValue(random.below(3)), "minAvailable": .null])
         case 4: change(app, to: ["maxUnavailable": .null, "minAvailable": "\(25 * random.below(5))%"])
@@ -126,12 +128,12 @@ struct RandomIncidentSimulation {
     }
 
     private mutating func pass(_ time: Duration) {
-        campaign.cluster.advance(to: end + time)
-        campaign.look(runIsThere: false)
+        virtualRun.cluster.advance(to: end + time)
+        virtualRun.observe(runIsThere: false)
     }
 
     /// All is there again before the campaign.
-    private mutating func mend() {
+    private mutating func restoreCluster() {
         for node in nodes where !has(.node, "", node) { toggle(node) }
         for app in apps {
             if !has(kind(of: app), "shop", app.name) { toggle(app) }
@@ -143,7 +145,7 @@ struct RandomIncidentSimulation {
     }
 
     private func has(_ kind: ResourceKind, _ namespace: String, _ name: String) -> Bool {
-        campaign.cluster.object(kind, ObjectKey(namespace: namespace, name: name)) != nil
+        virtualRun.cluster.object(kind, ObjectKey(namespace: namespace, name: name)) != nil
     }
 
     private func kind(of app: RandomRunScenario.ScenarioWorkload) -> ResourceKind {
@@ -155,35 +157,35 @@ struct RandomIncidentSimulation {
     }
 
     private mutating func scale(_ app: RandomRunScenario.ScenarioWorkload, to replicas: Int) {
-        campaign.cluster.send("PATCH", path(of: app), ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
+        virtualRun.cluster.send("PATCH", path(of: app), ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
     }
 
     private mutating func change(_ app: RandomRunScenario.ScenarioWorkload, to rule: FakeAPIJSONValue) {
-        campaign.cluster.send("PATCH", "\(Self.budgets)/\(app.name)", ["spec": rule])
+        virtualRun.cluster.send("PATCH", "\(Self.budgets)/\(app.name)", ["spec": rule])
     }
 
     private mutating func toggle(_ node: String) {
         if has(.node, "", node) {
-            campaign.cluster.send("DELETE", "/api/v1/nodes/\(node)")
+            virtualRun.cluster.send("DELETE", "/api/v1/nodes/\(node)")
         } else {
-            campaign.cluster.create(.node(name: node, zone: zones[node]))
+            virtualRun.cluster.create(.node(name: node, zone: zones[node]))
         }
     }
 
     private mutating func toggle(_ app: RandomRunScenario.ScenarioWorkload) {
         if has(kind(of: app), "shop", app.name) {
-            campaign.cluster.send("DELETE", path(of: app))
+            virtualRun.cluster.send("DELETE", path(of: app))
         } else {
-            campaign.cluster.create(workload: app)
+            virtualRun.cluster.create(workload: app)
         }
     }
 
     /// A budget comes only to an app that has pods: it belongs to the workloads whose pods it has selected.
     private mutating func toggleBudget(of app: RandomRunScenario.ScenarioWorkload) {
         if has(.budget, "shop", app.name) {
-            campaign.cluster.send("DELETE", "\(Self.budgets)/\(app.name)")
-        } else if campaign.cluster.objects(.pod).contains(where: { $0.object.app == app.name }) {
-            campaign.cluster.create(budget: app)
+            virtualRun.cluster.send("DELETE", "\(Self.budgets)/\(app.name)")
+        } else if virtualRun.cluster.objects(.pod).contains(where: { $0.object.app == app.name }) {
+            virtualRun.cluster.create(budget: app)
         }
     }
 }

@@ -23,17 +23,17 @@ struct RandomlyKilledWatcher {
     init(seed: UInt64) { random = SplitMix(seed: ~seed) }
 
     /// When it looked, as far as it wrote it down.
-    var eyes: [Interval] { spans.map(\.seen) }
+    var watchPeriods: [Interval] { spans.map(\.seen) }
 
-    mutating func look(at cluster: Cluster, now: Instant) {
+    mutating func observe(at cluster: Cluster, now: Instant) {
         beat(until: now)
         if state != nil, random.below(60) == 0 {
             state = nil
         } else if state != nil {
-            state?.look(at: cluster, now: now)
+            state?.reset(to: cluster, now: now)
         } else if spans.isEmpty || random.below(4) == 0 {
             state = HealthRecordingState(known: Array(written.values))
-            state?.look(at: cluster, now: now)
+            state?.reset(to: cluster, now: now)
             spans.append(ObservedSpan(seen: Interval(from: now, to: now), changes: []))
             write(at: now)
         }
@@ -56,7 +56,7 @@ struct RandomlyKilledWatcher {
     }
 
     private mutating func write(at now: Instant) {
-        guard let (changes, until) = state?.take(now: now) else { return }
+        guard let (changes, until) = state?.takePending(now: now) else { return }
         spans[spans.count - 1].changes += changes
         spans[spans.count - 1].seen.end = until
         for var change in changes {

@@ -13,7 +13,7 @@ extension ReferenceCalculation {
                 "secondsUnobserved": seconds(sums.unobserved), "outages": Double(sums.outages.count),
             ]
         }
-        for (name, passage) in passages {
+        for (name, passage) in nodeTimelines {
             all["nodes.\(name)"] = passage.figures
             for (step, times) in Dictionary(grouping: passage.steps, by: \.name) {
                 all["nodes.\(name).steps.\(step)"] = [
@@ -24,7 +24,7 @@ extension ReferenceCalculation {
         }
         let total = AvailabilitySums.total(sums.map(\.1))
         all["totals"] = [
-            "nodes": Double(passages.count), "returned": Double(returned), "failed": Double(failed),
+            "nodes": Double(nodeTimelines.count), "returned": Double(returned), "failed": Double(failed),
             "waves": Double(Set(finishedWaves).count), "evictions": Double(evictions),
             "secondsBelowBudget": seconds(total.below), "secondsDown": seconds(total.down),
             "duration": seconds(run.to - run.from),
@@ -39,12 +39,12 @@ extension ReferenceCalculation {
 
     /// How full the nodes were only the run can tell; how many pods moved is counted here.
     private func addRebalance(_ all: inout FiguresByPath) {
-        let sums = night.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
+        let sums = simulation.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
         guard let sum = sums.first else { return }
-        let moved = night.events.count { if case .relocated(_, hasLeft: true) = $0.event { true } else { false } }
+        let moved = simulation.events.count { if case .relocated(_, hasLeft: true) = $0.event { true } else { false } }
         all["rebalance"] = ["pods": Double(moved)]
         for (name, fullness) in [("before", sum.before), ("after", sum.after)] {
-            all["rebalance.\(name)"] = ["most": Double(fullness.most), "least": Double(fullness.least)]
+            all["rebalance.\(name)"] = ["most": Double(fullness.highest), "least": Double(fullness.lowest)]
         }
     }
 
@@ -77,7 +77,7 @@ extension ReferenceCalculation {
         var (services, failed) = (0, 0)
         for node in nodes(from: start, to: end) {
             let sums = presentSums(node: node, from: start, to: end)
-            let begun = (passages[node]?.absences ?? []).filter { start <= $0.from && $0.from < end }
+            let begun = (nodeTimelines[node]?.cordonPeriods ?? []).filter { start <= $0.from && $0.from < end }
             let out = slices.filter { $0.from >= start && $0.to <= end && $0.out.contains(node) }
                 .reduce(0) { $0 + $1.length }
             add(sums, to: "nodes.\(node)", &all)
@@ -87,7 +87,7 @@ extension ReferenceCalculation {
             ]
             services += begun.count
             failed += begun.count(where: \.hasFailed)
-            zones[night.zone(of: node), default: []].append((sums, out))
+            zones[simulation.zone(of: node), default: []].append((sums, out))
         }
         all["changes"] = ["services": Double(services), "failed": Double(failed)]
         all["changes", "failureRate"] = share(Int64(failed), of: Int64(services))
@@ -100,13 +100,16 @@ extension ReferenceCalculation {
     }
 
     private func addObservation(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
-        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }.reduce(0) { $0 + $1.length }
+        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isObserved }.reduce(0) { $0 + $1.length }
         all["observation"] = ["secondsObserved": seconds(seen), "secondsUnobserved": seconds(end - start - seen)]
     }
 
     /// What the apps went through while they were there, and how long that was.
-    private func promised(_ apps: [String], from start: Int64, to end: Int64) -> (total: AvailabilitySums, time: Int64)
-    {
+    private func objectiveTotals(
+        _ apps: [String],
+        from start: Int64,
+        to end: Int64
+    ) -> (total: AvailabilitySums, time: Int64) {
         let times = apps.map { presence(of: $0, from: start, to: end) }
         let total = AvailabilitySums.total(zip(apps, times).map { sums(app: $0, from: $1.from, to: $1.to) })
         return (total, times.reduce(0) { $0 + $1.to - $1.from })
@@ -116,7 +119,7 @@ extension ReferenceCalculation {
     private func addObjective(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
         let path = "objectives.shop/*"
         let members = apps(from: start, to: end)
-        let (total, whole) = promised(members, from: start, to: end)
+        let (total, whole) = objectiveTotals(members, from: start, to: end)
         func budget(_ spent: Int64, _ counted: Int64, of time: Int64) -> [String: Double] {
             let allowed = seconds(time) * 0.0005
             var budget = [
@@ -139,7 +142,7 @@ extension ReferenceCalculation {
         ]
         all[path, "availability"] = share(total.observed - total.down, of: total.observed)
         all[path, "coverage"] = share(total.observed, of: total.possible)
-        let latest = promised(members, from: end - window, to: end)
+        let latest = objectiveTotals(members, from: end - window, to: end)
         guard let rate = budget(latest.total.down, latest.total.observed, of: latest.time)["spentShare"] else { return }
         all["\(path).burnRates.0"] = ["seconds": seconds(window), "rate": rate]
     }
@@ -147,17 +150,17 @@ extension ReferenceCalculation {
     private func addRun(_ all: inout FiguresByPath) {
         let path = "runs.\(VirtualTimeRun.run)"
         all[path] = [
-            "seconds": seconds(run.to - run.from), "nodes": Double(passages.count), "returned": Double(returned),
+            "seconds": seconds(run.to - run.from), "nodes": Double(nodeTimelines.count), "returned": Double(returned),
             "failed": Double(failed), "evictions": Double(evictions), "refusals": Double(count("evictionRefused")),
             "retries": 0, "secondsWaiting": seconds(waiting),
         ]
         all[path, "nodeMeanTimeOut"] = meanTimeOut
         all[path, "movesPerPod"] = movesPerPod
-        for (name, passage) in passages { all["\(path).services.\(name)"] = passage.figures }
+        for (name, passage) in nodeTimelines { all["\(path).services.\(name)"] = passage.figures }
     }
 
     private func addSteps(from start: Int64, to end: Int64, _ all: inout FiguresByPath) {
-        let steps = passages.values.flatMap(\.steps).filter { start <= $0.to && $0.to < end }
+        let steps = nodeTimelines.values.flatMap(\.steps).filter { start <= $0.to && $0.to < end }
         let lengths = steps.map { $0.to - $0.from }.sorted()
         guard let longest = lengths.last, hasRun(from: start, to: end) else { return }
         all["steps.service"] = [
@@ -174,38 +177,45 @@ extension ReferenceCalculation {
         run.from < end && max(run.to, run.from + 1) > start
     }
 
-    private var returned: Int { passages.values.count { $0.isReturned && !$0.hasFailed } }
-    private var failed: Int { passages.values.count(where: \.hasFailed) }
-    private var meanTimeOut: Double? { mean(passages.values.filter { !$0.absences.isEmpty }.map(\.out)) }
+    private var returned: Int { nodeTimelines.values.count { $0.isReturned && !$0.hasFailed } }
+    private var failed: Int { nodeTimelines.values.count(where: \.hasFailed) }
+    private var meanTimeOut: Double? { mean(nodeTimelines.values.filter { !$0.cordonPeriods.isEmpty }.map(\.out)) }
 
     private var evictions: Int {
-        Set(night.events.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } }).count
+        Set(simulation.events.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } })
+            .count
     }
 
     private var finishedWaves: [Int] {
-        night.events.compactMap { if case .waveFinished(let wave) = $0.event { wave } else { nil } }
+        simulation.events.compactMap { if case .waveFinished(let wave) = $0.event { wave } else { nil } }
     }
 
     private var movesPerPod: Double? {
-        let pods = Set(night.plan.waves.flatMap { $0.moves.map(\.pod) }).count
+        let pods = Set(simulation.plan.waves.flatMap { $0.moves.map(\.pod) }).count
         let isFinished =
-            night.events.last { ["halted", "finished", "resumed"].contains($0.event.word) }?.event == .finished
+            simulation.events.last { ["halted", "finished", "resumed"].contains($0.event.enumCaseName) }?.event
+            == .finished
         return pods > 0 && isFinished ? Double(evictions) / Double(pods) : nil
     }
 
     /// From a wave's end, or the resumption after it, to the next one's begin.
     private var waiting: Int64 {
-        let marks = night.events.filter { ["waveFinished", "waveAdmitted", "resumed"].contains($0.event.word) }
+        let marks = simulation.events.filter {
+            ["waveFinished", "waveAdmitted", "resumed"].contains($0.event.enumCaseName)
+        }
         return marks.indices.dropFirst().reduce(0) { sum, index in
-            guard marks[index].event.word == "waveAdmitted", marks[index - 1].event.word != "waveAdmitted" else {
+            guard marks[index].event.enumCaseName == "waveAdmitted",
+                marks[index - 1].event.enumCaseName != "waveAdmitted"
+            else {
                 return sum
             }
-            let wasBetween = marks[..<index].last { $0.event.word != "resumed" }?.event.word == "waveFinished"
+            let wasBetween =
+                marks[..<index].last { $0.event.enumCaseName != "resumed" }?.event.enumCaseName == "waveFinished"
             return sum + (wasBetween ? marks[index].at.milliseconds - marks[index - 1].at.milliseconds : 0)
         }
     }
 
-    private func count(_ word: String) -> Int { night.events.count { $0.event.word == word } }
+    private func count(_ word: String) -> Int { simulation.events.count { $0.event.enumCaseName == word } }
 }
 
 /// Numbers by their path.

@@ -7,12 +7,12 @@ extension ReferenceCalculation {
     /// - Parameter node: one that the run was to serve.
     func figures(ofNode node: String, from start: Int64, to end: Int64) -> [String: Double] {
         var own = self
-        own.passages = passages.filter { $0.key == node }
+        own.nodeTimelines = nodeTimelines.filter { $0.key == node }
         var all = own.common(and: "nodes.\(node)", from: start, to: end)
         var total = AvailabilitySums()
         if nodes(from: start, to: end).contains(node) {
             total = presentSums(node: node, from: start, to: end)
-            let zone = "zones.\(night.zone(of: node))"
+            let zone = "zones.\(simulation.zone(of: node))"
             all["\(zone).figures"] = total.figures
             all[zone, "nodes"] = 1
             all[zone, "secondsOutOfService"] = all["nodes.\(node)", "secondsOutOfService"]
@@ -45,7 +45,7 @@ extension ReferenceCalculation {
         guard all[path, "nodes"] != nil else { return }
         var uids: Set<String> = []
         var refusals = 0
-        for entry in night.events {
+        for entry in simulation.events {
             switch entry.event {
             case .evictionAdmitted(let node, let pod, let uid) where isMeant(node, pod): uids.insert(uid)
             case .evictionRefused(let node, let pod, _, _, _) where isMeant(node, pod): refusals += 1

@@ -6,38 +6,40 @@ import Rollout
 /// Every figure of a night by a second way: the time is cut where anything changes, and each piece is looked at by itself.
 struct ReferenceCalculation {
     private(set) var slices: [TimeSlice]
-    var passages: [String: ReferenceNodeTimeline]
+    var nodeTimelines: [String: ReferenceNodeTimeline]
     /// By node: when it was cordoned, and the run has written nothing of that.
-    private var strangeCordons: [String: [(from: Int64, to: Int64)]] = [:]
+    private var externalCordons: [String: [(from: Int64, to: Int64)]] = [:]
     let apps: [String]
     /// The run's begin and end.
     let run: (from: Int64, to: Int64)
-    let night: RandomIncidentSimulation
+    let simulation: RandomIncidentSimulation
     /// The milliseconds that the objective speaks of.
     let window: Int64 = 1_800_000
 
     /// For a report on the time between these two.
-    init(_ night: RandomIncidentSimulation, from start: Int64, to end: Int64) {
-        let chronicle = night.chronicle
-        let events = night.events
+    init(_ simulation: RandomIncidentSimulation, from start: Int64, to end: Int64) {
+        let chronicle = simulation.chronicle
+        let events = simulation.events
         let conclusion = Self.end(of: events)
-        let runEnd = conclusion ?? Self.lastEntry(of: night)
+        let runEnd = conclusion ?? Self.lastEntry(of: simulation)
         var passages: [String: ReferenceNodeTimeline] = [:]
-        for name in night.plan.waves.flatMap(\.nodes) {
-            passages[name] = ReferenceNodeTimeline(name, events, end: runEnd, now: night.end.milliseconds)
+        for name in simulation.plan.waves.flatMap(\.nodes) {
+            passages[name] = ReferenceNodeTimeline(name, events, end: runEnd, now: simulation.end.milliseconds)
         }
-        self.night = night
-        self.passages = passages
-        run = (min(night.runStart.milliseconds, events.first?.at.milliseconds ?? .max), runEnd)
-        apps = Set(chronicle.looks.flatMap(\.apps.keys)).sorted()
+        self.simulation = simulation
+        self.nodeTimelines = passages
+        run = (min(simulation.runStart.milliseconds, events.first?.at.milliseconds ?? .max), runEnd)
+        apps = Set(chronicle.states.flatMap(\.apps.keys)).sorted()
 
-        let (runEyes, watcherEyes) = (chronicle.runEyes, chronicle.watcher.eyes)
+        let (runPeriods, watcherPeriods) = (chronicle.runWatchPeriods, chronicle.watcher.watchPeriods)
         var cuts = Set([start, end, end - window, run.from, run.to])
-        cuts.formUnion(chronicle.looks.map(\.at.milliseconds))
-        for absence in passages.values.flatMap(\.absences) { cuts.formUnion([absence.from, absence.to]) }
-        for eye in runEyes + watcherEyes { cuts.formUnion([eye.start.milliseconds, eye.end.milliseconds]) }
+        cuts.formUnion(chronicle.states.map(\.at.milliseconds))
+        for absence in passages.values.flatMap(\.cordonPeriods) { cuts.formUnion([absence.from, absence.to]) }
+        for period in runPeriods + watcherPeriods {
+            cuts.formUnion([period.start.milliseconds, period.end.milliseconds])
+        }
         let ordered = cuts.sorted()
-        var looks = chronicle.looks[...]
+        var looks = chronicle.states[...]
         slices = zip(ordered, ordered.dropFirst()).compactMap { from, to -> TimeSlice? in
             while let next = looks.dropFirst().first, next.at.milliseconds <= from { looks.removeFirst() }
             guard let look = looks.first, look.at.milliseconds <= from else { return nil }
@@ -45,35 +47,35 @@ struct ReferenceCalculation {
             return TimeSlice(
                 from: from,
                 to: to,
-                runLooks: runEyes.contains { $0.start <= at && at < $0.end },
-                watcherLooks: watcherEyes.contains { $0.start <= at && at < $0.end },
-                look: look
+                isSeenByRun: runPeriods.contains { $0.start <= at && at < $0.end },
+                isSeenByWatcher: watcherPeriods.contains { $0.start <= at && at < $0.end },
+                state: look
             )
         }
-        holdNodes()
+        markOutOfServiceNodes()
     }
 
     /// Says of each slice which nodes were out of service then. One that the run left cordoned is back when a watcher sees that.
-    private mutating func holdNodes() {
-        for (name, passage) in passages {
+    private mutating func markOutOfServiceNodes() {
+        for (name, passage) in nodeTimelines {
             var passage = passage
-            for (place, absence) in passage.absences.enumerated() where absence.back > absence.to {
-                passage.absences[place].back = returnSeen(of: name, after: absence)
+            for (place, absence) in passage.cordonPeriods.enumerated() where absence.back > absence.to {
+                passage.cordonPeriods[place].back = returnSeen(of: name, after: absence)
             }
-            passages[name] = passage
-            hold(name, passage.absences.map { ($0.from, $0.back) })
+            nodeTimelines[name] = passage
+            markOutOfService(name, passage.cordonPeriods.map { ($0.from, $0.back) })
         }
-        for name in Set(slices.flatMap(\.look.cordoned)) {
-            let own = passages[name]?.absences ?? []
+        for name in Set(slices.flatMap(\.state.cordoned)) {
+            let own = nodeTimelines[name]?.cordonPeriods ?? []
             let others = cordonsSeen(of: name).filter { cordon in
                 !own.contains { $0.from - 5000 <= cordon.from && cordon.from < $0.back }
             }
-            strangeCordons[name] = others
-            hold(name, others)
+            externalCordons[name] = others
+            markOutOfService(name, others)
         }
     }
 
-    private mutating func hold(_ node: String, _ times: [(from: Int64, to: Int64)]) {
+    private mutating func markOutOfService(_ node: String, _ times: [(from: Int64, to: Int64)]) {
         for time in times {
             for index in slices.indices where time.from <= slices[index].from && slices[index].from < time.to {
                 slices[index].out.insert(node)
@@ -84,19 +86,19 @@ struct ReferenceCalculation {
     /// What a watcher saw, each from its first sight to its last one.
     private func cordonsSeen(of node: String) -> [(from: Int64, to: Int64)] {
         var cordons: [(from: Int64, to: Int64)] = []
-        var goesOn = false
-        for slice in slices where slice.watcherLooks {
-            let isCordoned = slice.look.cordoned.contains(node)
-            if isCordoned, goesOn { cordons[cordons.count - 1].to = slice.to }
-            if isCordoned, !goesOn { cordons.append((slice.from, slice.to)) }
-            goesOn = isCordoned
+        var wasCordoned = false
+        for slice in slices where slice.isSeenByWatcher {
+            let isCordoned = slice.state.cordoned.contains(node)
+            if isCordoned, wasCordoned { cordons[cordons.count - 1].to = slice.to }
+            if isCordoned, !wasCordoned { cordons.append((slice.from, slice.to)) }
+            wasCordoned = isCordoned
         }
         return cordons
     }
 
     /// What is seen within five seconds of the cordon may be older than that.
     private func returnSeen(of node: String, after absence: ReferenceNodeTimeline.CordonPeriod) -> Int64 {
-        let isBack = slices.map { $0.watcherLooks && !$0.look.cordoned.contains(node) }
+        let isBack = slices.map { $0.isSeenByWatcher && !$0.state.cordoned.contains(node) }
         let first = max(absence.to, absence.from + 5000)
         guard var place = slices.indices.first(where: { slices[$0].to > first && isBack[$0] }) else {
             return absence.back
@@ -107,10 +109,11 @@ struct ReferenceCalculation {
 
     /// Its last end, where it was not taken up again.
     private static func end(of events: [RecordedEvent]) -> Int64? {
-        guard let last = events.last(where: { ["halted", "finished", "resumed"].contains($0.event.word) }) else {
+        guard let last = events.last(where: { ["halted", "finished", "resumed"].contains($0.event.enumCaseName) })
+        else {
             return nil
         }
-        return last.event.word == "resumed" ? nil : last.at.milliseconds
+        return last.event.enumCaseName == "resumed" ? nil : last.at.milliseconds
     }
 
     /// When the run wrote something for the last time.
@@ -122,24 +125,24 @@ struct ReferenceCalculation {
     /// The apps that have a part in this time.
     func apps(from start: Int64, to end: Int64) -> [String] {
         apps.filter { app in
-            let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }
-            return seen.isEmpty || seen.contains { ($0.look.apps[app]?.wanted ?? 0) > 0 }
+            let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isObserved }
+            return seen.isEmpty || seen.contains { ($0.state.apps[app]?.wanted ?? 0) > 0 }
         }
     }
 
     /// The nodes that were there in this time, were missed, or were held out of service.
     func nodes(from start: Int64, to end: Int64) -> [String] {
-        Set(slices.flatMap(\.look.nodes.keys)).filter { node in
+        Set(slices.flatMap(\.state.nodes.keys)).filter { node in
             let inside = slices.filter { $0.from >= start && $0.to <= end }
-            let seen = inside.filter(\.watcherLooks)
-            let last = lastSight(of: node)
+            let seen = inside.filter(\.isSeenByWatcher)
+            let last = lastSeen(of: node)
             return seen.isEmpty || inside.contains { $0.out.contains(node) }
-                || seen.contains { $0.look.nodes[node] != nil || $0.from < last }
+                || seen.contains { $0.state.nodes[node] != nil || $0.from < last }
         }.sorted()
     }
 
-    private func lastSight(of node: String) -> Int64 {
-        slices.last { $0.watcherLooks && $0.look.nodes[node] != nil }?.from ?? .min
+    private func lastSeen(of node: String) -> Int64 {
+        slices.last { $0.isSeenByWatcher && $0.state.nodes[node] != nil }?.from ?? .min
     }
 
     /// While it was there.
@@ -155,43 +158,43 @@ struct ReferenceCalculation {
     }
 
     func sums(app: String, from start: Int64, to end: Int64) -> AvailabilitySums {
-        let first = firstSight(of: app)
+        let first = firstSeen(of: app)
         return AvailabilitySums(
             slices,
             from: start,
             to: end,
-            standing: { slice in
+            availability: { slice in
                 if slice.from < first { return .unknown }
-                if !slice.isLookedAt { return .unobserved }
-                return slice.look.apps[app].map { $0.healthy == 0 && $0.wanted > 0 } ?? false ? .down : .up
+                if !slice.isObserved { return .unobserved }
+                return slice.state.apps[app].map { $0.healthy == 0 && $0.wanted > 0 } ?? false ? .down : .up
             },
             isBelow: { slice in
-                slice.isLookedAt && slice.look.budgets[app].map { $0.healthy < $0.wanted } ?? false
+                slice.isObserved && slice.state.budgets[app].map { $0.healthy < $0.wanted } ?? false
             },
             maintenance: moves(of: app)
         )
     }
 
     /// The run says what it saw at once, a watcher only what it vouches for.
-    private func firstSight(of app: String) -> Int64 {
-        let runBegin = night.chronicle.runEyes.first?.start.milliseconds ?? .max
+    private func firstSeen(of app: String) -> Int64 {
+        let runBegin = simulation.chronicle.runWatchPeriods.first?.start.milliseconds ?? .max
         return min(runBegin, watchBegin { $0.apps[app] != nil })
     }
 
     /// Up to where, on both sides of the time in which the app wanted pods, nobody can say that it was not there.
     func presence(of app: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
-        let first = firstSight(of: app)
-        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isLookedAt }
-        let isThere = seen.map { $0.from >= first && ($0.look.apps[app]?.wanted ?? 0) > 0 }
+        let first = firstSeen(of: app)
+        let seen = slices.filter { $0.from >= start && $0.to <= end && $0.isObserved }
+        let isThere = seen.map { $0.from >= first && ($0.state.apps[app]?.wanted ?? 0) > 0 }
         return presence(seen, isThere, from: start, to: end)
     }
 
     /// The same of a node, which only the watcher sees; before it was seen, also the run can tell that it was not there.
     private func presence(ofNode node: String, from start: Int64, to end: Int64) -> (from: Int64, to: Int64) {
         let first = watchBegin { $0.nodes[node] != nil }
-        let last = lastSight(of: node)
+        let last = lastSeen(of: node)
         let seen = slices.filter {
-            $0.from >= start && $0.to <= end && ($0.from < first ? $0.isLookedAt : $0.watcherLooks)
+            $0.from >= start && $0.to <= end && ($0.from < first ? $0.isObserved : $0.isSeenByWatcher)
         }
         let isThere = seen.map { $0.from >= first && $0.from <= last }
         return presence(seen, isThere, from: start, to: end)
@@ -213,9 +216,9 @@ struct ReferenceCalculation {
     /// minutes after the run's work on the node. Both ends are 5 seconds wider.
     private func moves(of app: String) -> [(from: Int64, to: Int64)] {
         let slack: Int64 = 5000
-        let first = firstSight(of: app)
-        let seen = slices.filter { $0.isLookedAt && $0.from >= first }
-        return night.events.enumerated().compactMap { place, entry in
+        let first = firstSeen(of: app)
+        let seen = slices.filter { $0.isObserved && $0.from >= first }
+        return simulation.events.enumerated().compactMap { place, entry in
             let uid: String
             switch entry.event {
             case .evictionAdmitted(_, let pod, let id) where pod.name.hasPrefix(app + "-"): uid = id
@@ -224,14 +227,14 @@ struct ReferenceCalculation {
             }
             let asked = entry.at.milliseconds
             let before = seen.filter { $0.to > asked - slack && $0.from <= asked }
-                .map { $0.look.apps[app]?.healthy ?? 0 }.max()
+                .map { $0.state.apps[app]?.healthy ?? 0 }.max()
             if before == 0 { return nil }
-            let end = night.events.dropFirst(place).first {
+            let end = simulation.events.dropFirst(place).first {
                 if case .podGone(_, _, uid) = $0.event { true } else { false }
             }
             let gone = (end?.at.milliseconds ?? asked) + slack
             let healed = seen.first { slice in
-                let (healthy, wanted) = slice.look.apps[app].map { ($0.healthy, $0.wanted) } ?? (0, 0)
+                let (healthy, wanted) = slice.state.apps[app].map { ($0.healthy, $0.wanted) } ?? (0, 0)
                 return slice.to > gone && (healthy >= wanted || before.map { healthy >= $0 } ?? false)
             }
             let limit = lastWork(after: place) + 900_000
@@ -241,10 +244,10 @@ struct ReferenceCalculation {
 
     /// When the run gave the node of this event back, or stopped.
     private func lastWork(after place: Int) -> Int64 {
-        let events = night.events
+        let events = simulation.events
         let node = events[place].event.node
         for (entry, next) in zip(events.dropFirst(place), events.dropFirst(place + 1)) {
-            let word = next.event.word
+            let word = next.event.enumCaseName
             if ["takenUp", "resumed"].contains(word) { return entry.at.milliseconds }
             let isBack =
                 ["uncordoned", "left", "skipped", "retired", "deleted"].contains(word) && next.event.node == node
@@ -256,29 +259,29 @@ struct ReferenceCalculation {
     /// Only the watcher looks at nodes.
     private func sums(node: String, from start: Int64, to end: Int64) -> AvailabilitySums {
         let first = watchBegin { $0.nodes[node] != nil }
-        let last = lastSight(of: node)
+        let last = lastSeen(of: node)
         return AvailabilitySums(
             slices,
             from: start,
             to: end,
-            standing: { slice in
+            availability: { slice in
                 if slice.from < first { return .unknown }
-                if !slice.watcherLooks { return .unobserved }
+                if !slice.isSeenByWatcher { return .unobserved }
                 // One that is away and comes back was missed.
-                return slice.look.nodes[node] ?? (slice.from > last) ? .up : .down
+                return slice.state.nodes[node] ?? (slice.from > last) ? .up : .down
             },
-            maintenance: (passages[node]?.absences.map { (from: $0.from, to: $0.to + 5000) } ?? [])
-                + strangeCordons[node, default: []].map { (from: $0.from, to: $0.to + 5000) }
+            maintenance: (nodeTimelines[node]?.cordonPeriods.map { (from: $0.from, to: $0.to + 5000) } ?? [])
+                + externalCordons[node, default: []].map { (from: $0.from, to: $0.to + 5000) }
         )
     }
 
     /// When a watcher begins to vouch for a thing that it has seen, be it by a look after which it was killed.
     private func watchBegin(of has: (TrueClusterState) -> Bool) -> Int64 {
-        let eyes = night.chronicle.watcher.eyes
-        let sight = night.chronicle.looks.first { look in
-            has(look) && eyes.contains { $0.start == look.at || $0.start < look.at && look.at < $0.end }
+        let periods = simulation.chronicle.watcher.watchPeriods
+        let sight = simulation.chronicle.states.first { look in
+            has(look) && periods.contains { $0.start == look.at || $0.start < look.at && look.at < $0.end }
         }
         guard let sight else { return .max }
-        return slices.first { $0.watcherLooks && $0.from >= sight.at.milliseconds }?.from ?? .max
+        return slices.first { $0.isSeenByWatcher && $0.from >= sight.at.milliseconds }?.from ?? .max
     }
 }

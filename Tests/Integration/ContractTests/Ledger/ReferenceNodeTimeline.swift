@@ -21,7 +21,7 @@ struct ReferenceNodeTimeline {
 
     private typealias IndexedEvent = (place: Int, at: Int64, event: RunEvent)
 
-    var absences: [CordonPeriod] = []
+    var cordonPeriods: [CordonPeriod] = []
     private(set) var steps: [TimedStep] = []
     private(set) var parts: [String: Int64] = [:]
     private(set) var evictions = 0
@@ -40,45 +40,54 @@ struct ReferenceNodeTimeline {
         evictions =
             Set(own.compactMap { if case .evictionAdmitted(_, _, let uid) = $0.event { uid } else { nil } }).count
         var rest = own[...]
-        while let begin = rest.firstIndex(where: { $0.event.word == "cordoned" }) {
-            let stop = rest[begin...].firstIndex { ["uncordoned", "foundOpen"].contains($0.event.word) }
+        while let begin = rest.firstIndex(where: { $0.event.enumCaseName == "cordoned" }) {
+            let stop = rest[begin...].firstIndex { ["uncordoned", "foundOpen"].contains($0.event.enumCaseName) }
             let inside = rest[begin..<(stop ?? rest.endIndex)]
             // One that was found in service has been out for as long as the run had to do with it.
-            let to = stop.map { own[own[$0].event.word == "foundOpen" ? $0 - 1 : $0].at } ?? end
+            let to = stop.map { own[own[$0].event.enumCaseName == "foundOpen" ? $0 - 1 : $0].at } ?? end
             let back = stop == nil ? now : to
-            let hasFailed = inside.contains { $0.event.word == "nodeFailed" }
-            absences.append(CordonPeriod(from: rest[begin].at, to: to, back: back, hasFailed: hasFailed))
+            let hasFailed = inside.contains { $0.event.enumCaseName == "nodeFailed" }
+            cordonPeriods.append(CordonPeriod(from: rest[begin].at, to: to, back: back, hasFailed: hasFailed))
             out += back - rest[begin].at
             measure(Array(inside), until: to)
             if let stop,
-                inside.last(where: { ["drained", "verified"].contains($0.event.word) })?.event.word == "verified"
+                inside.last(where: { ["drained", "verified"].contains($0.event.enumCaseName) })?.event.enumCaseName
+                    == "verified"
             {
                 isReturned = true
                 let after = all[own[stop].place...].first {
-                    $0.event.word == "waveFinished" || $0.event.word == "recovered" && $0.event.node == name
+                    $0.event.enumCaseName == "waveFinished"
+                        || $0.event.enumCaseName == "recovered" && $0.event.node == name
                 }
                 parts["recovery", default: 0] += (after?.at ?? end) - own[stop].at
             }
             rest = rest[(stop.map { $0 + 1 } ?? rest.endIndex)...]
         }
-        let lastResumption = all.last { $0.event.word == "resumed" }?.place ?? -1
-        hasFailed = own.contains { $0.event.word == "nodeFailed" && $0.place > lastResumption }
+        let lastResumption = all.last { $0.event.enumCaseName == "resumed" }?.place ?? -1
+        hasFailed = own.contains { $0.event.enumCaseName == "nodeFailed" && $0.place > lastResumption }
     }
 
     /// The parts of an absence, each from its mark to the next.
     private mutating func measure(_ entries: [IndexedEvent], until end: Int64) {
-        let marks = entries.filter { ["drained", "verified"].contains($0.event.word) }
+        let marks = entries.filter { ["drained", "verified"].contains($0.event.enumCaseName) }
         parts["drain", default: 0] += (marks.first?.at ?? end) - entries[0].at
         for (index, mark) in marks.enumerated() {
             let next = index + 1 < marks.count ? marks[index + 1] : nil
-            parts[mark.event.word == "drained" ? "service" : "return", default: 0] += (next?.at ?? end) - mark.at
-            guard mark.event.word == "drained", let next, next.event.word == "verified" else { continue }
-            let last = entries.last { $0.place < next.place && ["drained", "stepFinished"].contains($0.event.word) }
+            parts[mark.event.enumCaseName == "drained" ? "service" : "return", default: 0] +=
+                (next?.at ?? end) - mark.at
+            guard mark.event.enumCaseName == "drained", let next, next.event.enumCaseName == "verified" else {
+                continue
+            }
+            let last = entries.last {
+                $0.place < next.place && ["drained", "stepFinished"].contains($0.event.enumCaseName)
+            }
             parts["verify", default: 0] += next.at - (last?.at ?? next.at)
         }
         for entry in entries {
             guard case .stepFinished(_, _, let report) = entry.event else { continue }
-            let before = entries.last { $0.place < entry.place && ["drained", "stepFinished"].contains($0.event.word) }
+            let before = entries.last {
+                $0.place < entry.place && ["drained", "stepFinished"].contains($0.event.enumCaseName)
+            }
             steps.append(TimedStep(name: report.name, from: before?.at ?? entry.at, to: entry.at, report: report))
         }
     }
@@ -95,7 +104,7 @@ struct ReferenceNodeTimeline {
 
 extension RunEvent {
     /// Its case's name.
-    var word: String { String("\(self)".prefix { $0.isLetter }) }
+    var enumCaseName: String { String("\(self)".prefix { $0.isLetter }) }
 
     fileprivate var node: String? {
         switch self {

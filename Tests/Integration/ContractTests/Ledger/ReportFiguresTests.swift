@@ -22,23 +22,23 @@ struct ReportFiguresTests {
     func `every figure equals that of a second calculation`(block: UInt64) async throws {
         var (down, below, unseen) = (0.0, 0.0, 0.0)
         for seed in stride(from: block + 1, through: Self.count, by: Self.blocks) {
-            var night = RandomIncidentSimulation(seed: seed)
-            night.live()
-            let period = night.somePeriod
+            var simulation = RandomIncidentSimulation(seed: seed)
+            simulation.simulate()
+            let period = simulation.randomPeriod
             let (start, end) = (period.interval.start.milliseconds, period.interval.end.milliseconds)
-            let reckoning = ReferenceCalculation(night, from: start, to: end)
-            let watch = try await night.watched()
-            try compare(night.report(watch), reckoning.runFigures, "seed \(seed), run")
-            let ledger = night.ledger(watch)
+            let reference = ReferenceCalculation(simulation, from: start, to: end)
+            let watch = try await simulation.watched()
+            try compare(simulation.report(watch), reference.runFigures, "seed \(seed), run")
+            let ledger = simulation.ledger(watch)
             let report = ledger.report(on: period, objectives: [Self.objective])
-            try compare(report.withoutDrawings, reckoning.periodFigures(from: start, to: end), "seed \(seed), period")
-            if let node = reckoning.passages.keys.min() {
+            try compare(report.withoutCharts, reference.periodFigures(from: start, to: end), "seed \(seed), period")
+            if let node = reference.nodeTimelines.keys.min() {
                 let part = ledger.report(on: period, about: .node(node))
-                try compare(part, reckoning.figures(ofNode: node, from: start, to: end), "seed \(seed), \(node)")
+                try compare(part, reference.figures(ofNode: node, from: start, to: end), "seed \(seed), \(node)")
             }
-            if let app = reckoning.apps.first {
-                let part = ledger.report(on: period, about: .workloads { $0.name == app }).withoutDrawings
-                try compare(part, reckoning.figures(ofApp: app, from: start, to: end), "seed \(seed), \(app)")
+            if let app = reference.apps.first {
+                let part = ledger.report(on: period, about: .workloads { $0.name == app }).withoutCharts
+                try compare(part, reference.figures(ofApp: app, from: start, to: end), "seed \(seed), \(app)")
             }
             down += report.totals.secondsDown
             below += report.totals.secondsBelowBudget
@@ -64,7 +64,7 @@ struct ReportFiguresTests {
 
 extension PeriodReport {
     /// They have thousands of moments, and no figures.
-    fileprivate var withoutDrawings: PeriodReport {
+    fileprivate var withoutCharts: PeriodReport {
         var report = self
         for place in workloads.indices { report.workloads[place].readiness = nil }
         return report

@@ -7,44 +7,44 @@ import Simulation
 
 /// What a run and a watcher write down of a practice cluster, and beside it what was so and who looked when.
 struct SimulationRecording {
-    private(set) var looks: [TrueClusterState] = []
+    private(set) var states: [TrueClusterState] = []
     /// What the run saw.
     private(set) var samples: [RunHealthSample] = []
     /// When the run looked.
-    private(set) var runEyes: [Interval] = []
+    private(set) var runWatchPeriods: [Interval] = []
     private(set) var watcher: RandomlyKilledWatcher
 
     private var meter = HealthSampler()
-    private var runLooksSince: Instant?
+    private var runWatchStart: Instant?
 
     init(seed: UInt64) { watcher = RandomlyKilledWatcher(seed: seed) }
 
     /// Whoever can look at the cluster does.
-    mutating func look(at cluster: FakeKubernetes, _ view: Cluster, runIsThere: Bool) {
-        looks.append(TrueClusterState(at: cluster))
-        watcher.look(at: view, now: cluster.now)
+    mutating func record(at cluster: FakeKubernetes, _ view: Cluster, runIsThere: Bool) {
+        states.append(TrueClusterState(at: cluster))
+        watcher.observe(at: view, now: cluster.now)
         guard runIsThere else { return }
         samples += meter.samples(of: view, at: cluster.now)
-        runLooksSince = runLooksSince ?? cluster.now
+        runWatchStart = runWatchStart ?? cluster.now
     }
 
     /// The run loses sight of the cluster.
-    mutating func blind(at now: Instant) {
-        samples += meter.blind(at: now)
-        closeEyes(at: now)
+    mutating func loseWatch(at now: Instant) {
+        samples += meter.beginGap(at: now)
+        endWatchPeriod(at: now)
     }
 
     /// The run's process is gone, and what it saw since it last wrote something.
     mutating func die(lastEvent: Instant?) {
-        if let last = [lastEvent, samples.last?.at].compactMap(\.self).max() { closeEyes(at: last) }
+        if let last = [lastEvent, samples.last?.at].compactMap(\.self).max() { endWatchPeriod(at: last) }
         meter = HealthSampler(after: samples)
     }
 
     mutating func finish(at now: Instant) { watcher.finish(at: now) }
 
-    private mutating func closeEyes(at now: Instant) {
-        if let since = runLooksSince { runEyes.append(Interval(from: since, to: now)) }
-        runLooksSince = nil
+    private mutating func endWatchPeriod(at now: Instant) {
+        if let since = runWatchStart { runWatchPeriods.append(Interval(from: since, to: now)) }
+        runWatchStart = nil
     }
 }
 
@@ -78,11 +78,14 @@ struct TrueClusterState {
         }
         for (key, budget) in cluster.objects(.budget) {
             let asked = apps[key.name]?.wanted ?? pods.count { $0.app == key.name }
-            budgets[key.name] = HealthyAndWanted(healthy: ready(key.name), wanted: Self.kept(by: budget, of: asked))
+            budgets[key.name] = HealthyAndWanted(
+                healthy: ready(key.name),
+                wanted: Self.desiredHealthy(by: budget, of: asked)
+            )
         }
     }
 
-    private static func kept(by budget: FakeAPIJSONValue, of asked: Int) -> Int {
+    private static func desiredHealthy(by budget: FakeAPIJSONValue, of asked: Int) -> Int {
         guard asked > 0, let (isMinimum, text) = budget.rule else { return 0 }
         let number = Double(text.filter(\.isNumber)) ?? 0
         let amount = Int(text.hasSuffix("%") ? (Double(asked) * number / 100).rounded(.up) : number)

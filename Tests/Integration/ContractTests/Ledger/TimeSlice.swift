@@ -2,15 +2,15 @@
 struct TimeSlice {
     var from: Int64
     var to: Int64
-    var runLooks: Bool
-    var watcherLooks: Bool
+    var isSeenByRun: Bool
+    var isSeenByWatcher: Bool
     /// What the newest look found.
-    var look: TrueClusterState
+    var state: TrueClusterState
     /// Nodes that are out of service.
     var out: Set<String> = []
 
     var length: Int64 { to - from }
-    var isLookedAt: Bool { runLooks || watcherLooks }
+    var isObserved: Bool { isSeenByRun || isSeenByWatcher }
 }
 
 /// What a thing is in a slice.
@@ -44,44 +44,44 @@ struct AvailabilitySums {
         _ slices: [TimeSlice],
         from start: Int64,
         to end: Int64,
-        standing: (TimeSlice) -> SliceAvailability,
+        availability: (TimeSlice) -> SliceAvailability,
         isBelow: (TimeSlice) -> Bool = { _ in false },
         maintenance: [(from: Int64, to: Int64)]
     ) {
         var (lastUp, lastBegin): (Int64?, Int64?) = (nil, nil)
         possible = end - start
-        var (trouble, belowTrouble) = (DisruptionTracker(maintenance), DisruptionTracker(maintenance))
+        var (outage, belowBudget) = (DisruptionTracker(maintenance), DisruptionTracker(maintenance))
         // The outage that goes on, wherever it began: how long it was so far, up to when, and its place among those counted.
-        var (whole, lastDown, place): (Int64, Int64, Int?) = (0, 0, nil)
+        var (whole, lastDown, outageIndex): (Int64, Int64, Int?) = (0, 0, nil)
         for slice in slices {
-            let standing = standing(slice)
+            let availability = availability(slice)
             let isBelow = isBelow(slice)
-            if standing == .up || standing == .down { trouble.goOn(standing == .down, at: slice.from) }
-            belowTrouble.goOn(isBelow, at: slice.from)
+            if availability == .up || availability == .down { outage.update(availability == .down, at: slice.from) }
+            belowBudget.update(isBelow, at: slice.from)
             let isInside = slice.from >= start && slice.to <= end
-            if standing == .down, let seen = lastUp, isInside { delays.append(slice.from - seen) }
-            if standing == .up { lastUp = slice.to } else if standing == .down { lastUp = nil }
-            if standing == .up {
-                if let place, lastDown <= end { outages[place].repair = whole }
-                (whole, place) = (0, nil)
+            if availability == .down, let seen = lastUp, isInside { delays.append(slice.from - seen) }
+            if availability == .up { lastUp = slice.to } else if availability == .down { lastUp = nil }
+            if availability == .up {
+                if let outageIndex, lastDown <= end { outages[outageIndex].repair = whole }
+                (whole, outageIndex) = (0, nil)
             }
-            if standing == .down { (whole, lastDown) = (whole + slice.length, slice.to) }
+            if availability == .down { (whole, lastDown) = (whole + slice.length, slice.to) }
             guard isInside else { continue }
-            if standing == .unknown, slice.isLookedAt { possible -= slice.length }
-            if standing == .unobserved { unobserved += slice.length }
-            if standing == .up || standing == .down { observed += slice.length }
-            if standing == .down {
-                if place == nil {
-                    place = outages.count
+            if availability == .unknown, slice.isObserved { possible -= slice.length }
+            if availability == .unobserved { unobserved += slice.length }
+            if availability == .up || availability == .down { observed += slice.length }
+            if availability == .down {
+                if outageIndex == nil {
+                    outageIndex = outages.count
                     outages.append((0, 0, nil))
                     if let lastBegin { distances.append(slice.from - lastBegin) }
                     lastBegin = slice.from
                 }
                 outages[outages.count - 1].length += slice.length
-                outages[outages.count - 1].planned += trouble.planned(of: slice)
+                outages[outages.count - 1].planned += outage.planned(of: slice)
             }
             below += isBelow ? slice.length : 0
-            belowPlanned += isBelow ? belowTrouble.planned(of: slice) : 0
+            belowPlanned += isBelow ? belowBudget.planned(of: slice) : 0
         }
         down = outages.reduce(0) { $0 + $1.length }
         downPlanned = outages.reduce(0) { $0 + $1.planned }
@@ -90,19 +90,19 @@ struct AvailabilitySums {
     /// Something that lasts over several slices, and is planned up to the end of the maintenance in which it began.
     private struct DisruptionTracker {
         private let maintenance: [(from: Int64, to: Int64)]
-        private var isThere = false
+        private var isActive = false
         private var plannedEnd: Int64 = 0
 
         init(_ maintenance: [(from: Int64, to: Int64)]) { self.maintenance = maintenance }
 
-        mutating func goOn(_ isThere: Bool, at moment: Int64) {
-            if isThere, !self.isThere {
+        mutating func update(_ isThere: Bool, at moment: Int64) {
+            if isThere, !self.isActive {
                 plannedEnd = moment
                 while let next = maintenance.first(where: { $0.from <= plannedEnd && plannedEnd < $0.to }) {
                     plannedEnd = next.to
                 }
             }
-            self.isThere = isThere
+            self.isActive = isThere
         }
 
         func planned(of slice: TimeSlice) -> Int64 { max(0, min(slice.to, plannedEnd) - slice.from) }

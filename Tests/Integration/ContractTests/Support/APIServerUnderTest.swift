@@ -11,7 +11,7 @@ struct APIServerUnderTest: Sendable {
 
     let config: Kubeconfig
     /// Somebody who is known and may do nothing; nil where the server knows no such person.
-    let powerless: Kubeconfig?
+    let unprivileged: Kubeconfig?
     let isReal: Bool
     private let http: HTTPClient
     /// `policy/v1` or `policy/v1beta1`.
@@ -29,17 +29,17 @@ struct APIServerUnderTest: Sendable {
         isReal: Bool,
         _ body: @Sendable (APIServerUnderTest) async throws -> Void
     ) async throws {
-        let http = HTTPClient(HTTPOptions(trust: config.authority.map { .only($0.pem) } ?? .anybody))
-        var server = APIServerUnderTest(config: config, powerless: powerless, isReal: isReal, http: http)
-        try await server.learn()
+        let http = HTTPClient(HTTPOptions(trust: config.certificateAuthority.map { .only($0.pem) } ?? .insecure))
+        var server = APIServerUnderTest(config: config, unprivileged: powerless, isReal: isReal, http: http)
+        try await server.discoverVersions()
         try await body(server)
     }
 
-    private init(config: Kubeconfig, powerless: Kubeconfig?, isReal: Bool, http: HTTPClient) {
-        (self.config, self.powerless, self.isReal, self.http) = (config, powerless, isReal, http)
+    private init(config: Kubeconfig, unprivileged: Kubeconfig?, isReal: Bool, http: HTTPClient) {
+        (self.config, self.unprivileged, self.isReal, self.http) = (config, unprivileged, isReal, http)
     }
 
-    private mutating func learn() async throws {
+    private mutating func discoverVersions() async throws {
         let versions = try await send("GET", "/apis/policy").json["versions"]?.array ?? []
         let served = versions.compactMap { $0["groupVersion"]?.string }
         policy = served.contains("policy/v1") ? "policy/v1" : "policy/v1beta1"
@@ -85,7 +85,7 @@ struct APIServerUnderTest: Sendable {
         if !token.isEmpty { headers.append(("Authorization", "Bearer \(token)")) }
         if body != nil { headers.append(("Content-Type", type)) }
         let method = HTTPRequest.Method(rawValue: method) ?? .GET
-        return HTTPRequest(method, config.server + path, headers: headers, body: body, limit: limit)
+        return HTTPRequest(method, config.server + path, headers: headers, body: body, timeout: limit)
     }
 
     /// Patches by a merge unless said otherwise.
@@ -135,7 +135,9 @@ struct APIServerUnderTest: Sendable {
     ) async throws -> [FakeAPIJSONValue] {
         let mark = path.contains("?") ? "&" : "?"
         let list = try await send("GET", path).json
-        var objects = (list["items"]?.array ?? []).reduce(into: [String: FakeAPIJSONValue]()) { $0[$1.place] = $1 }
+        var objects = (list["items"]?.array ?? []).reduce(into: [String: FakeAPIJSONValue]()) {
+            $0[$1.namespacedName] = $1
+        }
         func all() -> [FakeAPIJSONValue] { objects.sorted { $0.key < $1.key }.map(\.value) }
         if try isDone(all()) { return all() }
         var version = list["metadata", "resourceVersion"]?.string ?? "0"
@@ -146,7 +148,7 @@ struct APIServerUnderTest: Sendable {
             try await self.watch(watch) { event in
                 guard let object = event["object"], event["type"] != "ERROR" else { return false }
                 version = object["metadata", "resourceVersion"]?.string ?? version
-                objects[object.place] = event["type"] == "DELETED" ? nil : object
+                objects[object.namespacedName] = event["type"] == "DELETED" ? nil : object
                 isReached = try isDone(all())
                 return !isReached
             }
@@ -222,7 +224,7 @@ extension FakeAPIJSONValue {
     var name: String { self["metadata", "name"]?.string ?? "" }
     var uid: String { self["metadata", "uid"]?.string ?? "" }
     var revision: String { self["metadata", "resourceVersion"]?.string ?? "" }
-    var place: String { "\(self["metadata", "namespace"]?.string ?? "")/\(name)" }
+    var namespacedName: String { "\(self["metadata", "namespace"]?.string ?? "")/\(name)" }
     var nodeName: String? { self["spec", "nodeName"]?.string }
     var isTerminating: Bool { self["metadata", "deletionTimestamp"] != nil }
 

@@ -31,7 +31,7 @@ struct APIServerTrait: SuiteTrait, TestScoping {
             group.addTask { try await practice.run() }
             let address = try await practice.address
             let config = Kubeconfig(practice: "\(address)", token: "secret")
-            let powerless = Kubeconfig(practice: "\(address)", token: FakeKubernetesOptions.powerlessToken)
+            let powerless = Kubeconfig(practice: "\(address)", token: FakeKubernetesOptions.unprivilegedToken)
             try await APIServerUnderTest.with(config, powerless: powerless, isReal: false) { server in
                 try await Self.serve(server, "the practice cluster", function)
             }
@@ -109,7 +109,7 @@ extension FakeKubernetes {
                 )
             )
         }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 }

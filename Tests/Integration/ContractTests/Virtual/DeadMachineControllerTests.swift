@@ -13,7 +13,7 @@ struct DeadMachineControllerTests {
         struct State {
             var cluster: FakeKubernetes
             var freed: [String] = []
-            var told: [String] = []
+            var notifications: [String] = []
             var record: String?
             var isHookDown = false
             /// The process dies while it frees a node.
@@ -30,7 +30,7 @@ struct DeadMachineControllerTests {
         }
 
         var freed: [String] { state.withLock { $0.freed } }
-        var told: [String] { state.withLock { $0.told } }
+        var notifications: [String] { state.withLock { $0.notifications } }
         var now: Instant { state.withLock { $0.cluster.now } }
         func sleep(until deadline: Instant) async throws { state.withLock { $0.cluster.advance(to: deadline) } }
         func loadRecord() -> String? { state.withLock { $0.record } }
@@ -40,7 +40,7 @@ struct DeadMachineControllerTests {
 
         func deliver(_ notice: PendingHookNotification, to hook: String) -> Bool {
             state.withLock { state in
-                if !state.isHookDown { state.told.append(notice.text) }
+                if !state.isHookDown { state.notifications.append(notice.text) }
                 return !state.isHookDown
             }
         }
@@ -50,11 +50,11 @@ struct DeadMachineControllerTests {
             state.withLock { _ = $0.cluster.send("PATCH", "/api/v1/nodes/\(node)", patch) }
         }
 
-        func free(node: String, offCheck: String) async throws -> String {
+        func releasePods(node: String, offCheck: String) async throws -> String {
             if running.contains(node) { throw UserError("\(node): is not proven off by `\(offCheck)`") }
             state.withLock { state in
                 state.freed.append(node)
-                for pod in state.cluster.view().pods where pod.node == node {
+                for pod in state.cluster.directSnapshot().pods where pod.node == node {
                     let path = "/api/v1/namespaces/\(pod.id.namespace)/pods/\(pod.id.name)"
                     state.cluster.send("DELETE", path + "?gracePeriodSeconds=0")
                 }
@@ -64,7 +64,7 @@ struct DeadMachineControllerTests {
         }
 
         /// Cuts machines off, and looks twice a minute for so long.
-        func live(perDay: Int = 1, dead: [String] = [], lock: String? = nil, for duration: Duration) async throws {
+        func simulate(perDay: Int = 1, dead: [String] = [], lock: String? = nil, for duration: Duration) async throws {
             var limits = DeadMachineSettings(offCheck: "is-off")
             limits.perDay = perDay
             for node in dead { state.withLock { $0.cluster.setReachable(node: node, false) } }
@@ -72,14 +72,14 @@ struct DeadMachineControllerTests {
             while now < end {
                 // Each look could be that of another process.
                 var machines = DeadMachineController(limits, self, time: self)
-                try await machines.look(at: state.withLock { $0.cluster.view() }, lockHolder: lock)
+                try await machines.reconcile(at: state.withLock { $0.cluster.directSnapshot() }, lockHolder: lock)
                 try await sleep(until: now + .seconds(30))
             }
         }
     }
 
     private static func cluster() -> FakeKubernetes {
-        var cluster = FakeKubernetes.site(with: [.deployment("shop", "web", replicas: 10)])
+        var cluster = FakeKubernetes.fiveNodeCluster(with: [.deployment("shop", "web", replicas: 10)])
         // Each kubelet has reported once.
         cluster.advance(to: cluster.now + .seconds(600))
         return cluster
@@ -87,12 +87,15 @@ struct DeadMachineControllerTests {
 
     @Test func `the pods of a dead machine are freed after ten minutes, of one machine a day`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
-        try await site.live(dead: ["n4", "n5"], for: .seconds(300))
+        try await site.simulate(dead: ["n4", "n5"], for: .seconds(300))
         #expect(site.freed.isEmpty, "they may come back")
-        try await site.live(for: .seconds(3600))
+        try await site.simulate(for: .seconds(3600))
         #expect(site.freed == ["n4"])
-        #expect(site.told.count == 2 && site.told.last?.contains("evenkeel drain n5 --powered-off n5") == true)
-        try await site.live(for: .seconds(86_400))
+        #expect(
+            site.notifications.count == 2
+                && site.notifications.last?.contains("evenkeel drain n5 --powered-off n5") == true
+        )
+        try await site.simulate(for: .seconds(86_400))
         #expect(site.freed == ["n4", "n5"])
     }
 
@@ -100,75 +103,77 @@ struct DeadMachineControllerTests {
     private static func siteWithKafka() throws -> (FakeDeadMachineEnvironment, homes: [String]) {
         var cluster = Self.cluster()
         cluster.create(.statefulSet("data", "kafka", replicas: 3))
-        cluster.settle()
-        let homes = cluster.view().pods.filter { $0.id.namespace == "data" }.compactMap(\.node)
+        cluster.advanceUntilIdle()
+        let homes = cluster.directSnapshot().pods.filter { $0.id.namespace == "data" }.compactMap(\.node)
         try #require(Set(homes).count == 3)
         return (FakeDeadMachineEnvironment(cluster), homes)
     }
 
     @Test func `a majority never moves, until the first machine is back`() async throws {
         let (site, homes) = try Self.siteWithKafka()
-        try await site.live(perDay: 5, dead: Array(homes.prefix(2)), for: .seconds(90_000))
+        try await site.simulate(perDay: 5, dead: Array(homes.prefix(2)), for: .seconds(90_000))
         #expect(site.freed.count == 1)
-        #expect(site.told.contains { $0.contains("2 of 3 pods of StatefulSet data/kafka") })
+        #expect(site.notifications.contains { $0.contains("2 of 3 pods of StatefulSet data/kafka") })
         site.state.withLock { $0.cluster.setReachable(node: $0.freed[0], true) }
-        try await site.live(perDay: 5, for: .seconds(600))
+        try await site.simulate(perDay: 5, for: .seconds(600))
         #expect(site.freed.sorted() == homes.prefix(2).sorted())
     }
 
     @Test func `the time counts from the change of Ready, and not from an old heartbeat`() async throws {
         var cluster = Self.cluster()
         cluster.advance(to: cluster.now + .seconds(280))
-        let heartbeat = try #require(cluster.view().node("n4")?.heartbeat)
+        let heartbeat = try #require(cluster.directSnapshot().node("n4")?.heartbeat)
         try #require(cluster.now.since(heartbeat) > .seconds(240))
         let site = FakeDeadMachineEnvironment(cluster)
-        try await site.live(dead: ["n4"], for: .seconds(600))
+        try await site.simulate(dead: ["n4"], for: .seconds(600))
         #expect(site.freed.isEmpty)
-        try await site.live(for: .seconds(120))
+        try await site.simulate(for: .seconds(120))
         #expect(site.freed == ["n4"])
     }
 
     @Test func `a hold gives a notice while it lasts, and counts no more after its end`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.hold("n4", "\(site.now + .seconds(3600)) month-end run")
-        try await site.live(dead: ["n4"], for: .seconds(3500))
-        #expect(site.freed.isEmpty && site.told.count == 1)
-        #expect(site.told.first?.contains("not freed, as it has the annotation evenkeel.io/hold") == true)
-        try await site.live(for: .seconds(200))
+        try await site.simulate(dead: ["n4"], for: .seconds(3500))
+        #expect(site.freed.isEmpty && site.notifications.count == 1)
+        #expect(site.notifications.first?.contains("not freed, as it has the annotation evenkeel.io/hold") == true)
+        try await site.simulate(for: .seconds(200))
         #expect(site.freed == ["n4"])
     }
 
     @Test func `while a run has the lock a person is told, also if the hook is down at first`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.state.withLock { $0.isHookDown = true }
-        try await site.live(dead: ["n4"], lock: "run-1", for: .seconds(900))
+        try await site.simulate(dead: ["n4"], lock: "run-1", for: .seconds(900))
         site.state.withLock { $0.isHookDown = false }
-        try await site.live(lock: "run-1", for: .seconds(120))
-        #expect(site.freed.isEmpty && site.told.count == 1)
-        #expect(site.told.first?.contains("not freed, as run-1 has the cluster's lock") == true)
-        try await site.live(for: .seconds(30))
+        try await site.simulate(lock: "run-1", for: .seconds(120))
+        #expect(site.freed.isEmpty && site.notifications.count == 1)
+        #expect(site.notifications.first?.contains("not freed, as run-1 has the cluster's lock") == true)
+        try await site.simulate(for: .seconds(30))
         #expect(site.freed == ["n4"])
     }
 
     @Test func `a node counts for the day also if the process dies while it frees it`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.state.withLock { $0.dies = true }
-        await #expect(throws: CancellationError.self) { try await site.live(dead: ["n4", "n5"], for: .seconds(900)) }
+        await #expect(throws: CancellationError.self) {
+            try await site.simulate(dead: ["n4", "n5"], for: .seconds(900))
+        }
         site.state.withLock { $0.dies = false }
-        try await site.live(for: .seconds(300))
+        try await site.simulate(for: .seconds(300))
         #expect(site.freed == ["n4"])
     }
 
     @Test func `the record of an older release still counts`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.save(record: #"{"told":{},"freed":[{"node":"n1","members":{},"at":\#(site.now.milliseconds)}]}"#)
-        try await site.live(dead: ["n4"], for: .seconds(900))
-        #expect(site.freed.isEmpty && site.told.first?.contains("allows 1 node in 24 hours") == true)
+        try await site.simulate(dead: ["n4"], for: .seconds(900))
+        #expect(site.freed.isEmpty && site.notifications.first?.contains("allows 1 node in 24 hours") == true)
     }
 
     @Test func `a machine that runs keeps its pods, and a person hears of it once`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster(), running: ["n2"])
-        try await site.live(dead: ["n2"], for: .seconds(3600))
-        #expect(site.freed.isEmpty && site.told == ["n2: is not proven off by `is-off`"])
+        try await site.simulate(dead: ["n2"], for: .seconds(3600))
+        #expect(site.freed.isEmpty && site.notifications == ["n2: is not proven off by `is-off`"])
     }
 }

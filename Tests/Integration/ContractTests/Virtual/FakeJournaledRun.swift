@@ -28,13 +28,13 @@ struct FakeJournaledRun {
                 Wave(number: $0, rounds: 1, nodes: $1, moves: [], version: nil, isCanary: $0 == 1)
             },
             steps: Dictionary(uniqueKeysWithValues: nodes.map { ($0, ["patch", "reboot"]) }),
-            prepares: Set(nodes),
+            nodesToPrepare: Set(nodes),
             soak: traits.soak,
             pace: traits.pace,
             maxOut: .count(3),
             gates: GateNames(waves: ["alarms"]),
             onWindowClose: traits.onWindowClose,
-            expected: ExpectedDurations(service: traits.expectedTime)
+            expected: ExpectedDurations(maintenance: traits.expectedTime)
         )
         outline.run = id
         (self.id, self.entry, playbook, self.outline, rollout) = (
@@ -52,7 +52,7 @@ struct FakeJournaledRun {
 
     mutating func summary(isAtWork: Bool) -> RunSummary {
         if let lastSummary, lastSummary.isAtWork == isAtWork { return lastSummary.summary }
-        var summary = RunSummary(id: id, events, rollout, isAtWork: isAtWork)
+        var summary = RunSummary(id: id, events, rollout, isRunning: isAtWork)
         summary.isOnlyInCluster = !isLocal
         lastSummary = (isAtWork, summary)
         return summary
@@ -69,9 +69,11 @@ struct FakeJournaledRun {
         }
         let start = events[0].at
         let record = RunRecord(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
-        let copy = SharedRunState(run: record, holder: "", who: "", savedAt: start)
+        let copy = SharedRunState(run: record, holder: "", user: "", savedAt: start)
         (events, rollout, isLocal) = ([], RunStateMachine(outline), false)
-        for entry in copy.standing(as: state, planned: outline.waves).holding(digest).story { append(entry) }
+        for entry in copy.withWaves(of: state, planned: outline.waves).withCheckpoint(digest).replayEvents {
+            append(entry)
+        }
     }
 }
 
@@ -80,7 +82,7 @@ struct FakeRunProcess {
     var rollout: RunStateMachine
     var worker: MaintenanceRuleChecker.RunProcessInfo
     /// How far its own time is ahead of the site's. It reads the clock only at its start.
-    let lead: Duration
+    let clockOffset: Duration
     /// What it has asked for, and when that ends.
     var pending: [(end: Instant, effect: RunEffect)] = []
     var wake: Instant?

@@ -4,7 +4,7 @@ import ClusterModel
 
 extension FakeKubernetes {
     /// The cluster as a run sees it, read from the objects themselves: a thousand campaigns have no time for JSON.
-    func view() -> Cluster {
+    func directSnapshot() -> Cluster {
         let workloads = [ResourceKind.deployment, .statefulSet].flatMap { kind in
             objects(kind).map { entry in
                 Workload(
@@ -30,11 +30,11 @@ extension FakeKubernetes {
     }
 
     /// Five big nodes on a Monday, with these objects at rest on them.
-    static func site(with objects: [FakeAPIObject]) -> FakeKubernetes {
+    static func fiveNodeCluster(with objects: [FakeAPIObject]) -> FakeKubernetes {
         var cluster = FakeKubernetes(seed: 1, startingAt: Instant(milliseconds: 1_795_392_000_000))
         for number in 1...5 { cluster.create(.node(name: "n\(number)", zone: "a", cpu: "8", memory: "32Gi")) }
         for object in objects { cluster.create(object) }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
@@ -51,7 +51,7 @@ extension FakeKubernetes {
         node.heartbeat = readiness?["lastHeartbeatTime"]?.string.flatMap(Instant.init(text:))
         if !node.ready { node.notReadySince = readiness?["lastTransitionTime"]?.string.flatMap(Instant.init(text:)) }
         let hold = json["metadata", "annotations", MaintenanceHold.annotation]?.string
-        node.foreignWork = hold.map { MaintenanceHold.work(of: $0, sign: MaintenanceHold.annotation) }
+        node.externalMaintenance = hold.map { MaintenanceHold.parse($0, marker: MaintenanceHold.annotation) }
         return node
     }
 

@@ -24,16 +24,16 @@ struct LegacyMaintenanceLoop {
             var next = maintenance.now
             do {
                 let entries = try await tool.entries()
-                while next <= maintenance.now { next = try await maintenance.look(entries) }
+                while next <= maintenance.now { next = try await maintenance.check(entries) }
             } catch  where !Task.isCancelled {
                 next = maintenance.now + .seconds(60)
             }
-            try tool.call { $0.judge.noteLook(since: $0.now, couldReadSettings: $0.isReadable) }
+            try tool.call { $0.checker.noteCheck(since: $0.now, couldReadSettings: $0.isReadable) }
             try await tool.wait(next.since(maintenance.now))
         }
     }
 
-    private mutating func look(_ entries: [ScheduledMaintenance]) async throws -> Instant {
+    private mutating func check(_ entries: [ScheduledMaintenance]) async throws -> Instant {
         var isPaused = false
         for scheduled in entries {
             let (entry, windows) = (scheduled.entry, scheduled.schedule)
@@ -52,21 +52,21 @@ struct LegacyMaintenanceLoop {
             case .died:
                 try await resume()
                 return now
-            case .paused where record.isAtWork == true:
+            case .paused where record.wasRunning == true:
                 try await carryOut(resume)
                 return now
             case .paused, .waits:
-                try await tell(["nothing starts while the last run waits for a person"], of: entry)
+                try await notify(["nothing starts while the last run waits for a person"], of: entry)
                 return now + .seconds(60)
             }
-            let planned = try await tool.plan(scheduled, but: record.served?[entry.name] ?? [])
+            let planned = try await tool.plan(scheduled, excluding: record.maintainedNodes?[entry.name] ?? [])
             if planned.isUnknown { throw UserError("no machine answers") }
-            try await tell(planned.obstacles, of: entry)
+            try await notify(planned.obstacles, of: entry)
             if !planned.nodes.isEmpty, planned.obstacles.isEmpty || entry.onObstacle == .skip {
                 try await carryOut { [tool] in try await tool.run(scheduled, terms: RunStartConditions()) }
-                if planned.isPart {
-                    record.served = [entry.name: planned.nodes]
-                    try keep()
+                if planned.hasMoreParts {
+                    record.maintainedNodes = [entry.name: planned.nodes]
+                    try saveRecord()
                     return now
                 }
             }
@@ -91,26 +91,26 @@ struct LegacyMaintenanceLoop {
 
     /// It gave `--window` only to `run`.
     private func resume() async throws {
-        try await tool.carryOut(.init(aim: .resume, terms: RunStartConditions(), window: nil))
+        try await tool.execute(.init(aim: .resume, terms: RunStartConditions(), window: nil))
     }
 
     private mutating func carryOut(_ run: () async throws -> Void) async throws {
-        record.isAtWork = true
-        try keep()
+        record.wasRunning = true
+        try saveRecord()
         do { try await run() } catch let error where !Task.isCancelled {
-            record.isAtWork = nil
-            try keep()
+            record.wasRunning = nil
+            try saveRecord()
             throw error
         }
         try Task.checkCancellation()
-        record.isAtWork = nil
-        try keep()
+        record.wasRunning = nil
+        try saveRecord()
     }
 
     /// It knew no outcomes. In its favour, a window that it has noted as done counts as having a delivered one.
     private mutating func finish(_ entry: ScheduledMaintenanceSettings, _ closing: Instant) throws {
-        (record.done[entry.name], record.served) = (closing, nil)
-        try keep()
+        (record.done[entry.name], record.maintainedNodes) = (closing, nil)
+        try saveRecord()
         let outcome = MaintenanceWindowOutcome(
             maintenance: entry.name,
             closing: closing,
@@ -120,20 +120,20 @@ struct LegacyMaintenanceLoop {
         )
         let notice = PendingHookNotification(event: "windowEnded", at: now, text: "", outcome: outcome)
         try tool.call { site in
-            site.judge.noteRecorded([outcome])
-            site.judge.noteDelivery(of: notice)
+            site.checker.noteRecorded([outcome])
+            site.checker.noteDelivery(of: notice)
         }
     }
 
     /// What was sent counted as told, whether it arrived or not.
-    private mutating func tell(_ texts: [String], of entry: ScheduledMaintenanceSettings) async throws {
-        for text in texts where record.told[entry.name]?.contains(text) != true {
+    private mutating func notify(_ texts: [String], of entry: ScheduledMaintenanceSettings) async throws {
+        for text in texts where record.sentNotifications[entry.name]?.contains(text) != true {
             _ = await tool.deliver(PendingHookNotification(event: "blocked", at: now, text: text), to: "pager")
         }
-        record.told[entry.name] = texts.isEmpty ? nil : Set(texts)
-        try keep()
+        record.sentNotifications[entry.name] = texts.isEmpty ? nil : Set(texts)
+        try saveRecord()
     }
 
     /// The record lay only in the state folder.
-    private func keep() throws { try tool.call { $0.folderRecord = record } }
+    private func saveRecord() throws { try tool.call { $0.folderRecord = record } }
 }

@@ -19,21 +19,21 @@ struct MaintenanceWindowHistory {
     fileprivate var ended: Set<WindowKey> = []
     var undelivered: [MaintenanceWindowOutcome: Bool] = [:]
     /// By entry: the windows that open after this time of the clock are still to be judged.
-    fileprivate var judgedUntil: [String: Instant] = [:]
+    fileprivate var checkedUntil: [String: Instant] = [:]
     /// Windows that close in these times of the clock may come twice.
     fileprivate var repeated: [Range<Instant>] = []
     /// By entry and node: since when it has needed the maintenance.
     fileprivate var needs: [String: [String: Instant]] = [:]
-    var turns: Set<NodePatchInWindow> = []
+    var patchedNodes: Set<NodePatchInWindow> = []
     /// The last moments at which a process was at work, the API or a mirror was away, and anything else was wrong.
     var busyUntil = Instant(milliseconds: 0)
-    var blindUntil = Instant(milliseconds: 0)
-    var oddUntil = Instant(milliseconds: 0)
+    var apiDownUntil = Instant(milliseconds: 0)
+    var mirrorDownUntil = Instant(milliseconds: 0)
     fileprivate var disturbedUntil = Instant(milliseconds: 0)
 
     /// Windows were edited, or the clock was set back. They count again once the service has seen them.
     mutating func forget(_ entries: [String], from start: Instant, to end: Instant) {
-        for entry in entries { judgedUntil[entry] = nil }
+        for entry in entries { checkedUntil[entry] = nil }
         repeated.append(start..<end + .hours(4))
     }
 }
@@ -42,7 +42,7 @@ extension MaintenanceRuleChecker {
     mutating func noteDisturbance() { windows.disturbedUntil = now }
 
     /// A pod has ended with a record that the API had not taken.
-    mutating func noteLostRecord() { windows.turns = [] }
+    mutating func noteLostRecord() { windows.patchedNodes = [] }
 
     mutating func notePatch(of entry: String, for nodes: [String]) {
         for node in nodes where windows.needs[entry]?[node] == nil { windows.needs[entry, default: [:]][node] = now }
@@ -57,7 +57,7 @@ extension MaintenanceRuleChecker {
             window: .init(entry: worker.entry, closing: span.closing),
             node: node
         )
-        if !windows.turns.insert(turn).inserted { report(.progress, "\(node) is patched twice in one window") }
+        if !windows.patchedNodes.insert(turn).inserted { report(.progress, "\(node) is patched twice in one window") }
     }
 
     /// - Parameter outcomes: those of a record that outlives the service and its pod.
@@ -84,16 +84,16 @@ extension MaintenanceRuleChecker {
     }
 
     /// After a look in which nothing has changed and the API has answered, all windows that had closed must have an outcome.
-    mutating func noteLook(since start: Instant, couldReadSettings: Bool) {
-        guard start > changedAt, start > windows.blindUntil else { return }
+    mutating func noteCheck(since start: Instant, couldReadSettings: Bool) {
+        guard start > changedAt, start > windows.apiDownUntil else { return }
         for entry in entries {
-            guard let judged = windows.judgedUntil[entry.name] else {
-                if couldReadSettings { windows.judgedUntil[entry.name] = wall }
+            guard let judged = windows.checkedUntil[entry.name] else {
+                if couldReadSettings { windows.checkedUntil[entry.name] = wall }
                 continue
             }
             for span in entry.window.spans(after: judged) {
                 guard span.closing <= start + clockShift else { break }
-                windows.judgedUntil[entry.name] = span.closing
+                windows.checkedUntil[entry.name] = span.closing
                 if span.opening > judged { judge(span, of: entry) }
             }
         }
@@ -107,13 +107,13 @@ extension MaintenanceRuleChecker {
         guard windows.disturbedUntil + clockShift + .minutes(15) < span.opening, !entry.isPaused, !entry.choosesNothing,
             entry.skippedDays.isEmpty, !windows.repeated.contains(where: { $0.contains(span.closing) })
         else { return }
-        let isMirrorAway = windows.oddUntil + clockShift > span.opening
+        let isMirrorAway = windows.mirrorDownUntil + clockShift > span.opening
         if isMirrorAway, entry.haltsOnObstacle { return }
         let lastStart = max(windows.busyUntil + clockShift, span.opening)
         let time =
             traits.expectedTime + .minutes(2) + (windows.busyUntil + clockShift > span.opening ? traits.soak : .zero)
         let nodes = nodesInNeed(of: entry, since: span.opening).filter {
-            !isMirrorAway || $0 != SimulatedMaintenanceEnvironment.oddNode
+            !isMirrorAway || $0 != SimulatedMaintenanceEnvironment.faultyNode
         }
         guard lastStart + time < span.closing, let node = nodes.first else { return }
         report(.progress, "the quiet window of \(entry.name) that closed at \(span.closing) has not patched \(node)")

@@ -37,9 +37,9 @@ struct MaintenanceRuleChecker {
     enum WorkKind { case preparation, cordon, step, stepWhileStopping }
 
     /// How long the service may take to notice an edit or a set clock.
-    private static let reaction: Duration = .seconds(15)
+    private static let maxReactionTime: Duration = .seconds(15)
     /// How long a service that could tell of a node may take to do so.
-    private static let silence: Duration = .minutes(3)
+    private static let maxNotificationDelay: Duration = .minutes(3)
 
     let traits: MaintenanceSimulationOptions
     private(set) var violations: [Violation] = []
@@ -77,19 +77,19 @@ struct MaintenanceRuleChecker {
         let time = moment.since(now)
         now = moment
         if isAtWork { windows.busyUntil = now }
-        if troubles.contains(.apiAway) { windows.blindUntil = now }
-        if troubles.contains(.mirrorAway) { windows.oddUntil = now }
+        if troubles.contains(.apiDown) { windows.apiDownUntil = now }
+        if troubles.contains(.mirrorAway) { windows.mirrorDownUntil = now }
         // These must keep no other node from its patch.
-        let isTroubled = !troubles.isSubset(of: [.mirrorAway, .stuckPackage, .hooksDown])
-        if isTroubled || stop != nil || !isAtWork && !out.isEmpty || !isServed && time > .minutes(1) {
+        let isDisturbed = !troubles.isSubset(of: [.mirrorAway, .stuckPackage, .hooksDown])
+        if isDisturbed || stop != nil || !isAtWork && !out.isEmpty || !isServed && time > .minutes(1) {
             noteDisturbance()
         }
         guard !out.isEmpty else { return }
-        let couldTell = isServed && !isAtWork && !troubles.contains(.hooksDown)
-        for case (let node, let untold?) in out {
-            let total = couldTell ? untold + time : .zero
-            if total > Self.silence { report(.notice, "\(node) is out of service, and nobody is told") }
-            out.updateValue(total > Self.silence ? nil : total, forKey: node)
+        let couldNotify = isServed && !isAtWork && !troubles.contains(.hooksDown)
+        for case (let node, let unreported?) in out {
+            let total = couldNotify ? unreported + time : .zero
+            if total > Self.maxNotificationDelay { report(.notice, "\(node) is out of service, and nobody is told") }
+            out.updateValue(total > Self.maxNotificationDelay ? nil : total, forKey: node)
         }
     }
 
@@ -110,7 +110,7 @@ struct MaintenanceRuleChecker {
     }
 
     private mutating func noteChange() {
-        (changedAt, restsUntil, windows.turns) = (now, [:], [])
+        (changedAt, restsUntil, windows.patchedNodes) = (now, [:], [])
     }
 
     // MARK: Processes and their work
@@ -126,7 +126,7 @@ struct MaintenanceRuleChecker {
             startedAt[name] = now
             givenWindows[name] = window ?? entries.first { $0.name == name }?.window
         } else {
-            (stop, windows.turns) = (nil, [])
+            (stop, windows.patchedNodes) = (nil, [])
         }
         let window = givenWindows[name]
         return RunProcessInfo(
@@ -177,12 +177,13 @@ struct MaintenanceRuleChecker {
     private func obstacle(for worker: RunProcessInfo, isOut: Bool) -> String? {
         let entry = entries.first { $0.name == worker.entry }
         let isWatched = worker.isWatched && !isOut
-        guard isWatched ? now > changedAt + Self.reaction : worker.startedAt > changedAt else {
+        guard isWatched ? now > changedAt + Self.maxReactionTime : worker.startedAt > changedAt else {
             return nil
         }
         let window = isWatched ? entry?.window : worker.window
         if isWatched, entry == nil { return "its entry is gone" }
-        guard let window, let span = window.span(at: wall) ?? window.span(at: wall + (.zero - Self.reaction)) else {
+        guard let window, let span = window.span(at: wall) ?? window.span(at: wall + (.zero - Self.maxReactionTime))
+        else {
             return "no window is open"
         }
         guard isWatched, let entry else { return nil }
@@ -190,7 +191,7 @@ struct MaintenanceRuleChecker {
         if entry.isPaused { return "its entry is paused" }
         if entry.skippedDays.isEmpty { return nil }
         // Work that has begun on an allowed day may go past midnight.
-        let start = max(worker.startedAt + clockShift + (.zero - Self.reaction), span.opening)
+        let start = max(worker.startedAt + clockShift + (.zero - Self.maxReactionTime), span.opening)
         return entry.skippedDays.isSuperset(of: [start, wall].map(window.day)) ? "the day is in `skip`" : nil
     }
 

@@ -27,15 +27,17 @@ struct MaintenanceScenario {
     /// Plays so many Saturdays with the real service, to which the judge must have no objection.
     func play(weeks: Int = 1, sourceLocation: SourceLocation = #_sourceLocation) -> SimulatedMaintenanceEnvironment {
         let site = MaintenanceSimulation.play(site, for: .days(7 * weeks))
-        #expect(site.judge.violations.isEmpty, sourceLocation: sourceLocation)
+        #expect(site.checker.violations.isEmpty, sourceLocation: sourceLocation)
         return site
     }
 }
 
 extension SimulatedMaintenanceEnvironment {
-    var outcomes: [MaintenanceWindowOutcome] { judge.windows.outcomes }
+    var outcomes: [MaintenanceWindowOutcome] { checker.windows.outcomes }
     var results: [MaintenanceWindowOutcome.Result] { outcomes.map(\.result) }
 
     /// How many notices for `blocked` have this in their text.
-    func told(_ words: String) -> Int { notices.count { $0.event == "blocked" && $0.text.contains(words) } }
+    func blockedNoticeCount(_ words: String) -> Int {
+        notices.count { $0.event == "blocked" && $0.text.contains(words) }
+    }
 }

@@ -22,7 +22,7 @@ struct MaintenanceSchedulerTests {
         let site = MaintenanceScenario { $0.makeLong() }.play(weeks: 3)
         #expect(site.results == [.partlyDone, .partlyDone, .done])
         #expect(site.outcomes.map(\.nodesDone) == [1, 2, 2] && site.outcomes.map(\.nodesLeft) == [4, 2, 0])
-        #expect(site.patched == nodes && site.told("") == 0)
+        #expect(site.patched == nodes && site.blockedNoticeCount("") == 0)
     }
 
     @Test func `a run that finishes after the closing has done its window`() {
@@ -37,7 +37,7 @@ struct MaintenanceSchedulerTests {
             $0.entries[0].skippedDays = ["2027-01-09"]
         }
         .play(weeks: 2)
-        #expect(site.results == [.skipped, .skipped] && site.patched.isEmpty && site.told("") == 0)
+        #expect(site.results == [.skipped, .skipped] && site.patched.isEmpty && site.blockedNoticeCount("") == 0)
         #expect(site.outcomes.map(\.text) == ["2027-01-09 is in `skip`", "its entry has `paused: true`"])
     }
 
@@ -53,18 +53,18 @@ struct MaintenanceSchedulerTests {
         #expect(site.results == [.skipped] && site.run == nil)
     }
 
-    @Test(arguments: [EnvironmentFault.keyRefused, .apiAway, .unreadableSettings, .signerRemoved, .playbookMissing])
-    func `what keeps a run from beginning fails each window, and is told once in each`(trouble: EnvironmentFault) {
-        let site = MaintenanceScenario([(.days(-1), .begin(trouble))]) {
-            $0.traits.hasOrder = trouble == .signerRemoved
-        }
-        .play(weeks: 2)
-        #expect(site.results == [.failed, .failed] && site.told("patches: nothing could be started") == 2)
+    @Test(arguments: [EnvironmentFault.keyRefused, .apiDown, .unreadableSettings, .signerRemoved, .playbookMissing])
+    func `what keeps a run from beginning fails each window, and is told once in each`(fault: EnvironmentFault) {
+        let site = MaintenanceScenario([(.days(-1), .begin(fault))]) { $0.traits.hasOrder = fault == .signerRemoved }
+            .play(weeks: 2)
+        #expect(
+            site.results == [.failed, .failed] && site.blockedNoticeCount("patches: nothing could be started") == 2
+        )
     }
 
     @Test func `a selector that chooses no node fails the window`() {
         let site = MaintenanceScenario { $0.entries[0].choosesNothing = true }.play()
-        #expect(site.results == [.failed] && site.told("no node is chosen") == 1)
+        #expect(site.results == [.failed] && site.blockedNoticeCount("no node is chosen") == 1)
     }
 
     @Test func `an entry that fails again and again holds no other up`() {
@@ -77,7 +77,9 @@ struct MaintenanceSchedulerTests {
 
     @Test func `windows that pass while the service is down have failed, which is told once`() {
         let site = MaintenanceScenario([(.days(-1), .restart(.graceful, after: .days(10)))]).play(weeks: 3)
-        #expect(site.results == [.failed, .failed, .done] && site.told("while the service was down") == 1)
+        #expect(
+            site.results == [.failed, .failed, .done] && site.blockedNoticeCount("while the service was down") == 1
+        )
     }
 
     @Test func `new windows count from the edit on`() {
@@ -100,14 +102,18 @@ struct MaintenanceSchedulerTests {
                 weeks: 3
             )
         #expect(site.results == [.failed, .failed, .done] && site.patched == nodes)
-        #expect(site.told("the patch is bad; out of service: node-a") == 2)
+        #expect(site.blockedNoticeCount("the patch is bad; out of service: node-a") == 2)
     }
 
     @Test func `a new pod names the commands that work without a journal`() {
         let site = MaintenanceScenario([(.zero, .begin(.badPatch)), (.days(1), .restart(.killed, asNewPod: true))]) {
             $0.traits.isPod = true
         }.play(weeks: 2)
-        #expect(site.told("`evenkeel resume --from-cluster`, or give it up with `evenkeel abort --from-cluster`") == 1)
+        #expect(
+            site.blockedNoticeCount(
+                "`evenkeel resume --from-cluster`, or give it up with `evenkeel abort --from-cluster`"
+            ) == 1
+        )
     }
 
     @Test(arguments: [SimulatedIncident.killRun, .restart(.graceful), .restart(.killed), .restart(.killedAlone)])
@@ -121,7 +127,7 @@ struct MaintenanceSchedulerTests {
         let end = Duration.seconds(60 + seconds)
         var site = MaintenanceScenario([(.minutes(1), .begin(.unreadableSettings)), (end, .end(.unreadableSettings))])
             .play()
-        #expect(site.results == [.done] && site.run?.summary(isAtWork: false).hands == processes)
+        #expect(site.results == [.done] && site.run?.summary(isAtWork: false).sessionCount == processes)
     }
 
     @Test func `a run that is still at work when the next window opens is stopped`() {
@@ -131,12 +137,12 @@ struct MaintenanceSchedulerTests {
 
     @Test func `after the closing a crashed run only finishes the node that is out`() {
         let site = MaintenanceScenario([(.minutes(1), .restart(.killed, after: .hours(3)))]).play()
-        #expect(site.patched == ["node-a"] && site.cordoned.isEmpty && site.told("has broken off") == 1)
+        #expect(site.patched == ["node-a"] && site.cordoned.isEmpty && site.blockedNoticeCount("has broken off") == 1)
     }
 
     @Test func `a node that was cordoned without a word goes back to service`() {
         let site = MaintenanceScenario([(.seconds(25), .restart(.killed, after: .hours(3)))]).play()
-        #expect(site.patched.isEmpty && site.cordoned.isEmpty && site.told("out of service: node-a") == 1)
+        #expect(site.patched.isEmpty && site.cordoned.isEmpty && site.blockedNoticeCount("out of service: node-a") == 1)
     }
 
     @Test func `a pause of a waiting run holds through a new pod until a person resumes`() {
@@ -146,7 +152,9 @@ struct MaintenanceSchedulerTests {
             $0.makeLong()
             $0.traits.isPod = true
         }.play(weeks: 3)
-        #expect(site.results == [.partlyDone, .skipped, .partlyDone] && site.told("it was paused by ana") == 1)
+        #expect(
+            site.results == [.partlyDone, .skipped, .partlyDone] && site.blockedNoticeCount("it was paused by ana") == 1
+        )
     }
 
     @Test func `an abort ends its window, and the next one starts anew`() {
@@ -166,7 +174,7 @@ struct MaintenanceSchedulerTests {
             if site.process?.rollout.nodes["node-a"]?.stepsDone == 1 { site.askToStop(.signal) }
         }
         site.folderRecord = MaintenanceRecord()
-        site.folderRecord?.isAtWork = isAtWork ? true : nil
+        site.folderRecord?.wasRunning = isAtWork ? true : nil
         #expect(MaintenanceSimulation.play(site, for: .days(7)).patched.count == patched)
     }
 
@@ -177,14 +185,14 @@ struct MaintenanceSchedulerTests {
         let site = MaintenanceScenario([(from, .begin(.mirrorAway)), (.days(1), .end(.mirrorAway))]).play(weeks: 2)
         #expect(site.results == [.partlyDone, .done] && site.outcomes.map(\.nodesLeft) == [1, 0])
         #expect(site.patched == ["node-a", "node-b", "node-d", "node-e", "node-c"])
-        #expect(site.told("its mirror is away") == 1)
+        #expect(site.blockedNoticeCount("its mirror is away") == 1)
     }
 
     @Test func `a mirror that is away for weeks keeps no other node from a later patch`() {
         let site = MaintenanceScenario([(.zero, .begin(.mirrorAway)), (.days(3), .patch())]) { $0.makeLong() }.play(
             weeks: 6
         )
-        #expect(site.needs["patches"] == [SimulatedMaintenanceEnvironment.oddNode])
+        #expect(site.needs["patches"] == [SimulatedMaintenanceEnvironment.faultyNode])
     }
 
     @Test func `with onObstacle halt one obstacle keeps all nodes in service`() {
@@ -196,7 +204,7 @@ struct MaintenanceSchedulerTests {
     func `a node that still needs it after its turn gets a notice and no second turn`(isPod: Bool) {
         let site = MaintenanceScenario([(.zero, .begin(.stuckPackage))]) { $0.traits.isPod = isPod }.play()
         #expect(site.results == [.partlyDone] && site.patched.sorted() == nodes)
-        #expect(site.told("node-c was not done: it still needs") == 1)
+        #expect(site.blockedNoticeCount("node-c was not done: it still needs") == 1)
     }
 
     // MARK: Rounds

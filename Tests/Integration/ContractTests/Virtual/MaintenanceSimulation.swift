@@ -25,7 +25,7 @@ final class MaintenanceSimulation: Sendable {
         serve: @escaping @Sendable (SimulatedMaintenanceActions) async throws -> Void = { try await $0.serve() }
     ) -> SimulatedMaintenanceEnvironment {
         let world = MaintenanceSimulation(site)
-        _ = world.stage.play(
+        _ = world.stage.run(
             { try await world.supervise(serve) },
             until: SimulatedMaintenanceWindow.start + time,
             pass: world.pass,
@@ -35,7 +35,7 @@ final class MaintenanceSimulation: Sendable {
             }
         )
         return world.site { site in
-            site.judge.noteEndOfTime(hasHooks: !site.has(.hooksDown))
+            site.checker.noteEndOfTime(hasHooks: !site.has(.hooksDown))
             return site
         }
     }

@@ -13,14 +13,14 @@ struct OutageAndFailoverRecorder {
     private var seen = -1
 
     /// A StatefulSet with this annotation is a database; the value is the label by which its operator marks the primary.
-    static let mark = "operator-label"
+    static let databaseAnnotation = "operator-label"
     /// Of CloudNativePG and of Zalando's operator, with what a primary has there.
     static let labels = ["cnpg.io/instanceRole": "primary", "spilo-role": "master"]
 
-    var longest: Duration { outages.values.joined().max() ?? .zero }
+    var longestOutage: Duration { outages.values.joined().max() ?? .zero }
 
     /// - Parameter choice: nodes whose replicas take over first, as a switch-over names them.
-    mutating func look(at cluster: inout FakeKubernetes, choice: Set<String> = []) {
+    mutating func update(at cluster: inout FakeKubernetes, choice: Set<String> = []) {
         guard seen != cluster.resourceVersion else { return }
         var ready: [String: [ObjectKey]] = [:]
         var led: Set<String> = []
@@ -34,13 +34,14 @@ struct OutageAndFailoverRecorder {
         }
         for (key, database) in cluster.objects(.statefulSet) {
             let name = "\(key.namespace)/\(key.name)"
-            guard let label = database["metadata", "annotations", Self.mark]?.string, !led.contains(name) else {
+            guard let label = database["metadata", "annotations", Self.databaseAnnotation]?.string, !led.contains(name)
+            else {
                 continue
             }
             let replicas = (ready[name] ?? []).sorted { $0.name < $1.name }
             let chosen = replicas.first { cluster.object(.pod, $0)?.nodeName.map(choice.contains) == true }
             guard let next = chosen ?? replicas.first else { continue }
-            lead(next, label, in: &cluster)
+            promote(next, label, in: &cluster)
             if seen >= 0 { failovers += 1 }
         }
         seen = cluster.resourceVersion
@@ -54,7 +55,7 @@ struct OutageAndFailoverRecorder {
         }
     }
 
-    private func lead(_ pod: ObjectKey, _ label: String, in cluster: inout FakeKubernetes) {
+    private func promote(_ pod: ObjectKey, _ label: String, in cluster: inout FakeKubernetes) {
         var patch: FakeAPIJSONValue = ["metadata": ["labels": [:]]]
         patch["metadata", "labels", label] = .string(Self.labels[label] ?? "")
         cluster.send("PATCH", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)", patch)

@@ -24,43 +24,43 @@ struct OutageAndFailoverTests {
         for number in 1...(1 + random.below(2)) {
             cluster.create(database: "db\(number)", label: OutageAndFailoverRecorder.labels.keys.sorted()[number - 1])
         }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
     /// The night as it was, and as it is now: no single pod is missed, and no database changes its primary twice.
-    private func nights(
+    private func compareStrategies(
         on cluster: FakeKubernetes,
         _ name: Comment
     ) throws -> (before: OutageAndFailoverRecorder, after: OutageAndFailoverRecorder) {
         var cluster = cluster
         var operators = OutageAndFailoverRecorder()
-        operators.look(at: &cluster)
+        operators.update(at: &cluster)
         let nodes = cluster.objects(.node).map(\.key.name).sorted()
         let byName = nodes.enumerated().map { Wave(number: $0 + 1, rounds: 1, nodes: [$1], moves: []) }
-        let before = try night(VirtualTimeRun(on: cluster, byName))
-        let picture = try Self.read(cluster)
+        let before = try execute(VirtualTimeRun(on: cluster, byName))
+        let snapshot = try Self.read(cluster)
         let plan = Planner(
-            cluster: picture,
+            cluster: snapshot,
             policy: MaintenancePolicy(maxOut: .count(1)),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: cluster.now
         ).plan()
         #expect(Set(plan.nodes) == Set(nodes), "\(plan.obstacles.map(\.message))")
-        let starters = Set(picture.pods.filter(\.startsFirst).compactMap(\.workload))
-        let after = try night(VirtualTimeRun(on: cluster, plan.waves, starters: starters, switchesOver: true))
+        let starters = Set(snapshot.pods.filter(\.startsFirst).compactMap(\.workload))
+        let after = try execute(VirtualTimeRun(on: cluster, plan.waves, starters: starters, switchesOver: true))
         let databases = cluster.objects(.statefulSet).count {
-            $0.object["metadata", "annotations", OutageAndFailoverRecorder.mark] != nil
+            $0.object["metadata", "annotations", OutageAndFailoverRecorder.databaseAnnotation] != nil
         }
-        #expect(after.longest == .zero, "\(name): \(after.outages)")
+        #expect(after.longestOutage == .zero, "\(name): \(after.outages)")
         #expect(after.failovers <= databases, name)
         return (before, after)
     }
 
-    private func night(_ campaign: VirtualTimeRun) throws -> OutageAndFailoverRecorder {
-        var campaign = campaign
-        #expect(campaign.drive() == .finished)
-        return try #require(campaign.users)
+    private func execute(_ run: VirtualTimeRun) throws -> OutageAndFailoverRecorder {
+        var run = run
+        #expect(run.drive() == .finished)
+        return try #require(run.users)
     }
 
     /// As the program reads it, with the policy `startFirst`.
@@ -84,8 +84,8 @@ struct OutageAndFailoverTests {
 
     @Test func `no single pod is missed, and each database changes its primary once at most`() throws {
         let seeds = 1...UInt64(TestThoroughness.cases(10, of: 120))
-        let all = try seeds.map { try nights(on: Self.cluster(seed: $0), "seed \($0)") }
-        #expect(all.contains { $0.before.longest > .zero })
+        let all = try seeds.map { try compareStrategies(on: Self.cluster(seed: $0), "seed \($0)") }
+        #expect(all.contains { $0.before.longestOutage > .zero })
         #expect(all.map(\.before.failovers).reduce(0, +) > all.map(\.after.failovers).reduce(0, +))
     }
 
@@ -93,20 +93,20 @@ struct OutageAndFailoverTests {
         var cluster = FakeKubernetes.demo(seed: 1)
         for (name, label) in zip(["postgres", "redis"], OutageAndFailoverRecorder.labels.keys.sorted()) {
             let patch: FakeAPIJSONValue = [
-                "metadata": ["annotations": [OutageAndFailoverRecorder.mark: .string(label)]]
+                "metadata": ["annotations": [OutageAndFailoverRecorder.databaseAnnotation: .string(label)]]
             ]
             cluster.send("PATCH", "/apis/apps/v1/namespaces/data/statefulsets/\(name)", patch)
         }
-        _ = try nights(on: cluster, "the demo")
+        _ = try compareStrategies(on: cluster, "the demo")
     }
 }
 
 extension FakeKubernetes {
     /// Three replicas on nodes of their own, one of them the primary.
     fileprivate mutating func create(database name: String, label: String) {
-        let pod = FakePodTemplate(spec: FakePodTemplate.apart(app: name))
+        let pod = FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: name))
         var database = FakeAPIObject.statefulSet("data", name, replicas: 3, pod: pod)
-        database.value["metadata", "annotations", OutageAndFailoverRecorder.mark] = .string(label)
+        database.value["metadata", "annotations", OutageAndFailoverRecorder.databaseAnnotation] = .string(label)
         create(database)
         create(.budget("data", name, maxUnavailable: 1))
     }

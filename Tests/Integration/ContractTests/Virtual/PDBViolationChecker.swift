@@ -34,13 +34,13 @@ struct PDBViolationChecker {
     }
 
     /// The eviction was granted for which this was seen.
-    mutating func granted(_ look: [String]) {
+    mutating func granted(_ found: [String]) {
         evictions += 1
-        violations += look
+        violations += found
     }
 
     /// What the pod's eviction would break now.
-    func look(at key: ObjectKey, _ pod: FakeAPIJSONValue, in cluster: FakeKubernetes) -> [String] {
+    func violationsIfEvicted(at key: ObjectKey, _ pod: FakeAPIJSONValue, in cluster: FakeKubernetes) -> [String] {
         guard pod.condition("Ready") == "True", !pod.isTerminating else { return [] }
         var broken: [String] = []
         let siblings = cluster.objects(.pod).filter { $0.key.namespace == key.namespace && $0.object.app == pod.app }

@@ -15,7 +15,7 @@ struct RebalanceRunTests {
             cluster.create(.deployment("shop", "web\(number)", replicas: 2 + number % 2, pod: pod))
             cluster.create(.budget("shop", "web\(number)", maxUnavailable: 1))
         }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
@@ -24,14 +24,18 @@ struct RebalanceRunTests {
         for seed in 1...UInt64(TestThoroughness.cases(5, of: 60)) {
             let cluster = cluster(seed: seed)
             let waves = (1...5).map { Wave(number: $0, rounds: 1, nodes: ["n\($0)"], moves: []) }
-            var campaign = VirtualTimeRun(on: cluster, waves, rebalances: true)
-            #expect(campaign.drive() == .finished)
-            #expect(campaign.users?.outages.isEmpty == true, "seed \(seed)")
-            #expect(campaign.witness.violations.isEmpty, "seed \(seed)")
-            let all = campaign.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
+            var run = VirtualTimeRun(on: cluster, waves, rebalances: true)
+            #expect(run.drive() == .finished)
+            #expect(run.users?.outages.isEmpty == true, "seed \(seed)")
+            #expect(run.pdbChecker.violations.isEmpty, "seed \(seed)")
+            let all = run.events.compactMap { if case .rebalanced(let sum) = $0.event { sum } else { nil } }
             sums.append(try #require(all.first))
         }
-        #expect(sums.allSatisfy { $0.pods > 0 && $0.after.most <= $0.before.most && $0.after.least > $0.before.least })
-        print("practice clusters: \(sums.map(\.words).joined(separator: "; "))")
+        #expect(
+            sums.allSatisfy {
+                $0.pods > 0 && $0.after.highest <= $0.before.highest && $0.after.lowest > $0.before.lowest
+            }
+        )
+        print("practice clusters: \(sums.map(\.text).joined(separator: "; "))")
     }
 }

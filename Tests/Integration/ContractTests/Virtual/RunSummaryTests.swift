@@ -6,7 +6,7 @@ import Testing
 /// Who has stopped a run, as its journal and the cluster's copy say it.
 struct RunSummaryTests {
     private static let takenUp = RunEvent.takenUp(
-        by: RunSession(who: "ana", process: 1, release: "", plan: "", steps: [])
+        by: RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
     )
     private static let admitted = RunEvent.waveAdmitted(wave: 1, healthy: [])
     private static let halt: [RunEvent] = [.interrupted, .halted(reason: "interrupted", code: .interrupted)]
@@ -62,10 +62,10 @@ struct RunSummaryTests {
         ([.halted(reason: "the canary wave did not hold")], .failure),
         ([byService, .halted(reason: "the canary wave did not hold")], .failure),
         ([.gateClosed(gate: "alarms", place: .wave(2), reason: "on")], .failure),
-        ([byService, .interrupted, .nodeFailed(node: "b", phase: .servicing, reason: "bad")], .failure),
+        ([byService, .interrupted, .nodeFailed(node: "b", phase: .inMaintenance, reason: "bad")], .failure),
         ([.drifted(reason: "b is gone"), byService, .interrupted], .failure),
         (undrained + [byService, .interrupted], .failure),
-        ([.nodeFailed(node: "b", phase: .waiting, reason: "no mirror"), awaitsWindow], .window),
+        ([.nodeFailed(node: "b", phase: .pending, reason: "no mirror"), awaitsWindow], .window),
         // Only the last process counts, unless it died before it had done anything.
         ([byPerson] + halt + [takenUp, .resumed], .crash),
         ([byPerson] + halt + [takenUp, .resumed, awaitsWindow], .window),
@@ -85,7 +85,9 @@ struct RunSummaryTests {
     @Test func `a pause that was resumed does not come back with the cluster's copy`() {
         var run = run([Self.byPerson] + Self.halt + [Self.takenUp, .resumed] + Self.canary)
         run.loseJournal()
-        #expect(run.summary(isAtWork: false).state == .stopped(.crash) && run.summary(isAtWork: false).hands == 2)
+        #expect(
+            run.summary(isAtWork: false).state == .stopped(.crash) && run.summary(isAtWork: false).sessionCount == 2
+        )
     }
 
     @Test func `a signal long before the service's own stop is a person's`() {
@@ -94,7 +96,7 @@ struct RunSummaryTests {
     }
 
     @Test func `a run is at work only until its end is recorded`() {
-        #expect(summary([], isAtWork: true).state == .atWork)
+        #expect(summary([], isAtWork: true).state == .running)
         #expect(summary([Self.awaitsWindow], isAtWork: true).state == .stopped(.window))
         #expect(summary([.finished], isAtWork: true).state == .finished)
         #expect(summary([.aborting(by: "ana"), .aborted]).state == .aborted)
@@ -102,18 +104,18 @@ struct RunSummaryTests {
 
     @Test func `an admitted node may be cordoned if the process has died or lost the API`() {
         let lost = summary([Self.admitted, .halted(reason: "no answer", code: .clusterUnreachable)])
-        #expect(lost.state == .stopped(.crash) && lost.outNodes == ["a"])
-        #expect(summary([Self.admitted]).outNodes == ["a"])
-        #expect(summary([Self.admitted, Self.byService] + Self.halt).outNodes.isEmpty)
+        #expect(lost.state == .stopped(.crash) && lost.cordonedNodes == ["a"])
+        #expect(summary([Self.admitted]).cordonedNodes == ["a"])
+        #expect(summary([Self.admitted, Self.byService] + Self.halt).cordonedNodes.isEmpty)
     }
 
     @Test func `nodes are left out only while they still need the maintenance`() {
         let events: [RunEvent] = [
-            .nodeFailed(node: "b", phase: .waiting, reason: "no mirror"), .skipped(node: "c", because: .notNeeded),
+            .nodeFailed(node: "b", phase: .pending, reason: "no mirror"), .skipped(node: "c", because: .notNeeded),
             .skipped(node: "d", reason: "is held", code: .other),
         ]
         let ended = summary(Self.canary + events)
-        #expect(ended.leftOut == ["b": "no mirror", "d": "is held"] && ended.otherNodes == ["b", "c", "d"])
-        #expect(summary(events + [Self.awaitsWindow, Self.takenUp, .resumed]).leftOut.isEmpty)
+        #expect(ended.skippedNodes == ["b": "no mirror", "d": "is held"] && ended.otherNodes == ["b", "c", "d"])
+        #expect(summary(events + [Self.awaitsWindow, Self.takenUp, .resumed]).skippedNodes.isEmpty)
     }
 }

@@ -17,7 +17,7 @@ struct SimulatedMaintenanceEntry: Equatable {
 
 /// What is wrong at a site for a while.
 enum EnvironmentFault: CaseIterable {
-    case apiAway, keyRefused, hooksDown, unreadableSettings, signerRemoved
+    case apiDown, keyRefused, hooksDown, unreadableSettings, signerRemoved
     /// The last step fails on every node.
     case badPatch
     /// The gate before each wave is closed.
@@ -106,23 +106,23 @@ struct IncidentGenerator {
             let moment =
                 isOne(in: 5)
                 ? time(upTo: .days(7)) : opening + time(upTo: pick([.minutes(4), .minutes(16)])) - .seconds(30)
-            incidents += mishap(of: entry, in: wall + opening).map { (max(moment, .seconds(1)) + $0, $1) }
+            incidents += randomIncidents(of: entry, in: wall + opening).map { (max(moment, .seconds(1)) + $0, $1) }
         }
         return incidents
     }
 
     /// One incident at once, and those that follow from it.
-    private mutating func mishap(
+    private mutating func randomIncidents(
         of entry: SimulatedMaintenanceEntry,
         in opening: Instant
     ) -> [(Duration, SimulatedIncident)] {
         let later = time(upTo: pick([.minutes(1), .minutes(20), .hours(5), .days(9)]))
         switch random.below(20) {
         case 0...5:
-            let trouble = pick(EnvironmentFault.allCases + [.apiAway])
+            let fault = pick(EnvironmentFault.allCases + [.apiDown])
             // Nobody is in a hurry to repair a single node.
-            let isSmall = [.mirrorAway, .stuckPackage].contains(trouble)
-            return [(.zero, .begin(trouble)), (isSmall ? time(upTo: .days(28)) : later, .end(trouble))]
+            let isSmall = [.mirrorAway, .stuckPackage].contains(fault)
+            return [(.zero, .begin(fault)), (isSmall ? time(upTo: .days(28)) : later, .end(fault))]
         case 6, 7: return [(.zero, .killRun)]
         case 8...11:
             let downtime = isOne(in: 3) ? later : .seconds(10)

@@ -12,7 +12,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
     private let world: MaintenanceSimulation
     private let number: Int
     private let planned = Mutex<(entry: SimulatedMaintenanceEntry, nodes: [String])?>(nil)
-    private let lookedAt = Mutex(SimulatedMaintenanceWindow.start)
+    private let checkedAt = Mutex(SimulatedMaintenanceWindow.start)
 
     init(_ world: MaintenanceSimulation) { (self.world, number) = (world, world.site { $0.service.number }) }
 
@@ -23,7 +23,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
                 site.service.callsLeft = left > 1 ? left - 1 : nil
                 if left == 1 {
                     site.endService(.killed, for: .seconds(10), asNewPod: true)
-                    site.judge.noteDisturbance()
+                    site.checker.noteDisturbance()
                 }
             }
             guard site.service.number == number, site.service.end ?? .graceful == .graceful else {
@@ -39,7 +39,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
 
     var now: Instant { world.site { $0.wall } }
     var clockShift: Duration { world.site { $0.clockShift } }
-    func noteLook(at now: Instant) { lookedAt.withLock { $0 = world.stage.now } }
+    func recordPoll(at now: Instant) { checkedAt.withLock { $0 = world.stage.now } }
 
     /// The watch over a run can find nothing new before the next incident, so it sleeps up to an hour through that time.
     func sleep(until instant: Instant) async throws {
@@ -54,13 +54,16 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         var maintenance = MaintenanceScheduler(self, time: self)
         while true {
             if try call({ $0.traits.hasOrder }) { maintenance = MaintenanceScheduler(self, time: self) }
-            let next = try await maintenance.look()
-            let lastLook = lookedAt.withLock { $0 }
+            let next = try await maintenance.reconcile()
+            let lastCheck = checkedAt.withLock { $0 }
             let wake = try call { site in
-                site.judge.noteLook(since: lastLook, couldReadSettings: site.changedAt < lastLook && site.isReadable)
+                site.checker.noteCheck(
+                    since: lastCheck,
+                    couldReadSettings: site.changedAt < lastCheck && site.isReadable
+                )
                 let due = site.now + next.since(site.wall)
-                let change = site.changedAt >= lastLook ? site.now : site.nextMoment
-                return change.map { min(due, $0 + MaintenanceScheduler.interval) } ?? due
+                let change = site.changedAt >= lastCheck ? site.now : site.nextMoment
+                return change.map { min(due, $0 + MaintenanceScheduler.pollInterval) } ?? due
             }
             try await world.stage.sleep(until: wake)
         }
@@ -100,7 +103,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
                 try site.requireAPI()
                 site.clusterRecord = record
             }
-            site.judge.noteRecorded(record.outcomes ?? [])
+            site.checker.noteRecorded(record.outcomes ?? [])
         }
     }
 
@@ -112,7 +115,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         let isTaken = try? call { site in
             if site.has(.hooksDown) { return false }
             site.notices.append(notice)
-            site.judge.noteDelivery(of: notice)
+            site.checker.noteDelivery(of: notice)
             return true
         }
         return isTaken == true
@@ -138,7 +141,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
         }
     }
 
-    func plan(_ scheduled: ScheduledMaintenance, but served: [String]) async throws -> MaintenancePlanSummary {
+    func plan(_ scheduled: ScheduledMaintenance, excluding served: [String]) async throws -> MaintenancePlanSummary {
         let entry = try call { site in site.entries.first { $0.name == scheduled.entry.name } }
         try await wait(.seconds(10))
         guard let entry else { throw UserError("the entry is gone") }
@@ -151,7 +154,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
 
     func run(_ entry: ScheduledMaintenance, terms: RunStartConditions) async throws {
         guard let plan = planned.withLock({ $0 }) else { throw UserError("nothing was planned") }
-        try await carryOut(
+        try await execute(
             .init(aim: .run(plan.entry, nodes: plan.nodes), terms: terms, window: Self.window(of: entry))
         )
     }
@@ -162,12 +165,12 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
             guard let entry, try await isCurrent(run, for: entry) else { throw UserError("it has another playbook") }
         }
         let (terms, window) = entry.map { (Self.terms(of: $0), Self.window(of: $0)) } ?? (stopped.terms, stopped.window)
-        try await carryOut(.init(aim: .resume, terms: terms, window: window, startsNoWave: !startsWaves))
+        try await execute(.init(aim: .resume, terms: terms, window: window, startsNoWave: !startsWaves))
     }
 
     func discard(_ run: RunSummary) async throws {
         guard let stopped = try call({ $0.run }), stopped.isLocal else { return }
-        try await carryOut(.init(aim: .abort, terms: stopped.terms, window: stopped.window))
+        try await execute(.init(aim: .abort, terms: stopped.terms, window: stopped.window))
     }
 
     private static func terms(of entry: ScheduledMaintenance) -> RunStartConditions {
@@ -179,7 +182,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
     }
 
     /// Starts a process and waits for its end. Cancelling asks it to stop, and still waits.
-    func carryOut(_ launch: SimulatedMaintenanceEnvironment.ProcessLaunch) async throws {
+    func execute(_ launch: SimulatedMaintenanceEnvironment.ProcessLaunch) async throws {
         try await wait(.seconds(3))
         let start = world.stage.now
         try call { try $0.launch(launch) }
@@ -201,7 +204,7 @@ final class SimulatedMaintenanceActions: ScheduledMaintenanceActions, WallClock 
 }
 
 extension SimulatedMaintenanceEnvironment {
-    fileprivate func requireAPI() throws { if has(.apiAway) { throw UserError("the API does not answer") } }
+    fileprivate func requireAPI() throws { if has(.apiDown) { throw UserError("the API does not answer") } }
 
     fileprivate func requirePlaybook(of name: String) throws {
         if has(.playbookMissing), name == "patches" { throw UserError("its playbook cannot be read") }
@@ -213,9 +216,9 @@ extension SimulatedMaintenanceEnvironment {
         try requireAPI()
         let chosen = entry.choosesNothing ? [] : Self.nodes.filter { !served.contains($0) }
         var plan = MaintenancePlanSummary(nodes: [], obstacles: [])
-        plan.asksNodes = traits.asksNodes
+        plan.usesNeededScript = traits.asksNodes
         for node in chosen {
-            if has(.keyRefused) || has(.mirrorAway) && node == Self.oddNode {
+            if has(.keyRefused) || has(.mirrorAway) && node == Self.faultyNode {
                 plan.obstacles.append("\(node): \(has(.keyRefused) ? "the SSH key is refused" : "its mirror is away")")
                 plan.blockedNodes.append(node)
             } else if traits.asksNodes, needs[entry.name]?.contains(node) != true {
@@ -227,7 +230,7 @@ extension SimulatedMaintenanceEnvironment {
         plan.isUnknown = plan.nodes.isEmpty && !plan.obstacles.isEmpty
         if traits.isPod, chosen.contains(service.node), plan.nodes.contains(where: { $0 != service.node }) {
             plan.nodes.removeAll { $0 == service.node }
-            plan.isPart = true
+            plan.hasMoreParts = true
         }
         return plan
     }

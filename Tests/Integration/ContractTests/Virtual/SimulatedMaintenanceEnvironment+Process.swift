@@ -23,7 +23,7 @@ extension SimulatedMaintenanceEnvironment {
     mutating func launch(_ launch: ProcessLaunch) throws {
         if process != nil { throw UserError("another run is at work") }
         if has(.unreadableSettings) { throw UserError("the settings cannot be read") }
-        if has(.apiAway) { throw UserError("the API does not answer") }
+        if has(.apiDown) { throw UserError("the API does not answer") }
         if has(.keyRefused) { throw UserError("the SSH key is refused") }
         if !launch.isByService { pauseRequest = nil }
         if launch.terms.maintenance != nil, let pauseRequest { throw UserError("it was paused by \(pauseRequest)") }
@@ -47,15 +47,15 @@ extension SimulatedMaintenanceEnvironment {
         let start = run.events.reduce(wall) { max($0, $1.at) }
         var rollout = RunStateMachine(outline.ahead(by: start.since(wall)))
         for entry in run.events { rollout.apply(entry.event, at: entry.at) }
-        let worker = judge.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
-        process = FakeRunProcess(rollout: rollout, worker: worker, lead: start.since(now))
-        var hand = RunSession(who: "ana", process: 1, release: "", plan: "", steps: [])
-        hand.terms = launch.terms
+        let worker = checker.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
+        process = FakeRunProcess(rollout: rollout, worker: worker, clockOffset: start.since(now))
+        var hand = RunSession(user: "ana", process: 1, release: "", plan: "", steps: [])
+        hand.conditions = launch.terms
         let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
         feed(([.takenUp(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
     }
 
-    mutating func takeUpByHand(aborts: Bool) {
+    mutating func resumeOrAbortManually(aborts: Bool) {
         guard let run, !run.isOver else { return }
         let launch = ProcessLaunch(
             aim: aborts ? .abort : .resume,
@@ -70,7 +70,7 @@ extension SimulatedMaintenanceEnvironment {
     mutating func pause() {
         guard let run, run.isLocal, !run.isOver else { return }
         pauseRequest = "ana"
-        judge.noteStop(isOnlyInFolder: process == nil)
+        checker.noteStop(isOnlyInFolder: process == nil)
         askToStop(.person)
     }
 
@@ -85,7 +85,7 @@ extension SimulatedMaintenanceEnvironment {
         (process, changedAt) = (nil, now)
     }
 
-    mutating func breakProcessOff() {
+    mutating func haltForUnreachableAPI() {
         feed([.recorded(.halted(reason: "the API does not answer", code: .clusterUnreachable))])
     }
 
@@ -105,16 +105,16 @@ extension SimulatedMaintenanceEnvironment {
 
     /// Tells the rollout what has happened, and does what it wants until it has to wait.
     private mutating func feed(_ first: [RunStateMachine.Input]) {
-        guard let lead = process?.lead else { return }
+        guard let lead = process?.clockOffset else { return }
         let time = now + lead
         var inputs = first
         repeat {
             for input in inputs {
-                process?.rollout.take(input, at: time)
+                process?.rollout.receive(input, at: time)
                 guard case .recorded(let event) = input else { continue }
                 write("  \(event)".prefix(110).description)
                 run?.append(RecordedEvent(at: time, event: event))
-                if run?.rollout.conclusion != nil, event.hand == nil { return endProcess(after: event) }
+                if run?.rollout.conclusion != nil, event.session == nil { return endProcess(after: event) }
             }
             process?.wake = nil
             inputs = (process?.rollout.handle(.tick, at: time) ?? []).flatMap { begin($0, lead: lead) }
@@ -126,17 +126,17 @@ extension SimulatedMaintenanceEnvironment {
         (process, changedAt) = (nil, now)
         if case .halted(_, let code) = event {
             // The run's own hook for `halted` gets one try.
-            if code != .awaitsWindow, !has(.hooksDown) { judge.noteHaltNotice() }
+            if code != .awaitsWindow, !has(.hooksDown) { checker.noteHaltNotice() }
             return
         }
-        judge.noteEnd(of: run?.entry ?? "", isAbortByPerson: event == .aborted && !isByService)
+        checker.noteEnd(of: run?.entry ?? "", isAbortByPerson: event == .aborted && !isByService)
         // A person repairs the nodes that their abort has left cordoned.
         if event == .aborted, !isByService { for node in cordoned { setCordon(of: node, false) } }
     }
 
     private mutating func setCordon(of node: String, _ isCordoned: Bool) {
         if isCordoned { cordoned.insert(node) } else { cordoned.remove(node) }
-        judge.noteCordon(of: node, isCordoned)
+        checker.noteCordon(of: node, isCordoned)
     }
 
     /// - Returns: what the rollout learns at once.
@@ -150,9 +150,9 @@ extension SimulatedMaintenanceEnvironment {
             let wake = max(moment + (.zero - lead), now + .seconds(1))
             if process?.wake ?? wake >= wake { process?.wake = wake }
             return []
-        case .prepare(let name): judge.noteWork(.preparation, on: name, by: worker)
+        case .prepare(let name): checker.noteWork(.preparation, on: name, by: worker)
         case .cordon(let name):
-            judge.noteWork(.cordon, on: name, by: worker)
+            checker.noteWork(.cordon, on: name, by: worker)
             setCordon(of: name, true)
             if traits.isPod, name == service.node { endService(.graceful, for: .seconds(20), asNewPod: true) }
             // The nodes have no pods, so this time stands for the drain.
@@ -161,8 +161,8 @@ extension SimulatedMaintenanceEnvironment {
             setCordon(of: name, false)
             inputs = [.changed(.node(node(name)))]
         case .perform(let name, _, _):
-            judge.noteWork(process?.rollout.stopping == nil ? .step : .stepWhileStopping, on: name, by: worker)
-            (time, inputs) = (traits.stepTime, [.began(node: name)])
+            checker.noteWork(process?.rollout.stopReason == nil ? .step : .stepWhileStopping, on: name, by: worker)
+            (time, inputs) = (traits.stepTime, [.stepStarted(node: name)])
         default: break
         }
         let end = now + time
@@ -173,16 +173,16 @@ extension SimulatedMaintenanceEnvironment {
     private mutating func outcome(of effect: RunEffect) -> [RunEvent] {
         guard let entry = run?.entry, let worker = process?.worker else { return [] }
         switch effect {
-        case .prove(let wave): return process?.rollout.stopping == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
-        case .invite(let nodes, _):
-            return process?.rollout.stopping == nil ? [.joined(node: nodes[0], healthy: [])] : []
-        case .knock(let gate, let place):
+        case .prove(let wave): return process?.rollout.stopReason == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
+        case .proveEarlyStart(let nodes, _):
+            return process?.rollout.stopReason == nil ? [.joined(node: nodes[0], healthy: [])] : []
+        case .checkGate(let gate, let place):
             guard has(.alarm) else { return [.gateOpened(gate: gate, place: place)] }
-            judge.noteStop(isOnlyInFolder: false)
+            checker.noteStop(isOnlyInFolder: false)
             return [.gateClosed(gate: gate, place: place, reason: "an alarm is on")]
         case .prepare(let node):
-            if has(.mirrorAway), node == Self.oddNode {
-                return [.nodeFailed(node: node, phase: .waiting, reason: "its mirror is away")]
+            if has(.mirrorAway), node == Self.faultyNode {
+                return [.nodeFailed(node: node, phase: .pending, reason: "its mirror is away")]
             }
             let isNeeded = !traits.asksNodes || needs[entry]?.contains(node) == true
             return [isNeeded ? .prepared(node: node, steps: []) : .skipped(node: node, because: .notNeeded)]
@@ -193,13 +193,13 @@ extension SimulatedMaintenanceEnvironment {
             let report = StepReport(name: "step \(step)", outcome: fails ? .failed : .done)
             let end = RunEvent.stepFinished(node: node, step: step, report: report)
             if fails {
-                judge.noteStop(isOnlyInFolder: false)
-                return [end, .nodeFailed(node: node, phase: .servicing, reason: "the patch is bad")]
+                checker.noteStop(isOnlyInFolder: false)
+                return [end, .nodeFailed(node: node, phase: .inMaintenance, reason: "the patch is bad")]
             }
             if step == 1 {
-                if !has(.stuckPackage) || node != Self.oddNode { needs[entry]?.remove(node) }
+                if !has(.stuckPackage) || node != Self.faultyNode { needs[entry]?.remove(node) }
                 patched.append(node)
-                judge.notePatched(node, by: worker)
+                checker.notePatched(node, by: worker)
             }
             return [end]
         default: preconditionFailure("the simulated run has no use for \(effect)")

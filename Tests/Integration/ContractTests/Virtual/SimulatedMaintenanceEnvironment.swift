@@ -24,7 +24,7 @@ struct MaintenanceSimulationOptions {
 struct SimulatedMaintenanceEnvironment {
     static let nodes = ["node-a", "node-b", "node-c", "node-d", "node-e"]
     /// The node of ``SiteTrouble/mirrorAway`` and ``SiteTrouble/stuckPackage``.
-    static let oddNode = "node-c"
+    static let faultyNode = "node-c"
 
     struct ServiceState {
         /// Counts its starts.
@@ -40,7 +40,7 @@ struct SimulatedMaintenanceEnvironment {
     }
 
     let traits: MaintenanceSimulationOptions
-    var judge: MaintenanceRuleChecker
+    var checker: MaintenanceRuleChecker
     /// The time that passes, which nobody can set.
     private(set) var now = SimulatedMaintenanceWindow.start
     private(set) var clockShift = Duration.zero
@@ -53,7 +53,7 @@ struct SimulatedMaintenanceEnvironment {
     private(set) var entries: [SimulatedMaintenanceEntry]
     /// The serial number of the standing order.
     private(set) var order = 1
-    private(set) var troubles: Set<EnvironmentFault> = []
+    private(set) var faults: Set<EnvironmentFault> = []
     /// By entry: the nodes that need it.
     var needs: [String: Set<String>] = [:]
     var cordoned: Set<String> = []
@@ -68,7 +68,7 @@ struct SimulatedMaintenanceEnvironment {
     /// The nodes that were patched, in their order.
     var patched: [String] = []
     /// What has happened, for a person who looks for the cause of a violation; nil keeps none.
-    var diary: [String]?
+    var debugLog: [String]?
 
     /// - Parameter script: each incident with how long after the start it comes.
     init(
@@ -77,7 +77,7 @@ struct SimulatedMaintenanceEnvironment {
         script: [(Duration, SimulatedIncident)]
     ) {
         (self.traits, self.entries, firstEntries) = (traits, entries, entries)
-        judge = MaintenanceRuleChecker(traits, entries)
+        checker = MaintenanceRuleChecker(traits, entries)
         schedule(script)
     }
 
@@ -99,12 +99,12 @@ struct SimulatedMaintenanceEnvironment {
 
     var isReadable: Bool { !has(.unreadableSettings) && !has(.signerRemoved) }
 
-    func has(_ trouble: EnvironmentFault) -> Bool { troubles.contains(trouble) }
+    func has(_ fault: EnvironmentFault) -> Bool { faults.contains(fault) }
 
     mutating func write(_ line: @autoclosure () -> String) {
-        guard diary != nil else { return }
+        guard debugLog != nil else { return }
         let text = "\(wall) \(line())"
-        diary?.append(text)
+        debugLog?.append(text)
     }
 
     private mutating func schedule(_ incidents: [(Duration, SimulatedIncident)]) {
@@ -117,16 +117,16 @@ struct SimulatedMaintenanceEnvironment {
     mutating func advance(to moment: Instant) {
         guard moment > now else { return }
         let isServed = service.isUp && service.end == nil
-        judge.pass(to: moment, troubles: troubles, isServed: isServed, isAtWork: process != nil)
+        checker.pass(to: moment, troubles: faults, isServed: isServed, isAtWork: process != nil)
         now = moment
         if let timer = process?.nextTimer, timer <= now { continueProcess() }
         while let next = agenda.last, next.at <= now {
             agenda.removeLast()
-            happen(next.incident)
+            apply(next.incident)
         }
     }
 
-    private mutating func happen(_ incident: SimulatedIncident) {
+    private mutating func apply(_ incident: SimulatedIncident) {
         write("* \(incident)")
         switch incident {
         case .newWeek:
@@ -134,21 +134,21 @@ struct SimulatedMaintenanceEnvironment {
             return schedule(source?.week(from: wall, entries) ?? [])
         case .patch(let name):
             needs[name] = Set(Self.nodes)
-            return judge.notePatch(of: name, for: Self.nodes)
+            return checker.notePatch(of: name, for: Self.nodes)
         case .visit(let aborts):
-            guard judge.isStopped || process == nil && !cordoned.isEmpty else { return }
-            takeUpByHand(aborts: aborts)
-        case .begin(let trouble): begin(trouble)
-        case .end(let trouble):
+            guard checker.isStopped || process == nil && !cordoned.isEmpty else { return }
+            resumeOrAbortManually(aborts: aborts)
+        case .begin(let fault): begin(fault)
+        case .end(let fault):
             let wasReadable = isReadable
-            troubles.remove(trouble)
-            if isReadable != wasReadable { judge.noteSettings(entries, areUsable: true) }
+            faults.remove(fault)
+            if isReadable != wasReadable { checker.noteSettings(entries, areUsable: true) }
         case .killRun: killProcess()
         case .restart(let end, let downtime, let asNewPod): endService(end, for: downtime, asNewPod: asNewPod)
         case .killAtCall(let count): service.callsLeft = count
         case .setClock(let shift):
             clockShift += shift
-            judge.noteClock(setBy: shift)
+            checker.noteClock(setBy: shift)
         case .edit(let name, let change):
             var edited = entries
             if let index = edited.firstIndex(where: { $0.name == name }) { change(&edited[index]) }
@@ -157,26 +157,26 @@ struct SimulatedMaintenanceEnvironment {
         case .revoke: replaceEntries(by: [])
         case .restore: replaceEntries(by: firstEntries)
         case .pause: pause()
-        case .resume: takeUpByHand(aborts: false)
-        case .abort: takeUpByHand(aborts: true)
+        case .resume: resumeOrAbortManually(aborts: false)
+        case .abort: resumeOrAbortManually(aborts: true)
         }
         changedAt = now
-        judge.noteDisturbance()
+        checker.noteDisturbance()
     }
 
-    private mutating func begin(_ trouble: EnvironmentFault) {
-        if trouble == .signerRemoved, !traits.hasOrder || entries.isEmpty { return }
+    private mutating func begin(_ fault: EnvironmentFault) {
+        if fault == .signerRemoved, !traits.hasOrder || entries.isEmpty { return }
         let wasReadable = isReadable
-        troubles.insert(trouble)
-        if isReadable != wasReadable { judge.noteSettings(entries, areUsable: false) }
-        if trouble == .apiAway { breakProcessOff() }
+        faults.insert(fault)
+        if isReadable != wasReadable { checker.noteSettings(entries, areUsable: false) }
+        if fault == .apiDown { haltForUnreachableAPI() }
     }
 
     /// Whoever edits the settings leaves them readable, and a new order has its signatures.
     private mutating func replaceEntries(by new: [SimulatedMaintenanceEntry]) {
-        troubles.subtract([.unreadableSettings, .signerRemoved])
+        faults.subtract([.unreadableSettings, .signerRemoved])
         (entries, order) = (new, order + 1)
-        judge.noteSettings(new, areUsable: true)
+        checker.noteSettings(new, areUsable: true)
     }
 
     // MARK: The service
@@ -200,8 +200,8 @@ struct SimulatedMaintenanceEnvironment {
         write("the service has ended")
         if traits.isPod { killProcess() }
         guard service.becomesNewPod else { return }
-        if clusterRecord != nil, folderRecord != clusterRecord { judge.noteLostRecord() }
-        if pauseRequest != nil { judge.noteLostPauseRequest() }
+        if clusterRecord != nil, folderRecord != clusterRecord { checker.noteLostRecord() }
+        if pauseRequest != nil { checker.noteLostPauseRequest() }
         (folderRecord, pauseRequest) = (nil, nil)
         run?.loseJournal()
         // An evicted pod is replaced at once, while the nodes of the present wave are cordoned.

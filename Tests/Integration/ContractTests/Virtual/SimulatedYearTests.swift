@@ -10,11 +10,11 @@ struct SimulatedYearTests {
     @Test(arguments: 1...UInt64(TestThoroughness.cases(20, of: 1000)))
     func `the judge finds nothing in a year of mishaps`(seed: UInt64) {
         let site = MaintenanceSimulation.play(SimulatedMaintenanceEnvironment(seed: seed), for: Self.year)
-        if let violation = site.judge.violations.first {
+        if let violation = site.checker.violations.first {
             var again = SimulatedMaintenanceEnvironment(seed: seed)
-            again.diary = []
+            again.debugLog = []
             let time = violation.at.since(SimulatedMaintenanceWindow.start) + .seconds(1)
-            let before = MaintenanceSimulation.play(again, for: time).diary?.suffix(80) ?? []
+            let before = MaintenanceSimulation.play(again, for: time).debugLog?.suffix(80) ?? []
             Issue.record("\(violation), after:\n\(before.joined(separator: "\n"))")
         }
         #expect(site.outcomes.count >= 30 && site.patched.count >= 10, "a service that does nothing breaks no rule")
@@ -35,7 +35,7 @@ struct SimulatedYearTests {
                 for: Self.year,
                 serve: LegacyMaintenanceLoop.serve
             )
-            unbroken.subtract(site.judge.violations.map(\.rule))
+            unbroken.subtract(site.checker.violations.map(\.rule))
         }
         #expect(unbroken.isEmpty)
     }
@@ -46,7 +46,7 @@ struct SimulatedYearTests {
             for: .days(21),
             serve: LegacyMaintenanceLoop.serve
         )
-        #expect(site.judge.violations.isEmpty && site.patched == SimulatedMaintenanceEnvironment.nodes)
+        #expect(site.checker.violations.isEmpty && site.patched == SimulatedMaintenanceEnvironment.nodes)
     }
 
     struct LegacyBugCase: CustomTestStringConvertible {
@@ -118,7 +118,7 @@ struct SimulatedYearTests {
     @Test(arguments: faults)
     func `the judge finds a fault of the former loop, and not in the present one`(fault: LegacyBugCase) {
         let former = MaintenanceSimulation.play(fault.scene.site, for: .days(21), serve: LegacyMaintenanceLoop.serve)
-        #expect(former.judge.violations.contains { $0.rule == fault.rule }, "\(former.judge.violations)")
+        #expect(former.checker.violations.contains { $0.rule == fault.rule }, "\(former.checker.violations)")
         _ = fault.scene.play(weeks: 3)
     }
 }

@@ -8,7 +8,7 @@ import Simulation
 struct VirtualTimeRun {
     var cluster: FakeKubernetes
     /// Nil where nobody keeps one.
-    var chronicle: SimulationRecording?
+    var recording: SimulationRecording?
     /// What users of the workloads notice; nil where nobody asks.
     private(set) var users: OutageAndFailoverRecorder?
     /// A primary hands over to a replica whose node is done.
@@ -16,8 +16,8 @@ struct VirtualTimeRun {
     /// Deployments whose pod leaves by a restarted rollout.
     private var starters: Set<WorkloadID> = []
     /// What is done to nodes fails on each of them.
-    var isBad = false
-    private(set) var witness = PDBViolationChecker()
+    var stepsFail = false
+    private(set) var pdbChecker = PDBViolationChecker()
     private var kills = 0
     private var script: RandomRunScenario
     private let outline: RunSpec
@@ -29,7 +29,7 @@ struct VirtualTimeRun {
     private var wake: Instant?
     private var seen = -1
     /// Cordoned by somebody else before the campaign.
-    let foreign: String
+    let externallyCordonedNode: String
 
     static let run = "run-1"
     private static let morning = Instant(milliseconds: 1_795_413_600_000)
@@ -39,23 +39,23 @@ struct VirtualTimeRun {
         script = RandomRunScenario(seed: seed)
         cluster = FakeKubernetes(seed: seed, startingAt: Self.morning)
         let nodes = (1...script.nodeCount).map { "n\($0)" }
-        foreign = "n\(nodes.count + 1)"
-        for (index, name) in (nodes + [foreign]).enumerated() {
+        externallyCordonedNode = "n\(nodes.count + 1)"
+        for (index, name) in (nodes + [externallyCordonedNode]).enumerated() {
             cluster.create(.node(name: name, zone: index % 2 == 0 ? "b" : "a"))
         }
         for app in script.apps { cluster.create(app) }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let waves = isPlanned ? Self.plan(nodes, script.maxOut, cluster) : Self.byName(nodes, script.maxOut)
         var outline = RunSpec(
             waves: waves,
             steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
             rebalances: seed % 2 == 0,
             pace: pace,
-            deadlines: RunTimeouts(drain: .seconds(300), nodeReady: .seconds(120), recover: .seconds(300))
+            timeouts: RunTimeouts(drain: .seconds(300), nodeReady: .seconds(120), recover: .seconds(300))
         )
         outline.podCheck = PodStartCheckOptions(notReadyDelay: .seconds(5))
         (self.outline, machine) = (outline, RunStateMachine(outline))
-        cluster.send("PATCH", "/api/v1/nodes/\(foreign)", ["spec": ["unschedulable": true]])
+        cluster.send("PATCH", "/api/v1/nodes/\(externallyCordonedNode)", ["spec": ["unschedulable": true]])
     }
 
     /// A campaign in which nothing goes wrong, watched by the users.
@@ -72,7 +72,7 @@ struct VirtualTimeRun {
         rebalances: Bool = false
     ) {
         script = RandomRunScenario(seed: 1)
-        (self.cluster, self.starters, foreign) = (cluster, starters, "")
+        (self.cluster, self.starters, externallyCordonedNode) = (cluster, starters, "")
         outline = RunSpec(
             waves: waves,
             steps: Dictionary(uniqueKeysWithValues: waves.flatMap(\.nodes).map { ($0, ["service"]) }),
@@ -83,7 +83,7 @@ struct VirtualTimeRun {
         self.switchesOver = switchesOver
     }
 
-    private var served: Set<String> {
+    private var finishedNodes: Set<String> {
         Set(machine.nodes.filter { [.returned, .recovered].contains($0.value.phase) }.keys)
     }
 
@@ -96,9 +96,9 @@ struct VirtualTimeRun {
 
     private static func plan(_ nodes: [String], _ size: Int, _ cluster: FakeKubernetes) -> [Wave] {
         let planner = Planner(
-            cluster: cluster.view(),
+            cluster: cluster.directSnapshot(),
             policy: MaintenancePolicy(maxOut: .count(size)),
-            campaign: PlanRequest(purpose: .service, nodeNames: nodes),
+            request: PlanRequest(purpose: .maintenance, nodeNames: nodes),
             createdAt: cluster.now
         )
         return planner.plan().waves
@@ -119,15 +119,15 @@ struct VirtualTimeRun {
         for _ in 0..<4 {
             end = driveOnce(atMost: steps)
             guard case .halted = end else { return end }
-            revive()
+            resumeInNewProcess()
         }
         return end
     }
 
     private mutating func driveOnce(atMost steps: Int) -> RunEnd {
         for _ in 0..<min(steps, users == nil ? 4000 : 200_000) {
-            let choice = switchesOver ? served : []
-            users?.look(at: &cluster, choice: choice)
+            let choice = switchesOver ? finishedNodes : []
+            users?.update(at: &cluster, choice: choice)
             if let conclusion = machine.conclusion {
                 switch conclusion {
                 case .finished: return .finished
@@ -139,7 +139,7 @@ struct VirtualTimeRun {
                 kills += 1
                 // Whatever was decided and not yet done is lost; so is what was done and not yet written down.
                 if let effect = queue.first, script.below(2) == 0 { _ = perform(effect) }
-                revive()
+                resumeInNewProcess()
             }
             if users == nil, script.below(40) == 0 { fault() }
             if let effect = next() {
@@ -147,7 +147,7 @@ struct VirtualTimeRun {
                 take(machine.handle(.tick, at: cluster.now))
             } else if seen != cluster.resourceVersion {
                 seen = cluster.resourceVersion
-                take(machine.handle(.observed(look(runIsThere: true)), at: cluster.now))
+                take(machine.handle(.observed(observe(runIsThere: true)), at: cluster.now))
             } else if !advance() {
                 return .stuck
             }
@@ -187,15 +187,15 @@ struct VirtualTimeRun {
 
     /// The cluster as it is, which goes into the chronicle too.
     @discardableResult
-    mutating func look(runIsThere: Bool) -> Cluster {
-        let view = cluster.view()
-        chronicle?.look(at: cluster, view, runIsThere: runIsThere)
-        return view
+    mutating func observe(runIsThere: Bool) -> Cluster {
+        let snapshot = cluster.directSnapshot()
+        recording?.record(at: cluster, snapshot, runIsThere: runIsThere)
+        return snapshot
     }
 
     /// A new process reads the journal and goes on.
-    private mutating func revive() {
-        if chronicle != nil { passDead() }
+    private mutating func resumeInNewProcess() {
+        if recording != nil { advanceWithoutProcess() }
         queue = []
         steps = []
         wake = nil
@@ -206,11 +206,11 @@ struct VirtualTimeRun {
     }
 
     /// For a while there is no process of the run.
-    private mutating func passDead() {
-        chronicle?.die(lastEvent: journal.last?.at)
+    private mutating func advanceWithoutProcess() {
+        recording?.die(lastEvent: journal.last?.at)
         for _ in 0...script.below(3) {
             cluster.advance(to: cluster.now + .seconds(1 + script.below(20)))
-            look(runIsThere: false)
+            observe(runIsThere: false)
         }
     }
 
@@ -224,7 +224,7 @@ struct VirtualTimeRun {
     private mutating func perform(_ effect: RunEffect) -> [RunEvent] {
         switch effect {
         case .prove(let wave): return [.waveAdmitted(wave: wave, healthy: health)]
-        case .invite(let nodes, _): return invite(nodes)
+        case .proveEarlyStart(let nodes, _): return startEarly(nodes)
         case .prepare(let node): return [.prepared(node: node, steps: [])]
         case .cordon(let node):
             setCordon(of: node, owner: .string(Self.run))
@@ -232,7 +232,7 @@ struct VirtualTimeRun {
         case .uncordon(let node): return uncordon(node)
         case .evict(let node, let pod, let uid): return [evict(pod, uid, from: node)]
         case .perform(let node, let step, _):
-            let report = StepReport(name: "service", outcome: isBad ? .failed : .done)
+            let report = StepReport(name: "service", outcome: stepsFail ? .failed : .done)
             let pause = Duration.seconds(1 + Int64(script.below(20)))
             steps.append((cluster.now + pause, .stepFinished(node: node, step: step, report: report)))
             return []
@@ -245,18 +245,20 @@ struct VirtualTimeRun {
             if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
-        case .delete, .undo, .steer, .knock, .wake, .conclude, .inherit, .evacuate, .deleteNode: return []
+        case .delete, .undo, .steer, .checkGate, .wake, .conclude, .inherit, .evacuate, .deleteNode: return []
         }
     }
 
     private var health: [WorkloadHealth] {
-        LiveCluster(cluster.view()).healthyPods.sorted { $0.key < $1.key }.map { .init(workload: $0, healthy: $1) }
+        LiveCluster(cluster.directSnapshot()).healthyPods.sorted { $0.key < $1.key }.map {
+            .init(workload: $0, healthy: $1)
+        }
     }
 
     /// One at a time, two of them out at most.
-    private mutating func invite(_ nodes: [String]) -> [RunEvent] {
+    private mutating func startEarly(_ nodes: [String]) -> [RunEvent] {
         guard machine.cordonedNodes.count < 2, let node = nodes.first else {
-            take(machine.handle(.uninvited, at: cluster.now))
+            take(machine.handle(.noEarlyStart, at: cluster.now))
             return []
         }
         return [.joined(node: node, healthy: health)]
@@ -286,7 +288,8 @@ struct VirtualTimeRun {
         }
         let key = ObjectKey(namespace: pod.namespace, name: pod.name)
         // Before the answer: a copy of the cluster for afterwards would cost more than all else.
-        let look = cluster.object(.pod, key).map { witness.look(at: key, $0, in: cluster) } ?? []
+        let violations =
+            cluster.object(.pod, key).map { pdbChecker.violationsIfEvicted(at: key, $0, in: cluster) } ?? []
         let eviction: FakeAPIJSONValue = [
             "apiVersion": "policy/v1", "kind": "Eviction",
             "metadata": ["name": .string(pod.name), "namespace": .string(pod.namespace)],
@@ -294,7 +297,7 @@ struct VirtualTimeRun {
         ]
         switch cluster.send("POST", "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction", eviction).status {
         case 201:
-            witness.granted(look)
+            pdbChecker.granted(violations)
             return .evictionAdmitted(node: node, pod: pod, uid: uid)
         case 404, 409: return .podGone(node: node, pod: pod, uid: uid)
         default:
@@ -306,29 +309,29 @@ struct VirtualTimeRun {
 
     private mutating func fault() {
         switch script.fault() {
-        case .loss(let number):
-            witness.expectLoss(of: "n\(number)", in: cluster)
+        case .nodeLoss(let number):
+            pdbChecker.expectLoss(of: "n\(number)", in: cluster)
             cluster.reboot(node: "n\(number)", duration: .seconds(10))
         case .scale(let replicas): change("app0", replicas: replicas)
-        case .tighten:
-            witness.expectChange(in: cluster)
+        case .tightenBudget:
+            pdbChecker.expectChange(in: cluster)
             let rule: FakeAPIJSONValue = ["maxUnavailable": 1, "minAvailable": .null]
             cluster.send("PATCH", "/apis/policy/v1/namespaces/shop/poddisruptionbudgets/app0", ["spec": rule])
         case .controllersStop:
             cluster.setControllersRunning(false)
             cluster.advance(to: cluster.now + .seconds(4))
             cluster.setControllersRunning(true)
-            witness.expectCatchingUp(in: cluster)
-        case .blind:
-            chronicle?.blind(at: cluster.now)
-            take(machine.handle(.blind(since: cluster.now), at: cluster.now))
-        case .late: cluster.advance(to: cluster.now + .seconds(3))
+            pdbChecker.expectCatchingUp(in: cluster)
+        case .watchLost:
+            recording?.loseWatch(at: cluster.now)
+            take(machine.handle(.watchLost(since: cluster.now), at: cluster.now))
+        case .staleWatch: cluster.advance(to: cluster.now + .seconds(3))
         }
         seen = -1
     }
 
     private mutating func change(_ app: String, replicas: Int) {
-        witness.expectChange(in: cluster)
+        pdbChecker.expectChange(in: cluster)
         for plural in ["deployments", "statefulsets"] {
             let path = "/apis/apps/v1/namespaces/shop/\(plural)/\(app)"
             cluster.send("PATCH", path, ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
@@ -347,13 +350,13 @@ struct VirtualTimeRun {
     }
 
     /// What the run knows to have cordoned.
-    var known: [String] { machine.cordonedNodes }
+    var recordedCordons: [String] { machine.cordonedNodes }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
     var events: [RecordedEvent] { journal.map { RecordedEvent(at: $0.at, event: $0.event) } }
 
     /// How often each node was serviced.
-    var services: [String: Int] {
+    var maintenanceCounts: [String: Int] {
         journal.reduce(into: [:]) { counts, entry in
             if case .stepFinished(let node, _, _) = entry.event { counts[node, default: 0] += 1 }
         }

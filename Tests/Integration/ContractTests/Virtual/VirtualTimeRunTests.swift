@@ -21,19 +21,19 @@ struct VirtualTimeRunTests {
         for index in stride(from: block, to: Int(Self.count), by: Self.blocks) {
             let seed = Self.start + UInt64(index)
             let isPlanned = index / Self.blocks % 5 == 0
-            var campaign = VirtualTimeRun(seed: seed, isPlanned: isPlanned, pace: index % 3 == 0 ? .eager : .wave)
-            let end = campaign.drive()
-            evictions += campaign.witness.evictions
+            var run = VirtualTimeRun(seed: seed, isPlanned: isPlanned, pace: index % 3 == 0 ? .eager : .wave)
+            let end = run.drive()
+            evictions += run.pdbChecker.evictions
             if end == .finished { finished += 1 }
-            nodes += campaign.plannedNodes.count
-            #expect(campaign.witness.violations.isEmpty, "seed \(seed)")
+            nodes += run.plannedNodes.count
+            #expect(run.pdbChecker.violations.isEmpty, "seed \(seed)")
             #expect(end != .stuck, "seed \(seed)")
-            var expected = [campaign.foreign: ""]
-            for node in campaign.known { expected[node] = VirtualTimeRun.run }
-            #expect(campaign.cordons == expected, "seed \(seed): \(end)")
+            var expected = [run.externallyCordonedNode: ""]
+            for node in run.recordedCordons { expected[node] = VirtualTimeRun.run }
+            #expect(run.cordons == expected, "seed \(seed): \(end)")
             if end == .finished {
-                #expect(campaign.known.isEmpty, "seed \(seed)")
-                #expect(Set(campaign.services.keys) == Set(campaign.plannedNodes), "seed \(seed)")
+                #expect(run.recordedCordons.isEmpty, "seed \(seed)")
+                #expect(Set(run.maintenanceCounts.keys) == Set(run.plannedNodes), "seed \(seed)")
             }
         }
         // A suite in which nothing happens would prove nothing.

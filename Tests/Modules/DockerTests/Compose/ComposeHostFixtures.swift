@@ -16,7 +16,7 @@ enum ComposeHostFixtures {
             isReachable: true,
             info: try JSONValue(Data(info.utf8)),
             containers: containers.compactMap { ComposeContainer(json: $0) },
-            note: note
+            maintenance: note
         )
     }
 

@@ -15,7 +15,7 @@ struct ComposeMaintenanceTests {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             let time = try #require(hosts.time as? AutoAdvancingClock)
             let other = try await ComposeCluster.connect(by: [engine], addresses: [:], balancer: nil, time: time)
-            try await rule.hold(at: BackendContract.ClientPair(hosts, other, node: "web-1", time: time))
+            try await rule.check(at: BackendContract.ClientPair(hosts, other, node: "web-1", time: time))
             await other.shutdown()
         }
     }
@@ -35,21 +35,21 @@ struct ComposeMaintenanceTests {
 
     @Test func `a job that ends in the moment in which it would be stopped is not started again`() async throws {
         try await FakeComposeEngine.serve(["job", "web"]) { engine, hosts async throws in
-            engine.world.withLock { $0.endsFirst = ["job"] }
+            engine.state.withLock { $0.endsFirst = ["job"] }
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
             for id in ["job", "web"] { _ = try await hosts.evict(pod: Self.gone, uid: id) }
             #expect(engine.running.isEmpty)
             _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
-            try await hosts.settle()
-            #expect(engine.world.withLock { $0.started } == ["web"])
-            #expect(engine.world.withLock { $0.volumes.isEmpty })
+            try await hosts.waitForReturningNodes()
+            #expect(engine.state.withLock { $0.started } == ["web"])
+            #expect(engine.state.withLock { $0.volumes.isEmpty })
         }
     }
 
     @Test func `a container that has been stopped comes back, whoever asks for that a second time`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
-            let link = try #require(hosts.link("web-1"))
+            let link = try #require(hosts.client("web-1"))
             // The second one may come from a run that was resumed, and finds the container stopped.
             for _ in 1...2 { try await link.stop("web") }
             _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
@@ -60,7 +60,7 @@ struct ComposeMaintenanceTests {
     @Test func `a container that was started on a host in maintenance comes back with it`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
-            engine.world.withLock { $0.containers["new"] = true }
+            engine.state.withLock { $0.containers["new"] = true }
             _ = try await hosts.snapshot()
             for id in ["new", "web"] { #expect(try await hosts.evict(pod: Self.gone, uid: id) == .admitted) }
             _ = try await hosts.uncordon(node: "web-1", owner: "run-1")
@@ -72,11 +72,15 @@ struct ComposeMaintenanceTests {
         _ isRun: Bool
     ) async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
-            let link = try #require(hosts.link("web-1"))
-            _ = try await link.note(HostMaintenanceMarkers.returnName, [:])
+            let link = try #require(hosts.client("web-1"))
+            _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
             #expect(try await hosts.snapshot().pods.allSatisfy(\.ready))
-            if isRun { try await hosts.settle() } else { _ = try await hosts.uncordon(node: "web-1", cordonedBy: nil) }
-            #expect(engine.world.withLock { $0.volumes.isEmpty })
+            if isRun {
+                try await hosts.waitForReturningNodes()
+            } else {
+                _ = try await hosts.uncordon(node: "web-1", cordonedBy: nil)
+            }
+            #expect(engine.state.withLock { $0.volumes.isEmpty })
         }
     }
 

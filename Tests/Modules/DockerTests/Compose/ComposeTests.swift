@@ -34,7 +34,7 @@ struct ComposeTests {
         Planner(
             cluster: ComposeSnapshotBuilder(hosts: hosts).cluster(),
             policy: MaintenancePolicy(maxOut: .count(3)),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: Instant(milliseconds: 0)
         ).plan()
     }
@@ -65,7 +65,7 @@ struct ComposeTests {
     func `without a balancer people are told that users notice, if others reach a port`(
         _ hasBalancer: Bool,
         _ port: String,
-        _ isTold: Bool
+        _ isWarned: Bool
     ) throws {
         let parts = port.split(separator: ":").map(String.init)
         var web = try ComposeHostFixtures.container("w", "web")
@@ -74,7 +74,7 @@ struct ComposeTests {
             hosts: [try ComposeHostFixtures.state("web-a", [web])],
             hasBalancer: hasBalancer
         )
-        #expect(warnings(in: reader).contains { $0.hasPrefix("shop/web publishes ports") } == isTold)
+        #expect(warnings(in: reader).contains { $0.hasPrefix("shop/web publishes ports") } == isWarned)
     }
 
     private func warnings(in reader: ComposeSnapshotBuilder) -> [String] {
@@ -86,7 +86,7 @@ struct ComposeTests {
     @Test(arguments: [(255, true), (1, true), (137, true), (0, false)])
     func `a service of which no container runs is named, unless it has done its work`(
         _ code: Int,
-        _ isTold: Bool
+        _ isWarned: Bool
     ) throws {
         let hosts = try ["a", "b"].map { letter in
             let ended = try ComposeHostFixtures.container(
@@ -100,10 +100,10 @@ struct ComposeTests {
                 [ComposeHostFixtures.container("w\(letter)", "web"), ended]
             )
         }
-        let told = warnings(in: ComposeSnapshotBuilder(hosts: hosts)).filter {
+        let matching = warnings(in: ComposeSnapshotBuilder(hosts: hosts)).filter {
             $0.hasPrefix("no container of shop/queue runs")
         }
-        #expect(told.count == (isTold ? 1 : 0))
+        #expect(matching.count == (isWarned ? 1 : 0))
     }
 
     @Test func `two copies on each of two hosts are no obstacle`() throws {
@@ -120,9 +120,9 @@ struct ComposeTests {
     @Test func `what needs a container stops before it, and starts after it`() throws {
         var host = try hosts()[0]
         let cache = try #require(host.containers.first { $0.service == "cache" })
-        #expect(host.leaving(with: cache).map(\.id) == ["web-a", "cache-a"])
+        #expect(host.stopOrder(with: cache).map(\.id) == ["web-a", "cache-a"])
 
-        host.note = ComposeHostFixtures.note(["web-a", "cache-a"], isReturning: true)
+        host.maintenance = ComposeHostFixtures.note(["web-a", "cache-a"], isReturning: true)
         for index in host.containers.indices { host.containers[index].isRunning = false }
         #expect(host.missing().ready.map(\.id) == ["cache-a"])
         host.containers[1].isRunning = true
@@ -149,7 +149,7 @@ struct ComposeTests {
         )
         host.containers[2].isRunning = false
         #expect(host.missing().ready.isEmpty)
-        host.note?.unhealthy = ["c"]
+        host.maintenance?.unhealthy = ["c"]
         #expect(host.missing().ready.map(\.id) == ["w"] && host.missing().all.map(\.id) == ["q", "w"])
     }
 
@@ -165,7 +165,7 @@ struct ComposeTests {
             [ComposeHostFixtures.container("w", "web"), stopped],
             note: ComposeHostFixtures.note(["w"], isReturning: true)
         )
-        #expect(host.missing().all.isEmpty && host.wanted.map(\.id) == ["w"])
+        #expect(host.missing().all.isEmpty && host.desiredContainers.map(\.id) == ["w"])
     }
 
     @Test func `a job that ended by itself while its host waited is not started again`() throws {
@@ -265,17 +265,18 @@ struct ComposeTests {
 
     @Test func `a machine that is there twice is refused, and one that was copied is not`() throws {
         let hosts = [try ComposeHostFixtures.state("web-a", []), try ComposeHostFixtures.state("web-b", [])]
-        #expect(ComposeHostState.repetition(among: hosts) == nil)
-        #expect(ComposeHostState.repetition(among: hosts + [hosts[0]])?.hasPrefix("web-a is there twice") == true)
+        #expect(ComposeHostState.duplicateMessage(among: hosts) == nil)
+        #expect(ComposeHostState.duplicateMessage(among: hosts + [hosts[0]])?.hasPrefix("web-a is there twice") == true)
         var alias = hosts[0]
         alias.name = "10.0.0.1"
         #expect(
-            ComposeHostState.repetition(among: [hosts[0], alias])?.hasPrefix("web-a and 10.0.0.1 are the same") == true
+            ComposeHostState.duplicateMessage(among: [hosts[0], alias])?.hasPrefix("web-a and 10.0.0.1 are the same")
+                == true
         )
         alias.info["Name"] = .string("copy")
-        #expect(ComposeHostState.repetition(among: [hosts[0], alias]) == nil)
+        #expect(ComposeHostState.duplicateMessage(among: [hosts[0], alias]) == nil)
         let silent = [ComposeHostState(name: "web-c"), ComposeHostState(name: "web-d")]
-        #expect(ComposeHostState.repetition(among: silent) == nil)
+        #expect(ComposeHostState.duplicateMessage(among: silent) == nil)
     }
 
     @Test(arguments: [("zero", true), ("1", false)])
@@ -308,12 +309,12 @@ struct ComposeTests {
                 ComposeHostFixtures.container("b", "cache", needs: "web:service_started:false"),
             ]
         )
-        #expect(circle.leaving(with: circle.containers[0]).map(\.id) == ["b", "a"])
+        #expect(circle.stopOrder(with: circle.containers[0]).map(\.id) == ["b", "a"])
     }
 
     @Test func `a host in maintenance is cordoned, and counts what it ran`() throws {
         var hosts = try hosts()
-        hosts[0].note = ComposeHostFixtures.note(["web-a", "cache-a"])
+        hosts[0].maintenance = ComposeHostFixtures.note(["web-a", "cache-a"])
         for index in hosts[0].containers.indices { hosts[0].containers[index].isRunning = false }
         let cluster = ComposeSnapshotBuilder(hosts: hosts).cluster()
         #expect(cluster.node("web-a")?.cordonOwner == "run-1" && cluster.node("web-a")?.unschedulable == true)
@@ -326,13 +327,13 @@ struct ComposeTests {
         #expect(ComposeContainer(json: other) == nil)
         let once = try ComposeHostFixtures.container("y", "web", labels: #","com.docker.compose.hook":"post_start""#)
         #expect(ComposeContainer(json: once) == nil)
-        #expect(ComposeContainer.stranger(json: once) == nil)
+        #expect(ComposeContainer.unmanagedName(json: once) == nil)
     }
 
     @Test func `the plan names a running container that no service brings back`() throws {
         let text = #"{"Id":"x","Names":["/backup"],"State":"running","Labels":{}}"#
         var host = try ComposeHostFixtures.state("web-a", [])
-        host.strangers = try [JSONValue(Data(text.utf8))].compactMap(ComposeContainer.stranger)
+        host.unmanagedContainers = try [JSONValue(Data(text.utf8))].compactMap(ComposeContainer.unmanagedName)
         let notes = ComposeSnapshotBuilder(hosts: [host]).cluster().notes
         #expect(notes.contains { "\($0)".contains("such as backup: a reboot ends them") }, "\(notes)")
     }

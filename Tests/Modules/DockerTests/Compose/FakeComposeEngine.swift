@@ -20,16 +20,16 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
 
     let name = "web-1"
     let socket = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
-    let world: Mutex<EngineState>
+    let state: Mutex<EngineState>
 
     private init(_ containers: [String]) {
-        world = Mutex(EngineState(containers: Dictionary(uniqueKeysWithValues: containers.map { ($0, true) })))
+        state = Mutex(EngineState(containers: Dictionary(uniqueKeysWithValues: containers.map { ($0, true) })))
     }
 
     func open() async throws -> any DockerConnection { self }
     func close() async {}
 
-    var running: [String] { world.withLock { world in world.containers.filter(\.value).keys.sorted() } }
+    var running: [String] { state.withLock { world in world.containers.filter(\.value).keys.sorted() } }
 
     /// Serves a host with these containers while `body` runs.
     static func serve(
@@ -39,8 +39,8 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
     ) async throws {
         let engine = FakeComposeEngine(containers)
         defer { try? FileManager.default.removeItem(atPath: engine.socket) }
-        try await TestWebServer.serve(on: engine.socket) { asked in
-            engine.answer(to: asked)
+        try await TestWebServer.serve(on: engine.socket) { request in
+            engine.answer(to: request)
         } _: { _ in
             let hosts = try await ComposeCluster.connect(
                 by: [engine],
@@ -53,11 +53,13 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
         }
     }
 
-    private func answer(to asked: TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] {
-        let path = asked.path.prefix { $0 != "?" }.split(separator: "/").map(String.init)
+    private func answer(to request: TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] {
+        let path = request.path.prefix { $0 != "?" }.split(separator: "/").map(String.init)
         // As in `/v1.41/info`.
-        let place = Array(path.drop { $0.hasPrefix("v1.") })
-        let answer = world.withLock { try? $0.answer(asked.method, place, (try? JSONValue(asked.data)) ?? .null) }
+        let segments = Array(path.drop { $0.hasPrefix("v1.") })
+        let answer = state.withLock {
+            try? $0.answer(request.method, segments, (try? JSONValue(request.data)) ?? .null)
+        }
         let body = answer?.body ?? .null
         let text = body == .null ? "" : (try? body.data).map { String(decoding: $0, as: UTF8.self) } ?? ""
         return .text(text, status: answer?.status ?? 500, ["Api-Version": "1.41"])
@@ -67,27 +69,27 @@ final class FakeComposeEngine: DockerRoute, DockerConnection {
 extension FakeComposeEngine.EngineState {
     fileprivate mutating func answer(
         _ method: String,
-        _ place: [String],
-        _ asked: JSONValue
+        _ segments: [String],
+        _ request: JSONValue
     ) throws -> (status: Int, body: JSONValue) {
-        switch (method, place.first ?? "", place.count) {
+        switch (method, segments.first ?? "", segments.count) {
         case ("GET", "_ping", _): return (200, .string("OK"))
         case ("GET", "info", _): return (200, .object(["ID": .string("engine-1"), "NCPU": .integer(4)]))
         case ("GET", "containers", _):
             let all = try containers.sorted { $0.key < $1.key }.map { try Self.container($0.key, isRunning: $0.value) }
             return (200, .array(all))
-        case ("POST", "containers", 3): return (turn(place[1], isOn: place[2] == "start"), .null)
+        case ("POST", "containers", 3): return (turn(segments[1], isOn: segments[2] == "start"), .null)
         case ("GET", "volumes", 1):
             return (200, .object(["Volumes": .array(volumes.map { Self.volume($0.key, $0.value) })]))
         case ("GET", "volumes", 2):
-            guard let labels = volumes[place[1]] else { return (404, .null) }
-            return (200, Self.volume(place[1], labels))
+            guard let labels = volumes[segments[1]] else { return (404, .null) }
+            return (200, Self.volume(segments[1], labels))
         case ("POST", "volumes", _):
-            let name = asked["Name"].text
+            let name = request["Name"].text
             // One that is there stays as it is.
-            if volumes[name] == nil { volumes[name] = asked["Labels"].labels }
+            if volumes[name] == nil { volumes[name] = request["Labels"].labels }
             return (201, .null)
-        case ("DELETE", "volumes", 2): return (volumes.removeValue(forKey: place[1]) == nil ? 404 : 204, .null)
+        case ("DELETE", "volumes", 2): return (volumes.removeValue(forKey: segments[1]) == nil ? 404 : 204, .null)
         default: return (400, .null)
         }
     }

@@ -13,12 +13,12 @@ struct LoadBalancerTests {
 
         init(_ servers: Set<String>) { self.servers = servers }
 
-        func takeOut(_ host: String) async throws { out.withLock { $0.append(host) } }
-        func letGo(of host: String) async throws -> Bool {
+        func startDraining(_ host: String) async throws { out.withLock { $0.append(host) } }
+        func finishDraining(_ host: String) async throws -> Bool {
             out.withLock { $0.append("\(host) is shut") }
             return true
         }
-        func takeBack(_ host: String) async throws {}
+        func enable(_ host: String) async throws {}
         func knowsAny(of hosts: [String]) async throws -> Bool { !servers.isDisjoint(with: hosts) }
     }
 
@@ -27,12 +27,12 @@ struct LoadBalancerTests {
         let balancer = FakeLoadBalancer(["app1"])
         try await FakeComposeEngine.serve(["web"], balancer: balancer) { engine, hosts async throws in
             await #expect(throws: ClusterAPIError.self) { _ = try await hosts.cordon(node: "web-1", owner: "run-1") }
-            #expect(balancer.out.withLock { $0.isEmpty } && engine.world.withLock { $0.volumes.isEmpty })
+            #expect(balancer.out.withLock { $0.isEmpty } && engine.state.withLock { $0.volumes.isEmpty })
             #expect(
                 try await hosts.snapshot().notes.contains { "\($0)".contains("has no server for any of the hosts") }
             )
-            let troubles = try await hosts.healthReport().troubles
-            #expect(troubles.contains { $0.fix.contains("balancer.servers") }, "\(troubles)")
+            let problems = try await hosts.healthReport().problems
+            #expect(problems.contains { $0.fix.contains("balancer.servers") }, "\(problems)")
         }
     }
 
@@ -51,7 +51,7 @@ struct LoadBalancerTests {
         try await FakeComposeEngine.serve(["web"], balancer: balancer) { _, hosts async throws in
             #expect(try await hosts.cordon(node: "web-1", owner: "run-1") == .cordoned)
             #expect(balancer.out.withLock { $0 } == ["web-1"])
-            #expect(try await !hosts.healthReport().troubles.contains { $0.fix.contains("balancer.servers") })
+            #expect(try await !hosts.healthReport().problems.contains { $0.fix.contains("balancer.servers") })
         }
     }
 }

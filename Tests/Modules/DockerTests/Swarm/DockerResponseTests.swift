@@ -8,23 +8,23 @@ struct DockerResponseTests {
         let cases = try RecordedSwarm.json("errors-services").elements
         let found = try #require(cases.first { $0["case"].text.hasPrefix(name) })
         let body = found["body"].text.isEmpty ? try found["body"].data : Data(found["body"].text.utf8)
-        return DockerResponse(status: Int(found["http_status"].count), body: body)
+        return DockerResponse(status: Int(found["http_status"].intValue), body: body)
     }
 
     @Test func `a stale version is told from a server in trouble by its words`() throws {
         let stale = try answer("service: stale version")
         #expect(stale.status == 500)
-        #expect(stale.isConflict && stale.managersFault == nil)
+        #expect(stale.isConflict && stale.managerProblem == nil)
     }
 
     @Test func `a worker sends to the next manager`() throws {
-        #expect(try answer("asked a worker").managersFault == .noManager)
+        #expect(try answer("asked a worker").managerProblem == .notManager)
     }
 
     @Test(arguments: ["service: constraint that cannot be parsed", "service: other mode", "service: unknown id"])
     func `every manager would refuse a wrong request`(_ name: String) throws {
         let answer = try answer(name)
-        #expect(answer.managersFault == nil && !answer.isConflict && !answer.isSuccess)
+        #expect(answer.managerProblem == nil && !answer.isConflict && !answer.isSuccess)
         #expect(!answer.message.contains("rpc error"))
     }
 
@@ -33,8 +33,8 @@ struct DockerResponseTests {
         "rpc error: code = Unknown desc = context canceled",
         "rpc error: code = DeadlineExceeded desc = context deadline exceeded",
     ])
-    func `an election passes`(_ words: String) throws {
-        let body = try JSONValue.object(["message": .string(words)]).data
-        #expect(DockerResponse(status: 500, body: body).managersFault == .noLeader)
+    func `an election passes`(_ message: String) throws {
+        let body = try JSONValue.object(["message": .string(message)]).data
+        #expect(DockerResponse(status: 500, body: body).managerProblem == .noLeader)
     }
 }

@@ -26,11 +26,11 @@ final class FakeSwarm: SwarmAPI {
 
     var now: Instant { time.now }
 
-    func answer(
+    func response(
         to method: HTTPRequest.Method,
         _ path: String,
         _ body: Data?,
-        patience: Duration
+        timeout: Duration
     ) async throws -> DockerResponse {
         let parts = path.split(separator: "?", maxSplits: 1).map(String.init)
         let names = parts[0].split(separator: "/").map(String.init)
@@ -92,7 +92,7 @@ private struct ListFilters {
     init(_ query: String) {
         let text = query.split(separator: "=").last.flatMap { String($0).removingPercentEncoding } ?? ""
         let json = try? JSONValue(Data(text.utf8))
-        values = json?.members.mapValues(\.texts) ?? [:]
+        values = json?.members.mapValues(\.strings) ?? [:]
     }
 
     func allowLabels(of service: SwarmService) -> Bool {
@@ -100,7 +100,7 @@ private struct ListFilters {
     }
 
     func allow(_ task: SwarmTask) -> Bool {
-        let facts = ["service": task.service, "node": task.node ?? "", "desired-state": task.wanted.rawValue]
+        let facts = ["service": task.service, "node": task.node ?? "", "desired-state": task.desiredState.rawValue]
         return facts.allSatisfy { key, value in values[key]?.contains(value) ?? true }
     }
 }

@@ -57,7 +57,7 @@ struct RealSwarmTests {
             return left.isEmpty && tasks.allSatisfy { $0.node != nil }
         }
         #expect(fewest >= 2)
-        try await cluster.vacate(node: "w1", owner: "run-1")
+        try await cluster.closeForMaintenance(node: "w1", owner: "run-1")
         #expect(try await cluster.uncordon(node: "w1", owner: "run-1") == .uncordoned)
         #expect(try await cluster.read("/services/\(service)")?["Spec"] == spec)
         let host = try #require(try await cluster.host(named: "w1"))

@@ -6,11 +6,11 @@ import Testing
 /// Services that were to leave a host, once whoever wanted that gives up or has died.
 struct RevertDrainTests {
     /// `web` was sent away from w1, which somebody has paused.
-    private func lent(by run: String, pausedBy owner: String?) throws -> SwarmState {
+    private func drainingState(by run: String, pausedBy owner: String?) throws -> SwarmState {
         let state = try RecordedSwarm.state()
         let host = try #require(state.node(named: "w1"))
         let web = try RecordedSwarm.service("web").spec
-        let spec = try TemporaryServiceChange.away(web, from: host.id, for: run, by: .startFirst, atOnce: 1)
+        let spec = try TemporaryServiceChange.excluding(web, host: host.id, for: run, by: .startFirst, parallelism: 1)
         var changed = state.changing("web") { $0 = spec }
         for index in changed.nodes.indices where changed.nodes[index].id == host.id {
             changed.nodes[index].json["Spec"] = host.spec(.pause, owner: owner)
@@ -26,9 +26,9 @@ struct RevertDrainTests {
     )
         async throws
     {
-        let swarm = FakeSwarm(try lent(by: "drain-w1", pausedBy: owner))
+        let swarm = FakeSwarm(try drainingState(by: "drain-w1", pausedBy: owner))
         let hosts = swarm.state.nodes
-        try await swarm.cluster.recall(node: "w1")
+        try await swarm.cluster.revertDrain(node: "w1")
         let services = try RecordedSwarm.state().services
         #expect(swarm.state.services == services)
         #expect(swarm.state.nodes == hosts)
@@ -39,14 +39,14 @@ struct RevertDrainTests {
     )
         async throws
     {
-        let swarm = FakeSwarm(try lent(by: "run-1", pausedBy: owner))
+        let swarm = FakeSwarm(try drainingState(by: "run-1", pausedBy: owner))
         #expect(try await swarm.cluster.uncordon(node: "w1", owner: "run-1") == .foreign(owner: owner))
         let services = try RecordedSwarm.state().services
         #expect(swarm.state.services == services)
     }
 
     @Test func `what a run lent that can go on stays with it`() async throws {
-        let state = try lent(by: "run-1", pausedBy: "run-1")
+        let state = try drainingState(by: "run-1", pausedBy: "run-1")
         let swarm = FakeSwarm(state)
         #expect(try await swarm.cluster.uncordon(node: "w1", owner: "kim@desk") == .foreign(owner: "run-1"))
         #expect(swarm.state.services == state.services)
@@ -60,18 +60,24 @@ struct RevertDrainTests {
         ] as [(String?, String?, Bool)]
     )
     func `the next run finds what a drain has left that died`(_ owner: String?, _ run: String?, _ isDue: Bool) throws {
-        let state = try lent(by: "drain-1", pausedBy: owner)
+        let state = try drainingState(by: "drain-1", pausedBy: owner)
         let web = try #require(state.services.first { $0.name == "web" })
-        #expect(state.dueLoans(of: web, for: run).isEmpty == !isDue)
+        #expect(state.changesToRevert(of: web, for: run).isEmpty == !isDue)
     }
 
     @Test func `a drain that is repeated takes over what the dead one lent`() async throws {
-        let state = try lent(by: "drain-1", pausedBy: nil)
+        let state = try drainingState(by: "drain-1", pausedBy: nil)
         let web = try #require(state.services.first { $0.name == "web" })
         let host = try #require(state.node(named: "w1")).id
-        let again = try TemporaryServiceChange.away(web.spec, from: host, for: "drain-2", by: .startFirst, atOnce: 1)
-        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.awayLabel, on: again) == [host: "drain-2"])
+        let again = try TemporaryServiceChange.excluding(
+            web.spec,
+            host: host,
+            for: "drain-2",
+            by: .startFirst,
+            parallelism: 1
+        )
+        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: again) == [host: "drain-2"])
         let spec = try RecordedSwarm.service("web").spec
-        #expect(try TemporaryServiceChange.givenBack(again, TemporaryServiceChange.awayLabel, host) == spec)
+        #expect(try TemporaryServiceChange.reverting(again, TemporaryServiceChange.excludeLabel, host) == spec)
     }
 }

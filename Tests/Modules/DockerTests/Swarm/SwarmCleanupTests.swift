@@ -5,13 +5,13 @@ import Testing
 /// What is looked after while a run follows its swarm.
 struct SwarmCleanupTests {
     /// `web` was sent away from a host that has left the swarm since.
-    private func lent() throws -> SwarmState {
-        let spec = try TemporaryServiceChange.away(
+    private func stateWithStaleConstraint() throws -> SwarmState {
+        let spec = try TemporaryServiceChange.excluding(
             RecordedSwarm.service("web").spec,
-            from: "gone",
+            host: "gone",
             for: "run-1",
             by: .startFirst,
-            atOnce: 1
+            parallelism: 1
         )
         return try RecordedSwarm.state().changing("web") { $0 = spec }
     }
@@ -19,7 +19,7 @@ struct SwarmCleanupTests {
     @Test func `what was lent is taken back at a later look where new tasks start, and nobody waits for them`()
         async throws
     {
-        let seen = try lent()
+        let seen = try stateWithStaleConstraint()
         let swarm = FakeSwarm(seen)
         let (cluster, begin) = (swarm.cluster, swarm.now)
         let web = try RecordedSwarm.service("web")
@@ -29,12 +29,12 @@ struct SwarmCleanupTests {
         task.json["Status"]["State"] = .string("starting")
         let new = task
         swarm.change { $0.tasks.append(new) }
-        try await cluster.tend(seen)
+        try await cluster.reconcile(seen)
         #expect(swarm.now == begin)
         #expect(swarm.state.services == seen.services)
 
         swarm.change { $0.tasks.removeAll { $0.id == "new" } }
-        try await cluster.tend(seen)
+        try await cluster.reconcile(seen)
         #expect(swarm.state.service(web.id)?.spec == web.spec)
     }
 }

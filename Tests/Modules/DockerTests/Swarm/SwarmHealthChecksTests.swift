@@ -6,12 +6,12 @@ import Testing
 
 /// What `evenkeel doctor` says of a swarm.
 struct SwarmHealthChecksTests {
-    private func troubles(_ state: SwarmState, isTaken: Bool = false) -> [HealthProblem] {
-        SwarmHealthChecks(state, nodes: SwarmSnapshotBuilder(state).cluster().nodes, isTaken: isTaken).all
+    private func problems(_ state: SwarmState, isTaken: Bool = false) -> [HealthProblem] {
+        SwarmHealthChecks(state, nodes: SwarmSnapshotBuilder(state).cluster().nodes, isRunActive: isTaken).problems
     }
 
     private func checks(_ state: SwarmState, isTaken: Bool = false) -> [String] {
-        troubles(state, isTaken: isTaken).map { "\($0.severity.rawValue) \($0.check) \($0.subject)" }
+        problems(state, isTaken: isTaken).map { "\($0.severity.rawValue) \($0.check) \($0.subject)" }
     }
 
     /// A host of the recorded swarm, changed.
@@ -27,9 +27,9 @@ struct SwarmHealthChecksTests {
 
     @Test func `the last manager that may fail is told of, and how to replace it`() throws {
         let state = try state("m2") { $0["ManagerStatus"]["Reachability"] = .string("unreachable") }
-        let trouble = try #require(troubles(state).first)
-        #expect(trouble.severity == .broken && trouble.subject == "m2")
-        #expect(trouble.fix.contains("evenkeel plan replace m2"))
+        let problem = try #require(problems(state).first)
+        #expect(problem.severity == .broken && problem.subject == "m2")
+        #expect(problem.fix.contains("evenkeel plan replace m2"))
     }
 
     @Test func `two managers bear no failure`() throws {
@@ -55,12 +55,12 @@ struct SwarmHealthChecksTests {
     @Test func `a service lacks tasks, or has them all on one host`() throws {
         var state = try RecordedSwarm.state()
         let web = try RecordedSwarm.service("web")
-        let places = state.tasks.filter { $0.service == web.id && $0.isLive }
-        state.tasks.removeAll { $0.id == places[0].id }
+        let webTasks = state.tasks.filter { $0.service == web.id && $0.isLive }
+        state.tasks.removeAll { $0.id == webTasks[0].id }
         #expect(checks(state) == ["broken missing-tasks web"])
         state = try RecordedSwarm.state()
         for index in state.tasks.indices where state.tasks[index].service == web.id {
-            state.tasks[index].json["NodeID"] = .string(places[0].node ?? "")
+            state.tasks[index].json["NodeID"] = .string(webTasks[0].node ?? "")
         }
         #expect(checks(state) == ["warning crowded-service web"])
     }

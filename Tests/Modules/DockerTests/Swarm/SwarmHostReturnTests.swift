@@ -7,7 +7,7 @@ import Testing
 
 /// Hosts on their way back to service, and whoever waits for them.
 struct SwarmHostReturnTests {
-    private static let patience: Duration = .seconds(300)
+    private static let timeout: Duration = .seconds(300)
 
     private func swarm(_ change: (inout SwarmNode) -> Void) throws -> FakeSwarm {
         var state = try RecordedSwarm.state()
@@ -18,7 +18,7 @@ struct SwarmHostReturnTests {
     /// What is said of the hosts that are not back; nil where all are.
     private func wait(for cluster: SwarmCluster) async throws -> String? {
         do {
-            try await cluster.settle()
+            try await cluster.waitForReturningNodes()
             return nil
         } catch ClusterAPIError.unexpected(let reason) {
             return reason
@@ -28,14 +28,14 @@ struct SwarmHostReturnTests {
     @Test(arguments: BackendContract.allCases)
     func `a swarm keeps the contract of all backends`(rule: BackendContract) async throws {
         let swarm = FakeSwarm(try RecordedSwarm.state())
-        try await rule.hold(at: BackendContract.ClientPair(swarm.cluster, swarm.cluster, node: "w1", time: swarm.time))
+        try await rule.check(at: BackendContract.ClientPair(swarm.cluster, swarm.cluster, node: "w1", time: swarm.time))
     }
 
     @Test func `a host takes tasks again once it has rested`() async throws {
         let end = Instant(milliseconds: 1_030_000)
         let swarm = try swarm { $0.json["Spec"] = $0.spec(.pause, owner: "run-1", opensAt: end) }
         let cluster = swarm.cluster
-        #expect(try await cluster.returning() == ["w1"])
+        #expect(try await cluster.returningNodes() == ["w1"])
         #expect(try await wait(for: cluster) == nil)
         #expect(swarm.state.node(named: "w1")?.availability == .active)
         #expect(swarm.now >= end && swarm.now.since(end) < .seconds(5))
@@ -66,16 +66,16 @@ struct SwarmHostReturnTests {
             }
         }
         let web = try RecordedSwarm.service("web")
-        let place = swarm.state.node(named: "m3")?.id
-        let task = try #require(swarm.state.tasks.first { $0.service == web.id && $0.node == place })
+        let otherHost = swarm.state.node(named: "m3")?.id
+        let task = try #require(swarm.state.tasks.first { $0.service == web.id && $0.node == otherHost })
         #expect(try await cluster.evict(pod: PodID(namespace: "default", name: "web"), uid: task.id) == .admitted)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.awayLabel + host] == "run-1")
+        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabel + host] == "run-1")
 
-        try await swarm.time.sleep(until: begin + SwarmCluster.rest)
-        try await cluster.tend(swarm.state)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.awayLabel + host] == nil)
-        try await cluster.tend(swarm.state)
-        #expect(swarm.state.node(named: "w1")?.isFresh == false)
+        try await swarm.time.sleep(until: begin + SwarmCluster.reopenDelay)
+        try await cluster.reconcile(swarm.state)
+        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabel + host] == nil)
+        try await cluster.reconcile(swarm.state)
+        #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }
 
     @Test func `at the end of a run nobody waits for the rest of a host that is in service`() async throws {
@@ -85,7 +85,7 @@ struct SwarmHostReturnTests {
         #expect(try await cluster.uncordon(node: "w1", owner: "run-1") == .uncordoned)
         #expect(try await wait(for: cluster) == nil)
         #expect(swarm.now == begin)
-        #expect(swarm.state.node(named: "w1")?.isFresh == false)
+        #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }
 
     @Test func `a host that does not come back is named in the end, and not waited for a second time`() async throws {
@@ -96,16 +96,16 @@ struct SwarmHostReturnTests {
         let (cluster, begin) = (swarm.cluster, swarm.now)
         #expect(try await wait(for: cluster)?.contains("w1: bring it up") == true)
         let end = swarm.now
-        #expect(end.since(begin) >= Self.patience && end.since(begin) < Self.patience + .seconds(5))
+        #expect(end.since(begin) >= Self.timeout && end.since(begin) < Self.timeout + .seconds(5))
         #expect(try await wait(for: cluster)?.contains("w1") == true)
         #expect(swarm.now == end)
-        #expect(try await cluster.returning().isEmpty)
+        #expect(try await cluster.returningNodes().isEmpty)
     }
 
     @Test func `a host is named with the service that does not come back to it`() async throws {
         let swarm = try swarm { _ in }
         let host = try #require(swarm.state.node(named: "w1")).id
-        let spec = try TemporaryServiceChange.home(RecordedSwarm.service("web").spec, on: host, for: "run-1")
+        let spec = try TemporaryServiceChange.pinning(RecordedSwarm.service("web").spec, on: host, for: "run-1")
         swarm.change { $0 = $0.changing("web") { $0 = spec } }
         #expect(try await wait(for: swarm.cluster)?.contains("look at `docker service ps web`") == true)
     }
@@ -126,7 +126,13 @@ struct SwarmHostReturnTests {
         let (cluster, begin) = (swarm.cluster, swarm.now)
         let host = try #require(swarm.state.node(named: "w1")).id
         let web = try RecordedSwarm.service("web")
-        let spec = try TemporaryServiceChange.away(web.spec, from: host, for: "run-1", by: .startFirst, atOnce: 1)
+        let spec = try TemporaryServiceChange.excluding(
+            web.spec,
+            host: host,
+            for: "run-1",
+            by: .startFirst,
+            parallelism: 1
+        )
         var task = try #require(swarm.state.tasks.first { $0.service == web.id })
         task.json["ID"] = .string("new")
         task.json["NodeID"] = .string("elsewhere")
@@ -136,7 +142,7 @@ struct SwarmHostReturnTests {
             $0 = $0.changing("web") { $0 = spec }
             $0.tasks.append(new)
         }
-        cluster.hurry()
+        cluster.cancelWaits()
         await #expect(throws: ClusterAPIError.self) { _ = try await cluster.uncordon(node: "w1", owner: "run-1") }
         #expect(swarm.now == begin)
         #expect(swarm.state.service(web.id)?.spec == spec)

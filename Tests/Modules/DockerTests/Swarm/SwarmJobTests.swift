@@ -27,7 +27,7 @@ struct SwarmJobTests {
         Planner(
             cluster: SwarmSnapshotBuilder(state).cluster(),
             policy: MaintenancePolicy(jobs: jobs),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: Instant(milliseconds: 0)
         ).plan()
     }

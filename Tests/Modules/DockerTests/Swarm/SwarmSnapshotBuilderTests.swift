@@ -31,7 +31,7 @@ struct SwarmSnapshotBuilderTests {
         let plan = Planner(
             cluster: SwarmSnapshotBuilder(try RecordedSwarm.state()).cluster(),
             policy: MaintenancePolicy(),
-            campaign: PlanRequest(purpose: .service),
+            request: PlanRequest(purpose: .maintenance),
             createdAt: Instant(milliseconds: 0)
         ).plan()
         let texts = plan.findings.flatMap { [$0.message, $0.fix] }
@@ -50,7 +50,7 @@ struct SwarmSnapshotBuilderTests {
     func `people are told of services that fail requests as they move without a health check`(
         _ test: String,
         _ isImageChecked: Bool?,
-        _ isTold: Bool
+        _ isWarned: Bool
     ) throws {
         let test = try JSONValue(Data(test.utf8))
         var state = try RecordedSwarm.state().changing("web") { spec in
@@ -59,7 +59,7 @@ struct SwarmSnapshotBuilderTests {
         }
         state.services.removeAll { $0.name != "web" }
         state.imageChecks["shop/web:7"] = isImageChecked
-        #expect(warnings(state).contains { $0.hasPrefix("web has no health check: requests may fail") } == isTold)
+        #expect(warnings(state).contains { $0.hasPrefix("web has no health check: requests may fail") } == isWarned)
     }
 
     @Test func `people are told which services they cannot roll back after a move`() throws {
@@ -149,9 +149,9 @@ struct SwarmSnapshotBuilderTests {
     @Test func `a host has room for as many tasks of a service as that allows`() throws {
         let cluster = SwarmSnapshotBuilder(try RecordedSwarm.state()).cluster()
         let pod = try #require(cluster.pods.first { $0.workload?.name == "wk" && $0.node == "w1" })
-        #expect(!cluster.hasOtherPlace(for: pod))
+        #expect(!cluster.fitsOnAnotherNode(for: pod))
         let web = try #require(cluster.pods.first { $0.workload?.name == "web" })
-        #expect(cluster.hasOtherPlace(for: web))
+        #expect(cluster.fitsOnAnotherNode(for: web))
     }
 
     @Test func `a paused host is cordoned by its label's run, and open again while it only rests`() throws {
@@ -184,7 +184,7 @@ struct SwarmSnapshotBuilderTests {
         var state = try RecordedSwarm.state()
         state.services[3].json["UpdateStatus"]["State"] = .string("paused")
         let pod = try #require(SwarmSnapshotBuilder(state).cluster().pods.first { $0.workload?.name == "web" })
-        #expect(pod.caveats.contains { $0.preventsProof })
+        #expect(pod.evictionRisks.contains { $0.preventsProof })
     }
 
     /// A rollback has used up the one earlier version that Docker keeps.
@@ -209,17 +209,19 @@ struct SwarmSnapshotBuilderTests {
         let what = update.hasPrefix("rollback") ? "a rollback" : "an update"
         let phase = update.hasSuffix("paused") ? "has paused" : "is under way"
         let why: LocalizableMessage = "\(what) of web \(phase), and any change of the service would go on with it"
-        #expect(pod.caveats == [.immovable(why: why, fix: LocalizableMessage(fix))])
+        #expect(pod.evictionRisks == [.immovable(why: why, fix: LocalizableMessage(fix))])
     }
 
     @Test(arguments: [(["node.hostname==m2"], true), ([], false)] as [([String], Bool)])
-    func `a service that fits on one host only has to start again with it`(_ places: [String], _ isCaught: Bool) throws
-    {
+    func `a service that fits on one host only has to start again with it`(
+        _ constraints: [String],
+        _ isCaught: Bool
+    ) throws {
         let state = try RecordedSwarm.state().changing("web") { spec in
             spec["TaskTemplate"]["RestartPolicy"]["Condition"] = .string("none")
-            spec["TaskTemplate"]["Placement"]["Constraints"] = .array(places.map { .string($0) })
+            spec["TaskTemplate"]["Placement"]["Constraints"] = .array(constraints.map { .string($0) })
         }
         let pod = try #require(SwarmSnapshotBuilder(state).cluster().pods.first { $0.workload?.name == "web" })
-        #expect(pod.caveats.contains { $0.preventsProof } == isCaught)
+        #expect(pod.evictionRisks.contains { $0.preventsProof } == isCaught)
     }
 }

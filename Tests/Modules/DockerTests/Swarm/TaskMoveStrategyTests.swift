@@ -32,11 +32,11 @@ struct TaskMoveStrategyTests {
     ])
     func `what a service mounts says how its tasks leave a host`(
         _ mounts: [JSONValue],
-        _ departure: TaskMoveStrategy
+        _ strategy: TaskMoveStrategy
     ) throws {
         var service = try RecordedSwarm.service("web")
         service.json["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array(mounts)
-        #expect(TaskMoveStrategy(of: service) == departure)
+        #expect(TaskMoveStrategy(of: service) == strategy)
     }
 
     @Test func `its people know better`() throws {
@@ -69,7 +69,7 @@ struct TaskMoveStrategyTests {
                 pod.node
             ]
         )
-        #expect(pod.caveats.isEmpty)
+        #expect(pod.evictionRisks.isEmpty)
     }
 
     @Test func `replicas with a volume each are not moved to empty ones`() throws {
@@ -77,7 +77,7 @@ struct TaskMoveStrategyTests {
             spec["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array([Self.mount("volume", "data")])
         }
         let pod = try #require(SwarmSnapshotBuilder(state).cluster().pods.first { $0.workload?.name == "web" })
-        #expect(pod.caveats.contains { $0.preventsProof })
+        #expect(pod.evictionRisks.contains { $0.preventsProof })
     }
 
     @Test(arguments: [[mount("bind", "/srv/pg")], []])
@@ -97,7 +97,7 @@ struct TaskMoveStrategyTests {
     }
 
     /// What the plan says of the service `web`, which has a folder of its host, with these labels and constraints.
-    private func remarks(_ source: String, _ labels: [String: String], _ constraints: [String] = []) throws -> [String]
+    private func warnings(_ source: String, _ labels: [String: String], _ constraints: [String] = []) throws -> [String]
     {
         let state = try RecordedSwarm.state().changing("web") { spec in
             for (label, value) in labels { spec["Labels"][label] = .string(value) }
@@ -109,13 +109,13 @@ struct TaskMoveStrategyTests {
 
     @Test func `the plan warns if a service leaves a folder of its host behind`() throws {
         let warning = "web keeps data in /srv/pg of its host"
-        #expect(try remarks("/srv/pg", [:]).contains { $0.contains(warning) })
+        #expect(try warnings("/srv/pg", [:]).contains { $0.contains(warning) })
         // Its people have said how it leaves, it cannot leave, or there is no data.
         for label in ["stay", "stop-first"] {
-            #expect(try !remarks("/srv/pg", [TaskMoveStrategy.label: label]).contains { $0.contains(warning) })
+            #expect(try !warnings("/srv/pg", [TaskMoveStrategy.label: label]).contains { $0.contains(warning) })
         }
-        #expect(try !remarks("/srv/pg", [:], ["node.hostname==m2"]).contains { $0.contains(warning) })
-        #expect(try !remarks("/var/run/docker.sock", [:]).contains { $0.contains("keeps data") })
+        #expect(try !warnings("/srv/pg", [:], ["node.hostname==m2"]).contains { $0.contains(warning) })
+        #expect(try !warnings("/var/run/docker.sock", [:]).contains { $0.contains("keeps data") })
     }
 
     @Test(arguments: [
@@ -123,7 +123,7 @@ struct TaskMoveStrategyTests {
         (SwarmServiceMapper.budgetLabel, "zero", true), (SwarmServiceMapper.budgetLabel, "25%", false),
     ])
     func `a label whose value is not understood is named`(_ label: String, _ value: String, _ isNamed: Bool) throws {
-        let remarks = try remarks("/srv/pg", [label: value])
+        let remarks = try warnings("/srv/pg", [label: value])
         #expect(remarks.contains { $0.contains("\(label)=\(value) of web is not understood") } == isNamed, "\(remarks)")
     }
 
@@ -141,12 +141,12 @@ struct TaskMoveStrategyTests {
             seen.apply(.node(closed))
         }
         let before = seen
-        cluster.sight.withLock { $0 = before }
+        cluster.lastSnapshot.withLock { $0 = before }
         let web = try RecordedSwarm.service("web")
         let host = try #require(state.node(named: "m2")).id
         let task = try #require(state.tasks.first { $0.service == web.id && $0.node == host })
         #expect(try await cluster.evict(pod: PodID(namespace: "default", name: "web"), uid: task.id) == .admitted)
-        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.awayLabel + host] != nil)
+        #expect(swarm.state.service(web.id)?.labels[TemporaryServiceChange.excludeLabel + host] != nil)
         #expect(swarm.state.node(named: "m2")?.availability == .pause)
     }
 }

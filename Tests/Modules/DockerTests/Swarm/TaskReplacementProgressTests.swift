@@ -14,21 +14,21 @@ struct TaskReplacementProgressTests {
     }
 
     @Test func `while a new task starts, nobody may write`() {
-        let succession = TaskReplacementProgress([task("w1", "running"), task("w2", "starting")], from: "w1")
-        #expect(succession.isOpen && succession.isRisky)
+        let progress = TaskReplacementProgress([task("w1", "running"), task("w2", "starting")], from: "w1")
+        #expect(progress.isPending && progress.isUnsafeToUpdate)
     }
 
     @Test func `a task that has failed waits for its next try, and then a move can be taken back`() {
-        let succession = TaskReplacementProgress(
+        let progress = TaskReplacementProgress(
             [task("w1", "running"), task("w2", "ready", wanted: "ready")],
             from: "w1"
         )
-        #expect(succession.isOpen && !succession.isRisky)
+        #expect(progress.isPending && !progress.isUnsafeToUpdate)
     }
 
     @Test func `a task without a place is withdrawn before one that runs`() {
-        let succession = TaskReplacementProgress([task("w1", "running"), task(nil, "pending")], from: "w1")
-        #expect(succession.isOpen && !succession.isRisky)
+        let progress = TaskReplacementProgress([task("w1", "running"), task(nil, "pending")], from: "w1")
+        #expect(progress.isPending && !progress.isUnsafeToUpdate)
     }
 
     @Test(
@@ -38,8 +38,8 @@ struct TaskReplacementProgressTests {
     )
     func `a healthy successor, another replica, or nobody is no risk`(others: [(String, String, Int64)]) {
         let tasks = others.map { task($0.0, $0.1, slot: $0.2) }
-        let succession = TaskReplacementProgress([task("w1", "running")] + tasks, from: "w1")
-        #expect(!succession.isOpen && !succession.isRisky)
+        let progress = TaskReplacementProgress([task("w1", "running")] + tasks, from: "w1")
+        #expect(!progress.isPending && !progress.isUnsafeToUpdate)
     }
 
     @Test func `a new task counts on every host but the one that is to be left`() {
@@ -53,8 +53,10 @@ struct TaskReplacementProgressTests {
     @Test func `what is lent for one host is not taken back while another one is left`() {
         let gone = [task("w3", "running")]
         #expect(
-            TaskReplacementProgress.isRisky(gone + [task("w2", "running", slot: 2), task("w4", "starting", slot: 2)])
+            TaskReplacementProgress.isUnsafeToUpdate(
+                gone + [task("w2", "running", slot: 2), task("w4", "starting", slot: 2)]
+            )
         )
-        #expect(!TaskReplacementProgress.isRisky(gone + [task("w4", "starting", slot: 2)]))
+        #expect(!TaskReplacementProgress.isUnsafeToUpdate(gone + [task("w4", "starting", slot: 2)]))
     }
 }

@@ -5,47 +5,47 @@ import Testing
 struct TemporaryServiceChangeTests {
     private static let names = ["pinned", "wk", "web"]
 
-    private func lent(_ spec: JSONValue, for host: String) throws -> JSONValue {
-        try TemporaryServiceChange.away(spec, from: host, for: "run-1", by: .startFirst, atOnce: 1)
+    private func movedAway(_ spec: JSONValue, for host: String) throws -> JSONValue {
+        try TemporaryServiceChange.excluding(spec, host: host, for: "run-1", by: .startFirst, parallelism: 1)
     }
 
     @Test(arguments: names)
     func `a service is as it was once all is given back, in whichever order`(_ name: String) throws {
         let spec = try RecordedSwarm.service(name).spec
-        let both = try lent(try lent(spec, for: "one"), for: "two")
+        let both = try movedAway(try movedAway(spec, for: "one"), for: "two")
         for order in [["one", "two"], ["two", "one"]] {
-            var given = both
+            var reverted = both
             for host in order {
-                given = try #require(
-                    try TemporaryServiceChange.givenBack(given, TemporaryServiceChange.awayLabel, host)
+                reverted = try #require(
+                    try TemporaryServiceChange.reverting(reverted, TemporaryServiceChange.excludeLabel, host)
                 )
             }
-            #expect(given == spec)
+            #expect(reverted == spec)
         }
     }
 
     @Test func `its own way of updates comes back`() throws {
         var spec = try RecordedSwarm.service("web").spec
         spec["UpdateConfig"] = .object(["Parallelism": .integer(2), "MaxFailureRatio": .number(0.1)])
-        let lent = try lent(spec, for: "one")
+        let lent = try movedAway(spec, for: "one")
         #expect(lent["UpdateConfig"]["Order"] == .string("start-first"))
-        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.awayLabel, "one") == spec)
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.excludeLabel, "one") == spec)
     }
 
     @Test func `only what is noted is given back`() throws {
         let spec = try RecordedSwarm.service("pinned").spec
-        #expect(try TemporaryServiceChange.givenBack(spec, TemporaryServiceChange.awayLabel, "one") == nil)
-        let lent = try lent(spec, for: "one")
-        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.homeLabel, "one") == nil)
-        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.awayLabel, on: lent) == ["one": "run-1"])
-        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].texts == ["node.labels.zone==a", "node.id!=one"])
+        #expect(try TemporaryServiceChange.reverting(spec, TemporaryServiceChange.excludeLabel, "one") == nil)
+        let lent = try movedAway(spec, for: "one")
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabel, "one") == nil)
+        #expect(TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: lent) == ["one": "run-1"])
+        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.labels.zone==a", "node.id!=one"])
     }
 
     @Test func `a task that is to come back may start nowhere else`() throws {
         let spec = try RecordedSwarm.service("web").spec
-        let lent = try TemporaryServiceChange.home(spec, on: "one", for: "run-1")
-        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].texts == ["node.id==one"])
-        #expect(try TemporaryServiceChange.givenBack(lent, TemporaryServiceChange.homeLabel, "one") == spec)
+        let lent = try TemporaryServiceChange.pinning(spec, on: "one", for: "run-1")
+        #expect(lent["TaskTemplate"]["Placement"]["Constraints"].strings == ["node.id==one"])
+        #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabel, "one") == spec)
     }
 
     @Test func `what was lent for a host that is gone is due`() throws {
@@ -53,9 +53,9 @@ struct TemporaryServiceChangeTests {
         let web = try RecordedSwarm.service("web")
         let present = try #require(state.nodes.first).id
         var service = web
-        service.json["Spec"] = try lent(try lent(web.spec, for: "gone"), for: present)
-        #expect(state.dueLoans(of: service).map { $0.host } == ["gone"])
-        #expect(state.dueLoans(of: web).isEmpty)
+        service.json["Spec"] = try movedAway(try movedAway(web.spec, for: "gone"), for: present)
+        #expect(state.changesToRevert(of: service).map { $0.host } == ["gone"])
+        #expect(state.changesToRevert(of: web).isEmpty)
     }
 
     @Test func `an object goes back as it came, but for what was changed`() throws {

@@ -7,25 +7,25 @@ import Testing
 @testable import EvenkeelCommands
 
 /// The board in a browser, as colleagues open it; with `make conformance`.
-@Suite(.serialized, .enabled(if: HeadlessBrowser.isWanted, "make conformance installs the browser"))
+@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
 struct DashboardBrowserTests {
     /// - Parameter body: gets the browser, and what the run is at.
     private func watch(
         _ state: DashboardState,
         _ body: @escaping (HeadlessBrowser, FakeLiveRun) throws -> Void
     ) async throws {
-        let night = FakeLiveRun(state)
-        let site = night.site(time: MonotonicWallClock())
+        let liveRun = FakeLiveRun(state)
+        let site = liveRun.site(time: MonotonicWallClock())
         let listener = try await #require(ReadOnlyHTTPServer(address: "0")).listen()
         let port = try #require(listener.channel.localAddress?.port)
         try await withThrowingTaskGroup(of: Void.self) { group in
             defer { group.cancelAll() }
-            group.addTask { try await ReadOnlyHTTPServer.serve(listener) { await site.answer(to: $0) } }
+            group.addTask { try await ReadOnlyHTTPServer.serve(listener) { await site.respond(to: $0) } }
             let browser = try HeadlessBrowser()
             defer { browser.close() }
             try browser.visit("http://127.0.0.1:\(port)\(site.path)")
-            try body(browser, night)
-            #expect(browser.complaints.isEmpty)
+            try body(browser, liveRun)
+            #expect(browser.consoleMessages.isEmpty)
             #expect(browser.requests.allSatisfy { $0.hasPrefix("http://127.0.0.1:\(port)/") || $0.hasPrefix("data:") })
         }
     }
@@ -40,14 +40,14 @@ struct DashboardBrowserTests {
     }
 
     @Test func `the page shows what the run is at, and follows it to its report`() async throws {
-        try await watch(DashboardFixture.state(done: 3)) { browser, night in
+        try await watch(DashboardFixture.state(done: 3)) { browser, liveRun in
             try expect("document.getElementById('done').dataset.value == 3", in: browser)
             try expect("document.querySelectorAll('#nodes tr').length == 1", in: browser)
             try expect("document.querySelector('#workloads').textContent.includes('shop/web')", in: browser)
-            night.set(DashboardFixture.state(done: 4))
+            liveRun.set(DashboardFixture.state(done: 4))
             try expect("document.getElementById('done').dataset.value == 4", in: browser)
             try expect("document.getElementById('lines').children.length == 5", in: browser)
-            night.set(
+            liveRun.set(
                 DashboardFixture.state(done: 12, state: "finished"),
                 report: "<!doctype html><title>r</title><p id=r>report"
             )
@@ -64,9 +64,9 @@ struct DashboardBrowserTests {
                 try expect("document.documentElement.lang == '\(language)'", in: browser)
                 for (width, isDark) in [(360, false), (1100, false), (1100, true), (2600, true)] {
                     try browser.show(width: width, dark: isDark)
-                    let complaints = try #require(try browser.evaluate(PageAuditScripts.accessibility) as? [String])
-                    #expect(complaints.isEmpty, "\(language) \(width) \(isDark)")
-                    try keep(browser, "board-\(language)-\(width)\(isDark ? "-dark" : "")")
+                    let problems = try #require(try browser.evaluate(PageAuditScripts.accessibility) as? [String])
+                    #expect(problems.isEmpty, "\(language) \(width) \(isDark)")
+                    try saveScreenshot(browser, "board-\(language)-\(width)\(isDark ? "-dark" : "")")
                 }
                 _ = try browser.evaluate("document.getElementById('language').click()")
             }
@@ -74,9 +74,9 @@ struct DashboardBrowserTests {
     }
 
     @Test func `five thousand nodes stay smooth`() async throws {
-        try await watch(DashboardFixture.state(nodes: 5000, done: 2500)) { browser, night in
+        try await watch(DashboardFixture.state(nodes: 5000, done: 2500)) { browser, liveRun in
             try expect("document.getElementById('done').dataset.value == 2500", in: browser)
-            night.set(DashboardFixture.state(nodes: 5000, done: 2600))
+            liveRun.set(DashboardFixture.state(nodes: 5000, done: 2600))
             try expect("document.getElementById('done').dataset.value == 2600", in: browser)
             // A frame that takes longer than a tenth of a second is seen to stutter.
             let longest = """
@@ -86,13 +86,13 @@ struct DashboardBrowserTests {
                 """
             let time = try #require(try browser.evaluate(longest) as? Double)
             print("longest frame with 5,000 nodes: \(time) ms")
-            try keep(browser, "board-5000")
+            try saveScreenshot(browser, "board-5000")
         }
     }
 
     /// For a person to look at, where `EVENKEEL_PICTURES` names a folder.
-    private func keep(_ browser: HeadlessBrowser, _ name: String) throws {
+    private func saveScreenshot(_ browser: HeadlessBrowser, _ name: String) throws {
         guard let folder = ProcessInfo.processInfo.environment["EVENKEEL_PICTURES"] else { return }
-        try browser.picture().write(to: URL(filePath: folder).appending(path: "\(name).png"))
+        try browser.screenshot().write(to: URL(filePath: folder).appending(path: "\(name).png"))
     }
 }

@@ -21,19 +21,19 @@ enum DashboardFixture {
                 cluster: "shop",
                 title: "Upgrade to v1.36.2",
                 state: state,
-                word: "RUNNING",
-                look: "good",
+                stateLabel: "RUNNING",
+                stateStyle: "good",
                 reason: nil,
                 startedAt: start.milliseconds,
                 nodesDone: done,
                 nodesTotal: count,
-                left: "12 min left",
+                timeLeft: "12 min left",
                 next: "evenkeel pause"
             ),
             nodes: (0..<count).map { node($0, done: done) },
             workloads: [
-                .init(name: "shop/web", ready: done % 2 == 0 ? 3 : 2, wanted: 3, keep: 2, isObserved: true),
-                .init(name: "data/db", ready: 3, wanted: 3, keep: nil, isObserved: true),
+                .init(name: "shop/web", ready: done % 2 == 0 ? 3 : 2, wanted: 3, minReady: 2, isObserved: true),
+                .init(name: "data/db", ready: 3, wanted: 3, minReady: nil, isObserved: true),
             ],
             log: (1...(done + 1)).map { .init(number: $0, at: moment($0), text: "worker-\($0): cordoned") }
         )
@@ -82,7 +82,7 @@ final class FakeLiveRun: Sendable {
         DashboardRequestHandler(
             secret: "s3cret",
             time: time,
-            look: { self.state },
+            currentState: { self.state },
             status: { "{\"nodesDone\": \(self.state.head.nodesDone)}" },
             report: { self.report }
         )

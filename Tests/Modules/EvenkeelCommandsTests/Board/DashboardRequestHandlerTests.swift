@@ -6,7 +6,7 @@ import Testing
 
 struct DashboardRequestHandlerTests {
     private func get(_ path: String, _ site: DashboardRequestHandler) async -> String {
-        await reply(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") { await site.answer(to: $0) }
+        await reply(to: "GET \(path) HTTP/1.1\r\nHost: 127.0.0.1:7420\r\n\r\n") { await site.respond(to: $0) }
     }
 
     /// What the events of a page say, each as its name and its data.
@@ -38,21 +38,21 @@ struct DashboardRequestHandlerTests {
     }
 
     @Test func `each change is told once, and at the end the report`() async throws {
-        let night = FakeLiveRun(DashboardFixture.state(done: 1))
+        let liveRun = FakeLiveRun(DashboardFixture.state(done: 1))
         let time = AutoAdvancingClock { wait in
-            if wait == 3 { night.set(DashboardFixture.state(done: 2)) }
-            if wait == 5 { night.set(DashboardFixture.state(done: 12, state: "finished"), report: "<p>report</p>") }
+            if wait == 3 { liveRun.set(DashboardFixture.state(done: 2)) }
+            if wait == 5 { liveRun.set(DashboardFixture.state(done: 12, state: "finished"), report: "<p>report</p>") }
         }
-        let events = await events(night.site(time: time))
+        let events = await events(liveRun.site(time: time))
         #expect(events.map(\.name) == ["message", "message", "message", "report"])
         #expect(events[0].data.contains("\"isWhole\":true") && events[1].data.contains("\"isWhole\":false"))
         #expect(events[3].data == "\"<p>report</p>\"")
     }
 
     @Test func `a run that stops tells its pages so before it ends`() async {
-        let night = FakeLiveRun(DashboardFixture.state(done: 1))
-        let site = night.site(time: AutoAdvancingClock())
-        night.set(DashboardFixture.state(done: 1, state: "halted"))
+        let liveRun = FakeLiveRun(DashboardFixture.state(done: 1))
+        let site = liveRun.site(time: AutoAdvancingClock())
+        liveRun.set(DashboardFixture.state(done: 1, state: "halted"))
         await site.end()
         let events = await events(site)
         #expect(events.map(\.name) == ["message", "end"])

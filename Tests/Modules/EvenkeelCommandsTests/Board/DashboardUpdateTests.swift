@@ -6,14 +6,14 @@ struct DashboardUpdateTests {
     @Test func `a page that has just been opened gets everything`() throws {
         let state = DashboardFixture.state(done: 3)
         let update = try #require(DashboardUpdate(to: state, from: nil, now: 1))
-        #expect(update.isWhole && update.head == state.head)
+        #expect(update.isFullState && update.head == state.head)
         #expect(update.nodes.count == 12 && update.workloads.count == 2 && update.log.count == 4)
     }
 
     @Test func `later it gets only what differs`() throws {
         let (old, new) = (DashboardFixture.state(done: 3), DashboardFixture.state(done: 4))
         let update = try #require(DashboardUpdate(to: new, from: old, now: 1))
-        #expect(!update.isWhole && update.head == new.head)
+        #expect(!update.isFullState && update.head == new.head)
         #expect(update.nodes.map(\.node) == ["worker-4", "worker-5"])
         #expect(update.workloads.map(\.name) == ["shop/web"])
         #expect(update.log.map(\.number) == [5])
@@ -31,6 +31,6 @@ struct DashboardUpdateTests {
             from: DashboardFixture.state(done: 3),
             now: 1
         )
-        #expect(update?.isWhole == true && update?.nodes.count == 12)
+        #expect(update?.isFullState == true && update?.nodes.count == 12)
     }
 }

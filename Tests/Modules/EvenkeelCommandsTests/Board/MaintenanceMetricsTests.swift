@@ -41,7 +41,7 @@ import Testing
     @Test(arguments: [(59, true), (61, false)])
     func `the service is alive while its last look is less than an hour old`(minutes: Int, isAlive: Bool) throws {
         try withFiles { files in
-            try files.noteLook(at: Self.now)
+            try files.recordCheck(at: Self.now)
             #expect(MaintenanceMetricsEndpoint(files) { Self.now + .seconds(minutes * 60) }.isAlive == isAlive)
         }
     }

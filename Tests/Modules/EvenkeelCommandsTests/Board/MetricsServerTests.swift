@@ -39,6 +39,6 @@ struct MetricsServerTests {
     }
 
     private func scrape(_ request: String, _ page: @Sendable () async throws -> String) async -> String {
-        await reply(to: request) { await MetricsServer.answer(to: $0, page) }
+        await reply(to: request) { await MetricsServer.respond(to: $0, page) }
     }
 }

@@ -11,13 +11,13 @@ struct ClusterDiagnosisTests {
 
     private func findings(_ report: MachineHealthReport) -> [ClusterDiagnosis.Entry] {
         var diagnosis = ClusterDiagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
-        diagnosis.look(at: report, Self.now)
+        diagnosis.addMachineFindings(from: report, Self.now)
         return diagnosis.findings
     }
 
     /// What is found where a machine says this line.
     private func findings(_ line: String) -> [ClusterDiagnosis.Entry] {
-        findings(MachineHealthReport(facts: ["w-1": NodeFacts(line, asked: Self.now, answered: Self.now)]))
+        findings(MachineHealthReport(facts: ["w-1": NodeFacts(line, sentAt: Self.now, receivedAt: Self.now)]))
     }
 
     private static func etcd(
@@ -51,7 +51,7 @@ struct ClusterDiagnosisTests {
         var machines = PreUpgradeNodeConfigs()
         let words = "words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"
         machines.add(ComponentConfigFiles(words), of: "w-1")
-        cluster.evidence.merge(machines.evidence)
+        cluster.upgradeCheckData.merge(machines.evidence)
         let found = diagnosis()
         #expect(found.notes.last == "2 things have to change before 1.37; ready for 1.38")
         #expect(found.nextReleases.map(\.missing) == [2, 0])
@@ -98,13 +98,16 @@ struct ClusterDiagnosisTests {
         var diagnosis = ClusterDiagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
         let members = ["a", "b", "c"]
         let reports = members.map { ("cp-\($0)", Self.etcd($0, of: members)) }
-        diagnosis.look(at: MachineHealthReport(etcd: Dictionary(uniqueKeysWithValues: reports)), Self.now)
+        diagnosis.addMachineFindings(
+            from: MachineHealthReport(etcd: Dictionary(uniqueKeysWithValues: reports)),
+            Self.now
+        )
         #expect(diagnosis.findings.isEmpty)
         #expect(diagnosis.notes == ["etcd 3.5.9: 3 members, 1 MiB database"])
         #expect(diagnosis.text.contains("etcd 3.5.9"))
     }
 
-    static let troubles: [(EtcdStatusReport, [String])] = [
+    static let etcdProblems: [(EtcdStatusReport, [String])] = [
         (etcd(of: ["a", "b", "c"]), ["etcd-member", "etcd-member"]),
         (etcd(of: ["a", "b"]) { $0.members[1].isLearner = true }, ["etcd-member", "etcd-member"]),
         (etcd { $0.leader = "" }, ["etcd-leader"]),
@@ -113,7 +116,7 @@ struct ClusterDiagnosisTests {
         (etcd { $0.databaseBytes = 1 << 30 }, ["etcd-size"]),
     ]
 
-    @Test(arguments: troubles)
+    @Test(arguments: etcdProblems)
     func `etcd's troubles are named with a fix`(report: EtcdStatusReport, checks: [String]) {
         let found = findings(MachineHealthReport(etcd: ["cp-a": report]))
         #expect(found.map(\.check) == checks)
@@ -131,7 +134,9 @@ struct ClusterDiagnosisTests {
     }
 
     @Test func `what cannot be looked at is no clean bill`() {
-        #expect(findings(MachineHealthReport(unseen: ["w-1 over SSH: no route"])).map(\.check) == ["not-looked-at"])
+        #expect(
+            findings(MachineHealthReport(failedChecks: ["w-1 over SSH: no route"])).map(\.check) == ["not-looked-at"]
+        )
     }
 
     /// Its only container was stopped for a maintenance that has failed; of three others one is not there.
@@ -145,7 +150,7 @@ struct ClusterDiagnosisTests {
             pods: pods,
             workloads: zip(ids, [1, 3]).map { Workload(id: $0, replicas: $1) }
         )
-        let found = HealthReport(of: cluster).troubles
+        let found = HealthReport(of: cluster).problems
         #expect(found.map(\.subject) == ["shop/db", "shop/web", "db-1"])
         #expect(found.map(\.severity) == [.broken, .warning, .warning])
         #expect(found[0].message == "0 of 1 pods are healthy" && found[1].message == "2 of 3 pods are healthy")
@@ -159,7 +164,7 @@ struct ClusterDiagnosisTests {
         let nodes = ["a", "b"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
         let pods = stuck.map { node in
             var pod = pod(on: node)
-            pod.caveats = [.immovable(why: "web can never leave", fix: "change its limits")]
+            pod.evictionRisks = [.immovable(why: "web can never leave", fix: "change its limits")]
             return pod
         }
         let found = ClusterDiagnosis(of: Cluster(nodes: nodes, pods: pods), HealthReport(), at: Self.now).findings

@@ -17,11 +17,10 @@ struct DistributionReleaseTests {
     private func facts(_ cluster: Cluster, through stops: [String] = [], to target: String) throws -> [Finding] {
         let campaign = PlanRequest(
             purpose: .upgrade(to: try #require(Version(target))),
-            stops: stops.compactMap { Version($0) }
+            intermediateVersions: stops.compactMap { Version($0) }
         )
         let now = Instant(milliseconds: 0)
-        return Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: now).plan()
-            .findings
+        return Planner(cluster: cluster, policy: MaintenancePolicy(), request: campaign, createdAt: now).plan().findings
             .filter { $0.fact != nil }
     }
 
@@ -43,7 +42,7 @@ struct DistributionReleaseTests {
     @Test(arguments: ["rke2", nil])
     func `the ingress-nginx of RKE2 loses its images, and then its chart`(shippedBy: String?) throws {
         var cluster = cluster(["v1.35.6+rke2r1"])
-        cluster.evidence.addOns = [
+        cluster.upgradeCheckData.addOns = [
             RunningAddOn(name: "ingress-nginx", release: Version("1.14.5"), shippedBy: shippedBy)
         ]
         let found = try facts(cluster, through: ["v1.36.3+rke2r1"], to: "v1.37.0+rke2r1")

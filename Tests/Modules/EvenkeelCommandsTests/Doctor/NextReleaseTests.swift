@@ -31,7 +31,7 @@ struct NextReleaseTests {
         let plan = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(waivers: waivers),
-            campaign: campaign,
+            request: campaign,
             createdAt: Self.now
         ).plan()
         let found = ClusterDiagnosis(of: cluster, HealthReport(), waivers: waivers, at: Self.now).findings
@@ -51,7 +51,7 @@ struct NextReleaseTests {
         var cluster = cluster(at: kubelet, etcd: "3.6.5")
         cluster.serverVersion = Version(server)
         if server != "1.33.4" { cluster.emulatedVersion = Version("1.33") }
-        cluster.evidence.arguments = [
+        cluster.upgradeCheckData.arguments = [
             ComponentArgument(component: "kube-apiserver", name: "--emulated-version", value: "1.33", node: "cp-1")
         ]
         let diagnosis = ClusterDiagnosis(of: cluster, HealthReport(), at: Self.now)

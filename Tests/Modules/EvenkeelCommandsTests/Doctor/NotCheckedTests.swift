@@ -14,13 +14,13 @@ struct NotCheckedTests {
             nodes: [Node(name: "w-1", allocatable: .zero, kubeletVersion: Version(version))],
             notes: notes
         )
-        cluster.evidence.seenNodes = ["w-1"]
+        cluster.upgradeCheckData.inspectedNodes = ["w-1"]
         return cluster
     }
 
     private func findings(_ rule: Finding.Rule, _ cluster: Cluster, to target: String = "1.35.1") throws -> [String] {
         let campaign = PlanRequest(purpose: .upgrade(to: try #require(Version(target))))
-        return Planner(cluster: cluster, policy: MaintenancePolicy(), campaign: campaign, createdAt: Self.now).plan()
+        return Planner(cluster: cluster, policy: MaintenancePolicy(), request: campaign, createdAt: Self.now).plan()
             .findings.filter { $0.rule == rule }.map { "\($0.severity): \($0.message)" }
     }
 
@@ -57,13 +57,13 @@ struct NotCheckedTests {
 
     @Test func `metrics that do not come are named with the reason`() async throws {
         var cluster = cluster()
-        cluster.evidence.merge(try await HealthSourceWithoutMetrics().upgradeEvidence())
+        cluster.upgradeCheckData.merge(try await HealthSourceWithoutMetrics().upgradeEvidence())
         try expectMissed("could not check whether clients use removed APIs: 503", in: cluster)
     }
 
     @Test func `an add-on beyond the table is named`() throws {
         var cluster = cluster()
-        cluster.evidence.addOns = [RunningAddOn(name: "Cilium", release: Version("1.99.0"))]
+        cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.99.0"))]
         try expectMissed(
             "could not check the add-on Cilium 1.99.0: this Evenkeel does not know that release",
             in: cluster
@@ -74,7 +74,7 @@ struct NotCheckedTests {
         var machines = PreUpgradeNodeConfigs()
         machines.add(ClusterAPIError.unreachable("no route"), of: "w-1")
         var cluster = cluster()
-        cluster.evidence.merge(machines.evidence)
+        cluster.upgradeCheckData.merge(machines.evidence)
         let message = "warning: could not check the kubelet's arguments on w-1: no route"
         #expect(try findings(.notChecked, cluster) == [message])
         #expect(diagnosis(cluster).notes.last == "not fully checked for 1.35; not fully checked for 1.36")
@@ -82,7 +82,7 @@ struct NotCheckedTests {
 
     @Test func `the doctor does not say ready if a part of the health report is missing`() {
         var report = HealthReport()
-        report.unseen = ["the deprecated APIs in use: 503"]
+        report.skippedChecks = ["the deprecated APIs in use: 503"]
         let text = diagnosis(cluster(), report).text
         #expect(text.contains("not fully checked for 1.35") && text.hasSuffix("0 broken, 1 warning, 0 notes."))
     }
@@ -99,7 +99,7 @@ struct NotCheckedTests {
 
     @Test func `an add-on that ended long ago is missing for both next releases, and is named once`() throws {
         var cluster = cluster()
-        cluster.evidence.addOns = [RunningAddOn(name: "Cilium", release: Version("1.15.7"))]
+        cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.15.7"))]
         let message = "Cilium 1.15.7 supports Kubernetes up to 1.29"
         let summary = "add-ons recognised by their images: Cilium 1.15.7; other images were not checked"
         #expect(try findings(.addOn, cluster) == ["warning: \(message)", "note: \(summary)"])

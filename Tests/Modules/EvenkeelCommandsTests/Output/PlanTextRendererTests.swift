@@ -9,18 +9,18 @@ import Testing
 
 /// The screen of `evenkeel plan`, laid out for terminals of several widths.
 struct PlanTextRendererTests {
-    private static let plans = ["small": plan(.small()), "fleet": plan(.fleet()), "blocked": plan(.blocked())]
+    private static let plans = ["small": plan(.small()), "fleet": plan(.large()), "blocked": plan(.blocked())]
 
     private static func plan(
         _ cluster: Cluster,
         waivers: [Waiver] = [],
-        _ goal: PlanRequest.PlanKind = .service
+        _ goal: PlanRequest.PlanKind = .maintenance
     ) -> Plan {
         Planner(
             cluster: cluster,
             policy: MaintenancePolicy(waivers: waivers),
-            campaign: PlanRequest(purpose: goal),
-            playbook: goal == .service ? AttachedPlaybook(file: "reboot.yaml", text: "") : nil,
+            request: PlanRequest(purpose: goal),
+            playbook: goal == .maintenance ? AttachedPlaybook(file: "reboot.yaml", text: "") : nil,
             createdAt: Instant(milliseconds: 1_782_896_400_000)
         ).plan()
     }
@@ -59,20 +59,32 @@ struct PlanTextRendererTests {
 
     /// Each of them needs another amount of room.
     @Test(arguments: [(false, 3), (true, 5)])
-    func `pods of a shared cause are told with what each of them lacks`(isVerbose: Bool, told: Int) {
+    func `pods of a shared cause are told with what each of them lacks`(isVerbose: Bool, expectedCount: Int) {
         let text = Self.text(Self.plan(.crowded()), TextLayoutOptions(isVerbose: isVerbose)).singleSpaced
         let known = (9...13).filter { text.contains("it asks for \($0) cores") }
-        #expect(known.count == told, "\(text)")
+        #expect(known.count == expectedCount, "\(text)")
         for name in ["a", "b", "c", "d", "e"] { #expect(text.contains("shop/\(name)"), "\(text)") }
     }
 
     @Test(arguments: [("w-1", 1), ("w-2", 2), ("w-3", 1)])
     func `a pod that moves twice is named with the wave of the finding's node`(node: String, number: Int) {
         let pod = PodID(namespace: "shop", name: "dns")
-        let waves = [("w-1", "w-2"), ("w-2", "w-2")].enumerated().map { index, way in
-            Wave(number: index + 1, rounds: 1, nodes: [way.0], moves: [PlannedMove(pod: pod, from: way.0, to: way.1)])
+        let waves = [("w-1", "w-2"), ("w-2", "w-2")].enumerated().map { index, route in
+            Wave(
+                number: index + 1,
+                rounds: 1,
+                nodes: [route.0],
+                moves: [PlannedMove(pod: pod, from: route.0, to: route.1)]
+            )
         }
-        let finding = Finding(rule: .noRoom, severity: .warning, node: node, pod: pod, message: "no room", fix: "more")
+        let finding = Finding(
+            rule: .noCapacity,
+            severity: .warning,
+            node: node,
+            pod: pod,
+            message: "no room",
+            fix: "more"
+        )
         let lines = PlanWarningsRenderer([finding], in: waves, isVerbose: false).paragraphs(TextLayoutOptions())
             .flatMap(\.self)
         #expect(lines.first == "no room (wave \(number)) [no-room]")
@@ -98,7 +110,7 @@ struct PlanTextRendererTests {
 
     /// The only database lies on a disk of its node, as do twenty members of a search engine.
     @Test func `a workload that is down as long as its node comes before pods that others stand in for`() throws {
-        let text = Self.text(Self.plan(.anchored(["postgres"], members: 20))).singleSpaced
+        let text = Self.text(Self.plan(.nodeBound(["postgres"], members: 20))).singleSpaced
         let outage = try #require(text.firstRange(of: "StatefulSet shop/postgres is down for 2 min 30 s to 13 min"))
         let others = try #require(text.firstRange(of: "20 pods will be away until their own nodes are back"))
         #expect(outage.lowerBound < others.lowerBound, "\(text)")
@@ -106,14 +118,14 @@ struct PlanTextRendererTests {
 
     @Test func `every workload that is down as long as its node is named with its time`() {
         let names = (1...9).map { "db\($0)" }
-        let text = Self.text(Self.plan(.anchored(names, members: 5))).singleSpaced
+        let text = Self.text(Self.plan(.nodeBound(names, members: 5))).singleSpaced
         #expect(text.contains("9 workloads will be down until their nodes are back"), "\(text)")
         for name in names { #expect(text.contains("shop/\(name) for 2 min 30 s to 13 min"), "\(text)") }
     }
 
     /// A waiver names the workload, and each pod blocks its own node.
     @Test func `pods of one workload that each block their node are all named with it`() {
-        let text = Self.text(Self.plan(.vetoed())).singleSpaced
+        let text = Self.text(Self.plan(.doNotEvict())).singleSpaced
         #expect(text.contains("3 pods must not be evicted now"), "\(text)")
         #expect(text.contains("shop/mongodb-1 on w-1 is not to be evicted"), "\(text)")
         #expect(text.contains("the same is true for shop/mongodb-2 on w-2, shop/mongodb-3 on w-3"), "\(text)")
@@ -183,12 +195,12 @@ struct PlanTextRendererTests {
 
     @Test func `no command starts a plan that a run would refuse`() {
         var anonymous = Self.plan(.small())
-        anonymous.namesReplacedAt = anonymous.createdAt
+        anonymous.anonymizedAt = anonymous.createdAt
         #expect(Self.text(anonymous).contains("evenkeel verify plan.json --names"))
         var half = Self.plan(.small())
-        half.campaign.nodeNames = ["worker-1", "cp-1"]
+        half.request.nodeNames = ["worker-1", "cp-1"]
         let (old, new) = (Version(major: 1, minor: 35, patch: 1), Version(major: 1, minor: 36, patch: 2))
-        half.campaign.step = TrialPhase(.trial, from: old, to: new)
+        half.request.trialPhase = TrialPhase(.trial, from: old, to: new)
         #expect(Self.text(half).contains("cp-1 is skipped"))
         for plan in [anonymous, half] { #expect(!Self.text(plan).contains("evenkeel run plan.json")) }
     }
@@ -211,8 +223,8 @@ extension String {
 extension Cluster {
     /// Empty machines.
     fileprivate init(_ names: [String], cpu: Int64 = 8000, cordoned: [String] = []) {
-        let room = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
-        var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: room) }
+        let allocatable = Resources(cpu: cpu, memory: 1 << 34, ephemeralStorage: 1 << 34, pods: 40)
+        var nodes = names.map { Node(name: $0, labels: ["kubernetes.io/hostname": $0], allocatable: allocatable) }
         for index in nodes.indices { nodes[index].unschedulable = cordoned.contains(names[index]) }
         self.init(nodes: nodes)
     }
@@ -262,7 +274,7 @@ extension Cluster {
 
     fileprivate static func small() -> Cluster { busy((1...6).map { "worker-\($0)" }, workloads: 4) }
 
-    fileprivate static func fleet() -> Cluster { busy((1...200).map { "node-\(10_000 + $0)" }, workloads: 300) }
+    fileprivate static func large() -> Cluster { busy((1...200).map { "node-\(10_000 + $0)" }, workloads: 300) }
 
     /// Budgets that never allow an eviction, pods without a controller, and cordons of other people.
     fileprivate static func blocked() -> Cluster {
@@ -291,16 +303,16 @@ extension Cluster {
     }
 
     /// Pods that may run on their own machine only: workloads of one pod each, and members of a larger one.
-    fileprivate static func anchored(_ names: [String], members: Int) -> Cluster {
+    fileprivate static func nodeBound(_ names: [String], members: Int) -> Cluster {
         let machines = (1...max(names.count, members)).map { "w-\($0)" }
         let search = Cluster(machines).with("StatefulSet", "es", on: machines.prefix(members), pin)
         return zip(names, machines).reduce(search) { $0.with("StatefulSet", $1.0, on: [$1.1], pin) }
     }
 
     /// Three members of a database that Karpenter may not evict.
-    fileprivate static func vetoed() -> Cluster {
+    fileprivate static func doNotEvict() -> Cluster {
         let names = ["w-1", "w-2", "w-3"]
-        return Cluster(names).with("StatefulSet", "mongodb", on: names) { $0.veto = .doNotDisrupt }
+        return Cluster(names).with("StatefulSet", "mongodb", on: names) { $0.doNotEvictAnnotation = .doNotDisrupt }
     }
 
     fileprivate static func bare() -> Cluster {

@@ -15,8 +15,8 @@ struct RunProgressDisplayTests {
 
     private static func node(_ name: String, _ phase: NodePhase, left: Int?, after seconds: Int?) -> NodeRunStatus {
         let since = seconds.map { start + .seconds($0) }
-        var node = NodeRunStatus(node: name, phase: phase, isCordoned: phase != .waiting, podsLeft: left, since: since)
-        if phase == .servicing { node.step = "install kubelet and kubectl" }
+        var node = NodeRunStatus(node: name, phase: phase, isCordoned: phase != .pending, podsLeft: left, since: since)
+        if phase == .inMaintenance { node.step = "install kubelet and kubectl" }
         if phase == .draining { node.wait = refusal }
         return node
     }
@@ -27,7 +27,7 @@ struct RunProgressDisplayTests {
     )
 
     private static let busy = RunProgressTable(
-        standing: RunStatus(
+        status: RunStatus(
             at: start,
             startedAt: start,
             wave: 4,
@@ -37,23 +37,23 @@ struct RunProgressDisplayTests {
             nodes: [
                 node("worker-1", .returned, left: 0, after: 170),
                 node("worker-2", .draining, left: 7, after: 140),
-                node("worker-3", .servicing, left: 0, after: 60),
+                node("worker-3", .inMaintenance, left: 0, after: 60),
                 node("worker-4.rack-7.seoul.example.com", .verifying, left: 2, after: 185),
-                node("worker-5", .waiting, left: 4, after: nil),
+                node("worker-5", .pending, left: 4, after: nil),
                 node("worker-6", .failed, left: nil, after: 120),
                 node("worker-7", .admitted, left: nil, after: 199),
             ]
         ),
         title: "Upgrade to v1.36.2",
         estimate: TimeEstimate(low: 3600, high: 14_400),
-        watch: watch
+        tracker: watch
     )
 
     /// One that has seen the whole run wait.
     private static var watch: RunProgressTracker {
         var watch = RunProgressTracker()
         let gate = RunWaitReason.gate(name: "smoke", reason: "", until: start)
-        watch.take(gate, "gate “smoke” is closed", at: start + .seconds(120))
+        watch.record(gate, "gate “smoke” is closed", at: start + .seconds(120))
         return watch
     }
 
@@ -107,14 +107,18 @@ struct RunProgressDisplayTests {
     }
 
     /// What is written of these events, one each second.
-    private func told(_ events: [RunEvent], _ verbosity: Verbosity, of plan: Plan? = nil) async throws -> [String] {
+    private func printedLines(
+        _ events: [RunEvent],
+        _ verbosity: Verbosity,
+        of plan: Plan? = nil
+    ) async throws -> [String] {
         let written = Mutex("")
         let progress = RunProgressDisplay(verbosity, of: plan, terminal: nil, time: MonotonicWallClock()) { text in
             written.withLock { $0 += text }
         }
         try await progress.during {
             for (second, event) in events.enumerated() {
-                progress.tell(.event(event, at: Self.start + .seconds(second)))
+                progress.report(.event(event, at: Self.start + .seconds(second)))
             }
         }
         return written.withLock { $0 }.split(separator: "\n").map(String.init)
@@ -127,20 +131,20 @@ struct RunProgressDisplayTests {
         let refusals = ["a checkout is going on", "a checkout is going on", "the budget is spent"].map {
             RunEvent.evictionRefused(node: "n", pod: pod, uid: "1", reason: $0, retryAt: Self.start + .seconds(30))
         }
-        #expect(try await told(refusals, verbosity).count == count)
+        #expect(try await printedLines(refusals, verbosity).count == count)
     }
 
     @Test func `a node's way is one line, and single pods are told of on request only`() async throws {
-        let (campaign, policy, now) = (PlanRequest(purpose: .service), MaintenancePolicy(), Self.start)
+        let (campaign, policy, now) = (PlanRequest(purpose: .maintenance), MaintenancePolicy(), Self.start)
         let none = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
-        let plan = Plan(campaign: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
+        let plan = Plan(request: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
         let events: [RunEvent] = [
             .cordoned(node: "n"), .evictionAdmitted(node: "n", pod: pod, uid: "1"), .drained(node: "n"),
             .verified(node: "n"), .uncordoned(node: "n"),
         ]
-        let lines = try await told(events, .normal, of: plan)
+        let lines = try await printedLines(events, .normal, of: plan)
         #expect(lines.count == 2 && lines.last == "09:00:04  n: uncordoned, back in service after 4 s")
-        #expect(try await told(events, .verbose, of: plan).count == 5)
+        #expect(try await printedLines(events, .verbose, of: plan).count == 5)
     }
 
     @Test func `the time that is left follows what the first nodes took`() {
@@ -179,7 +183,7 @@ private struct TestTerminal {
             switch character {
             case "\n": row += 1
             case "\r": break
-            case "\u{1B}": obey(&rest)
+            case "\u{1B}": applyEscapeSequence(&rest)
             default: put(character)
             }
         }
@@ -190,7 +194,7 @@ private struct TestTerminal {
         rows[row].append(character)
     }
 
-    private mutating func obey(_ rest: inout Substring) {
+    private mutating func applyEscapeSequence(_ rest: inout Substring) {
         let sequence = rest.prefix { !$0.isLetter }
         rest = rest.dropFirst(sequence.count)
         switch rest.popFirst() {

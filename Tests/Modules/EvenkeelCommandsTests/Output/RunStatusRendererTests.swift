@@ -11,7 +11,7 @@ struct RunStatusRendererTests {
     private static let start = Instant(milliseconds: 1_782_896_400_000)
 
     private static let plan = Plan(
-        campaign: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2))),
+        request: PlanRequest(purpose: .upgrade(to: Version(major: 1, minor: 36, patch: 2))),
         policy: MaintenancePolicy(),
         createdAt: start,
         waves: (1...30).map { Wave(number: $0, rounds: 1, nodes: ["worker-\($0)"], moves: []) },
@@ -21,7 +21,7 @@ struct RunStatusRendererTests {
     )
 
     /// A run that has served two nodes and has a third one drained.
-    private static func story(_ name: String) -> RunHistory {
+    private static func history(_ name: String) -> RunHistory {
         func served(_ number: Int) -> [RunEvent] {
             let node = "worker-\(number)"
             return [
@@ -38,7 +38,7 @@ struct RunStatusRendererTests {
         case "running": events += third
         case "halted":
             events +=
-                third + [.nodeFailed(node: "worker-3", phase: .servicing, reason: reason), .halted(reason: reason)]
+                third + [.nodeFailed(node: "worker-3", phase: .inMaintenance, reason: reason), .halted(reason: reason)]
         case "early":
             events = [.waveAdmitted(wave: 1, healthy: []), .joined(node: "worker-2", healthy: [])]
             events += [.joined(node: "worker-3", healthy: []), .waveFinished(wave: 1)]
@@ -56,19 +56,19 @@ struct RunStatusRendererTests {
         for entry in recorded { rollout.apply(entry.event, at: entry.at) }
         let record = RunRecord(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
         let process = name == "running" ? 4711 : nil
-        return RunHistory(record: record, plan: plan, events: recorded, rollout: rollout, process: process)
+        return RunHistory(record: record, plan: plan, events: recorded, stateMachine: rollout, process: process)
     }
 
     private static func screen(_ name: String, _ width: Int = 100, _ commands: SuggestedCommands = .init()) -> [String]
     {
-        let (report, style) = (RunStatusReport(story(name), commands), TextLayoutOptions(width: width))
+        let (report, style) = (RunStatusReport(history(name), commands), TextLayoutOptions(width: width))
         let now = start + .seconds(900)
         return RunStatusRenderer(report: report, plan: plan, commands: commands, now: now, style: style).lines
     }
 
     @Test(arguments: ["running", "halted", "finished"], [80, 100, 200])
     func `the screen of a run's status fits the terminal`(name: String, width: Int) throws {
-        let lines = Self.screen(name, width, SuggestedCommands(place: ["--state-dir", "runs"]))
+        let lines = Self.screen(name, width, SuggestedCommands(locationOptions: ["--state-dir", "runs"]))
         #expect(lines.allSatisfy { $0.count <= width || $0.contains("evenkeel ") } && lines.count <= 30)
         try GoldenFile.expect(lines.joined(separator: "\n") + "\n", is: "screen-status-\(name)-\(width).txt")
     }
@@ -85,7 +85,7 @@ struct RunStatusRendererTests {
     }
 
     @Test func `nodes stand in the wave whose number the plan gave them`() {
-        let report = RunStatusReport(Self.story("early"), SuggestedCommands())
+        let report = RunStatusReport(Self.history("early"), SuggestedCommands())
         #expect(report.wave == 4 && report.waves == 30)
         #expect(report.nodes.first { $0.node == "worker-4" }?.wave == 4)
         #expect(report.nodes.last?.wave == 30)

@@ -24,11 +24,11 @@ struct SharedObstacleScreenTests {
         let plan = Planner(
             cluster: cluster,
             policy: MaintenancePolicy(),
-            campaign: campaign,
+            request: campaign,
             createdAt: Instant(milliseconds: 0)
         ).plan()
         let (list, style) = (BlockedNodeCausesRenderer(plan.findings), TextLayoutOptions(width: 80))
-        return (list.lines(style) + list.best(style)).joined(separator: "\n")
+        return (list.lines(style) + list.bestFixLines(style)).joined(separator: "\n")
     }
 
     @Test func `old members of etcd are told once, with one waiver, the whole fix, and all nodes that it frees`() {

@@ -113,7 +113,7 @@ struct APIOnlyFixture: ClusterFixture {
 
 extension FakeKubernetes {
     /// With a node that has been cut off for long.
-    func losing(_ node: String) -> FakeKubernetes {
+    func withUnreachableNode(_ node: String) -> FakeKubernetes {
         var cluster = self
         cluster.setReachable(node: node, false)
         cluster.advance(to: now + .seconds(60))
@@ -124,7 +124,7 @@ extension FakeKubernetes {
     func adding(_ objects: [FakeAPIObject]) -> FakeKubernetes {
         var cluster = self
         cluster.create(objects)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 }

@@ -13,15 +13,15 @@ struct CommandLineText: CustomStringConvertible {
         var isOpen = false
         for (place, line) in lines {
             let text = line.trimmingCharacters(in: .whitespaces)
-            let goesOn = text.hasSuffix("\\")
-            let part = goesOn ? String(text.dropLast()) : text
+            let isContinued = text.hasSuffix("\\")
+            let part = isContinued ? String(text.dropLast()) : text
             if isOpen {
                 found[found.count - 1].text += part
             } else if let start = part.firstMatch(of: /(?:^|[$|] )(evenkeel .*)$/) {
                 found.append(CommandLineText(place: place, text: String(start.1)))
                 isOpen = true
             }
-            isOpen = isOpen && goesOn
+            isOpen = isOpen && isContinued
         }
         return found
     }

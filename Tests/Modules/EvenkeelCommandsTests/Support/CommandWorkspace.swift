@@ -19,7 +19,7 @@ extension CommandWorkspace {
         input: String = "",
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws -> EvenkeelProcess.CommandOutput {
-        let result = try await tool.run(line.words, input: input)
+        let result = try await tool.run(line.unwrapped, input: input)
         return code.map { result.ends(.exited($0), sourceLocation: sourceLocation) } ?? result
     }
 
@@ -31,7 +31,7 @@ extension CommandWorkspace {
         sourceLocation: SourceLocation = #_sourceLocation,
         each: (String) async throws -> Void
     ) async throws -> EvenkeelProcess.CommandOutput {
-        let result = try await tool.run(line.words) { progress in
+        let result = try await tool.run(line.unwrapped) { progress in
             try await each(progress)
             return false
         }
@@ -40,7 +40,7 @@ extension CommandWorkspace {
 
     /// Runs a command, and acts once: at the first line of its progress that has this text.
     @discardableResult
-    func meddle(
+    func intervene(
         with line: String,
         at text: String,
         exits code: Int32 = 0,
@@ -65,7 +65,7 @@ extension CommandWorkspace {
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws -> EvenkeelProcess.CommandOutput {
         var seen = 0
-        let result = try await tool.run(line.words) { progress in
+        let result = try await tool.run(line.unwrapped) { progress in
             if progress.contains(text) { seen += 1 }
             return seen == count
         }
@@ -143,7 +143,7 @@ extension EvenkeelProcess.CommandOutput {
 }
 
 extension String {
-    var words: [String] { CommandLineText(place: "", text: self).words }
+    var unwrapped: [String] { CommandLineText(place: "", text: self).words }
 }
 
 extension FakeAPIJSONValue {
@@ -158,5 +158,5 @@ extension FakeAPIJSONValue {
     var strings: [String] { items.compactMap(\.string) }
 
     /// Not a number where it is none, so that no comparison holds.
-    var figure: Double { if case .number(let value) = self { value } else { integer.map(Double.init) ?? .nan } }
+    var doubleOrNaN: Double { if case .number(let value) = self { value } else { integer.map(Double.init) ?? .nan } }
 }

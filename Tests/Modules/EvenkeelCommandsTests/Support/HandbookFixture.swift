@@ -39,7 +39,7 @@ struct HandbookFixture: Sendable {
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     defer { group.cancelAll() }
                     group.addTask { try await site.server.run() }
-                    try await site.furnish()
+                    try await site.writeFiles()
                     try await body(site)
                 }
             }
@@ -59,21 +59,31 @@ struct HandbookFixture: Sendable {
             cluster.create(.node(name: name, zone: zone, labels: labels, address: addresses[index]))
         }
         cluster.create([
-            .deployment("shop", "web", replicas: 4, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "web"))),
-            .deployment("shop", "cart", replicas: 3, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "cart"))),
+            .deployment(
+                "shop",
+                "web",
+                replicas: 4,
+                pod: FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "web"))
+            ),
+            .deployment(
+                "shop",
+                "cart",
+                replicas: 3,
+                pod: FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "cart"))
+            ),
             .statefulSet(
                 "data",
                 "postgres",
                 replicas: 3,
-                pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "postgres"))
+                pod: FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "postgres"))
             ),
             .budget("shop", "web", maxUnavailable: 1), .budget("data", "postgres", maxUnavailable: 1),
         ])
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
-    private func furnish() async throws {
+    private func writeFiles() async throws {
         try scratch.write(try await server.kubeconfig(), to: "kubeconfig")
         for name in [".ssh", "bin", "playbooks"] {
             try FileManager.default.createDirectory(atPath: scratch.path(name), withIntermediateDirectories: true)

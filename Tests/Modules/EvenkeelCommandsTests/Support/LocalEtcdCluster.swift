@@ -26,11 +26,11 @@ struct LocalEtcdCluster: Sendable {
         try await TestSSHServer.with(scratch, addresses: addresses, rules: rules.joined()) { sshd in
             let login = "user: \(NSUserName()), port: \(sshd.port), identity: client_key, knownHosts: known_hosts"
             try scratch.write("ssh: {\(login), become: none}\n", to: "evenkeel.yaml")
-            try await beside(scratch) { try await body(LocalEtcdCluster(scratch: scratch)) }
+            try await withRunningMembers(scratch) { try await body(LocalEtcdCluster(scratch: scratch)) }
         }
     }
 
-    private static func beside(_ scratch: ScratchFolder, _ body: () async throws -> Void) async throws {
+    private static func withRunningMembers(_ scratch: ScratchFolder, _ body: () async throws -> Void) async throws {
         _ = try await Subprocess.run(
             .path("/bin/sh"),
             arguments: ["-c", start],

@@ -22,7 +22,7 @@ extension SSHClusterFixture {
         act: (String) async throws -> Void
     ) async throws -> EvenkeelProcess.CommandOutput {
         let gate = try StepGate(scratch)
-        return try await meddle(with: line, at: "drained", exits: code, sourceLocation: sourceLocation) { progress in
+        return try await intervene(with: line, at: "drained", exits: code, sourceLocation: sourceLocation) { progress in
             defer { try? gate.open() }
             try await act(try #require(Self.workers.first { progress.contains("\($0):") }))
         }
@@ -31,8 +31,8 @@ extension SSHClusterFixture {
     func setReady(_ node: String, _ ready: Bool) async { await server.withCluster { $0.setReady(node: node, ready) } }
 
     /// The machine goes down, and everybody sees at once that its pods are not ready.
-    func lose(_ node: String) async { await server.withCluster { $0.reboot(node: node, duration: .seconds(3600)) } }
-    func regain(_ node: String) async { await server.withCluster { $0.setReachable(node: node, true) } }
+    func takeDown(_ node: String) async { await server.withCluster { $0.reboot(node: node, duration: .seconds(3600)) } }
+    func bringBack(_ node: String) async { await server.withCluster { $0.setReachable(node: node, true) } }
 
     /// These nodes run this release now.
     func setKubelet(_ version: String, on nodes: [String] = workers) async {
@@ -66,7 +66,7 @@ extension SSHClusterFixture {
     func damageJournal() throws {
         try touchJournal()
         var bytes = try scratch.data(Self.journal)
-        for place in stride(from: 4096, to: bytes.count, by: 4096) { bytes[place] ^= 0x10 }
+        for offset in stride(from: 4096, to: bytes.count, by: 4096) { bytes[offset] ^= 0x10 }
         try bytes.write(to: URL(filePath: scratch.path(Self.journal)))
         for suffix in ["-wal", "-shm"] { try? scratch.remove(Self.journal + suffix) }
     }

@@ -5,12 +5,12 @@ import Testing
 extension SSHClusterFixture {
     /// Where the reports of this site come in.
     static let reports = "reports/customer-a"
-    static let look = "agent --once --state-dir state"
+    static let pollOnce = "agent --once --state-dir state"
 
     /// Runs `body` at a site that takes orders from the folder `orders`, or from the repository `box.git`.
     static func takingOrders(
         from: String = "orders",
-        script: String = counting,
+        script: String = countingScript,
         _ body: (SSHClusterFixture) async throws -> Void
     ) async throws {
         try await with(script: script) { site in
@@ -32,7 +32,7 @@ extension SSHClusterFixture {
         try await shell(script)
         let places = #"from: "\#(from)", reports: "\#(reports)""#
         try configure("orders: {site: customer-a, \(places), signers: signers, approvals: 2, key: kim, every: 1s}")
-        try await look()
+        try await pollOnce()
     }
 
     /// - Parameter site: the options that say which site it is for.
@@ -56,7 +56,7 @@ extension SSHClusterFixture {
     }
 
     /// Puts a bundle that makes `next` the agent's program into the folder that the agent looks at.
-    func orderRenewal(within limit: String = "60s") async throws {
+    func orderSelfUpdate(within limit: String = "60s") async throws {
         try await order("1.order", "--action renew --program next --report-within \(limit)")
         try await run("bundle 1.order --file orders/1.bundle")
     }
@@ -67,11 +67,11 @@ extension SSHClusterFixture {
     }
 
     @discardableResult
-    func look(
+    func pollOnce(
         exits code: Int32 = 0,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws -> EvenkeelProcess.CommandOutput {
-        try await run(Self.look, exits: code, sourceLocation: sourceLocation)
+        try await run(Self.pollOnce, exits: code, sourceLocation: sourceLocation)
     }
 
     /// What the vendor sees of the site now.

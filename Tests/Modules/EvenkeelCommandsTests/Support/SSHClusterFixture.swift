@@ -19,7 +19,7 @@ struct SSHClusterFixture: ClusterFixture {
     /// How long a pod takes to start.
     static let startDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(60)
     /// The playbook's usual step.
-    static let counting = #"echo "$NODE" >> "$SERVICED""#
+    static let countingScript = #"echo "$NODE" >> "$SERVICED""#
     /// The options of a plan for the workers.
     static let selection = "--playbook count.yaml --selector role!=bystander"
 
@@ -30,7 +30,7 @@ struct SSHClusterFixture: ClusterFixture {
     ///   - machines: how many there are, the first at 127.0.78.1.
     ///   - machine: shell lines that change the machine which sshd sees, and no other one.
     static func with(
-        script: String = counting,
+        script: String = countingScript,
         timeout: String = "30s",
         cluster: FakeKubernetes = SSHClusterFixture.cluster(),
         machines: Int = workers.count,
@@ -51,7 +51,7 @@ struct SSHClusterFixture: ClusterFixture {
     ///
     /// - Parameter isBystanderCordoned: whether somebody else has cordoned that node before.
     static func planned(
-        script: String = counting,
+        script: String = countingScript,
         cluster: FakeKubernetes = SSHClusterFixture.cluster(),
         isBystanderCordoned: Bool = false,
         _ body: (SSHClusterFixture) async throws -> Void
@@ -84,22 +84,32 @@ struct SSHClusterFixture: ClusterFixture {
             cluster.create(.node(name: name, zone: index < 2 ? "a" : "b", address: "127.0.78.\(index + 1)"))
         }
         cluster.create(.node(name: bystander, zone: "b", labels: ["role": "bystander"]))
-        let postgres = FakePodTemplate(labels: labels, spec: FakePodTemplate.apart(app: "postgres"))
+        let postgres = FakePodTemplate(labels: labels, spec: FakePodTemplate.antiAffinity(app: "postgres"))
         cluster.create([
-            .deployment("shop", "web", replicas: 3, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "web"))),
-            .deployment("shop", "cart", replicas: 3, pod: FakePodTemplate(spec: FakePodTemplate.apart(app: "cart"))),
+            .deployment(
+                "shop",
+                "web",
+                replicas: 3,
+                pod: FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "web"))
+            ),
+            .deployment(
+                "shop",
+                "cart",
+                replicas: 3,
+                pod: FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "cart"))
+            ),
             .statefulSet("data", "postgres", replicas: 3, pod: postgres),
             .budget("shop", "web", maxUnavailable: 1),
             .budget("data", "postgres", maxUnavailable: 1),
         ])
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
     static var now: Instant { Instant(milliseconds: Int64(Date().timeIntervalSince1970 * 1000)) }
 
     /// One pod that may run only on two nodes that are served, so that it has to move.
-    static var solo: FakeAPIObject {
+    static var singlePodDeployment: FakeAPIObject {
         let pod = FakePodTemplate(spec: ["nodeSelector": ["topology.kubernetes.io/zone": "a"]])
         return .deployment("shop", "solo", replicas: 1, pod: pod)
     }
@@ -137,10 +147,10 @@ struct SSHClusterFixture: ClusterFixture {
     // MARK: What came of it
 
     /// The nodes that were serviced, one entry for each time, sorted.
-    var serviced: [String] { scratch.lines("serviced").sorted() }
+    var maintainedNodes: [String] { scratch.lines("serviced").sorted() }
 
-    func waitForFirstService() async throws {
-        while serviced.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
+    func waitForFirstMaintenance() async throws {
+        while maintainedNodes.isEmpty { try await Task.sleep(for: .milliseconds(20)) }
     }
 
     /// What `evenkeel status` knows.
@@ -149,14 +159,14 @@ struct SSHClusterFixture: ClusterFixture {
     }
 
     /// These nodes were serviced once, and none is cordoned.
-    func expectServiced(_ nodes: [String] = workers, sourceLocation: SourceLocation = #_sourceLocation) async {
-        #expect(serviced == nodes, sourceLocation: sourceLocation)
+    func expectMaintained(_ nodes: [String] = workers, sourceLocation: SourceLocation = #_sourceLocation) async {
+        #expect(maintainedNodes == nodes, sourceLocation: sourceLocation)
         #expect(await cordoned() == [], sourceLocation: sourceLocation)
     }
 
     /// Every worker was serviced once, none is left cordoned, and no pod was asked to leave twice.
     func expectDoneOnce(sourceLocation: SourceLocation = #_sourceLocation) async {
-        #expect(serviced == Self.workers, sourceLocation: sourceLocation)
+        #expect(maintainedNodes == Self.workers, sourceLocation: sourceLocation)
         #expect(await cordoned().filter { $0 != Self.bystander } == [], sourceLocation: sourceLocation)
         // The names of the Deployments' pods are never used again, so that each stands for one UID.
         let evictions = await writes().filter { $0.contains("/namespaces/shop/") && $0.contains("/eviction") }

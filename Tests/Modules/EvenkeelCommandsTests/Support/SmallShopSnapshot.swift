@@ -41,7 +41,7 @@ enum SmallShopSnapshot {
         let samples = healthy.map {
             RunHealthSample(at: start + .seconds($0), subject: .workload(web), healthy: $1, wanted: 3)
         }
-        if !samples.isEmpty { try await journal.observe(samples, run: id) }
+        if !samples.isEmpty { try await journal.recordSamples(samples, run: id) }
         return journal
     }
 }

@@ -11,7 +11,7 @@ struct SecretLineEditorTests {
     ])
     func `a secret is taken as it is typed`(keys: String, text: String, end: SecretLineEditor.EndReason) {
         var line = SecretLineEditor()
-        for byte in keys.utf8 where line.end == nil { line.take(byte) }
+        for byte in keys.utf8 where line.end == nil { line.handle(byte) }
         #expect(line.text == text)
         #expect(line.end == end)
     }

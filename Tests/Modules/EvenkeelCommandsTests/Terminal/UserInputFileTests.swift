@@ -26,8 +26,8 @@ struct UserInputFileTests {
     }
 
     @Test func `a file without an end is refused at its limit, and a missing one is none`() throws {
-        let objection = #expect(throws: UserError.self) { try UserInputFile.contents(of: "/dev/zero", limit: 1 << 20) }
-        #expect(objection?.description == "/dev/zero: is longer than 1 MiB: is it the right file?")
+        let error = #expect(throws: UserError.self) { try UserInputFile.contents(of: "/dev/zero", limit: 1 << 20) }
+        #expect(error?.description == "/dev/zero: is longer than 1 MiB: is it the right file?")
         let missing = try UserInputFile.contents(of: "/nonexistent/file")
         #expect(missing == nil)
     }
@@ -39,8 +39,8 @@ struct UserInputFileTests {
                 let text = try SettingsFile.trustedText(of: path)
                 #expect(text == "cluster: a\n")
             } else {
-                let objection = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
-                #expect(objection?.description.contains("run chmod go-w") == true)
+                let error = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
+                #expect(error?.description.contains("run chmod go-w") == true)
             }
         }
     }
@@ -48,8 +48,8 @@ struct UserInputFileTests {
     @Test(.enabled(if: geteuid() == 0)) func `a settings file of another user is refused`() throws {
         try withFile("cluster: a\n", mode: 0o644) { path in
             try #require(chown(path, 12_345, 12_345) == 0)
-            let objection = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
-            #expect(objection?.description.contains("belongs to user 12345") == true)
+            let error = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
+            #expect(error?.description.contains("belongs to user 12345") == true)
         }
     }
 }

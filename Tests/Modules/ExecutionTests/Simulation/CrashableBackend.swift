@@ -19,7 +19,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     /// What there is, and how many instants of death there were: both outlive the process.
     final class SharedSimulationState: Sendable {
         let state: Mutex<SimulatedWorld>
-        let instants = Mutex(0)
+        let crashPoints = Mutex(0)
 
         init(_ state: SimulatedWorld) { self.state = Mutex(state) }
     }
@@ -31,26 +31,26 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     /// Where this process runs: its disk and its way to the cluster are those of that machine.
     let machine: String
     /// The instant at which this process dies; nil for never.
-    private let death: Int?
+    private let crashPoint: Int?
     private let serviceTime: Duration
     private let isDead = Mutex(false)
     private let watchers = Mutex<[AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation]>([])
     /// As which it has taken the lease, and whether somebody else had it since: like the real clients, it writes nothing then.
     private let hold = Mutex<(holder: String, isLost: Bool)?>(nil)
-    private let isBlind = Mutex(false)
+    private let isWatchLost = Mutex(false)
 
-    init(_ voyage: RunSimulation, dyingAt death: Int? = nil, on machine: String = firstMachine) {
-        (shared, time, serviceTime) = (voyage.shared, voyage.stage, voyage.serviceTime)
-        (self.machine, self.death) = (machine, death)
+    init(_ simulation: RunSimulation, dyingAt crashPoint: Int? = nil, on machine: String = firstMachine) {
+        (shared, time, serviceTime) = (simulation.shared, simulation.stage, simulation.stepDuration)
+        (self.machine, self.crashPoint) = (machine, crashPoint)
     }
 
-    private func instant() throws {
+    private func passCrashPoint() throws {
         if isDead.withLock({ $0 }) { throw SimulatedCrash() }
-        let count = shared.instants.withLock { count in
+        let count = shared.crashPoints.withLock { count in
             count += 1
             return count
         }
-        if count == death {
+        if count == crashPoint {
             isDead.withLock { $0 = true }
             throw SimulatedCrash()
         }
@@ -61,25 +61,25 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         showing: Bool = false,
         _ body: (inout SimulatedWorld) throws -> sending Value
     ) throws -> Value {
-        try instant()
+        try passCrashPoint()
         let value = try shared.state.withLock { state in
             let value = try body(&state)
             state.watch()
             return value
         }
-        try instant()
-        if showing { show() }
+        try passCrashPoint()
+        if showing { publishChanges() }
         return value
     }
 
     /// Asks the cluster for something, by the way that this machine has to it.
     private func ask<Value>(
         showing: Bool = false,
-        for patience: Duration = persistence,
+        for timeout: Duration = writeTimeout,
         _ body: (inout SimulatedWorld) throws -> sending Value
     ) async throws -> Value {
-        try await standStill()
-        let isAnswered = try await reachCluster(for: patience)
+        try await waitWhileSuspended()
+        let isAnswered = try await reachCluster(for: timeout)
         let value = try act(showing: showing, body)
         if !isAnswered { throw ClusterAPIError.unreachable("no answer in time") }
         return value
@@ -97,53 +97,53 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     /// Tells whoever follows the cluster what is new there, as far as this machine can see it.
-    private func show() {
+    private func publishChanges() {
         let isSilent = shared.state.withLock { $0.links[machine]?.isSilent(at: time.now) == true }
-        let wasBlind = isBlind.withLock { blind in
+        let wasBlind = isWatchLost.withLock { blind in
             defer { blind = isSilent }
             return blind
         }
         if isSilent {
-            if !wasBlind { tell([.interrupted(reason: "no route to the API")]) }
+            if !wasBlind { notifyWatchers([.interrupted(reason: "no route to the API")]) }
             return
         }
-        let news = shared.state.withLock { $0.takeNews(for: machine) }
-        tell(wasBlind ? [.snapshot(shared.state.withLock(\.fleet.picture))] : news.map { .change($0) })
+        let changes = shared.state.withLock { $0.takeChanges(for: machine) }
+        notifyWatchers(wasBlind ? [.snapshot(shared.state.withLock(\.cluster.snapshot))] : changes.map { .change($0) })
     }
 
-    private func tell(_ observations: [ClusterWatchEvent]) {
+    private func notifyWatchers(_ observations: [ClusterWatchEvent]) {
         for watcher in watchers.withLock({ $0 }) { for observation in observations { watcher.yield(observation) } }
     }
 
     /// - Returns: when the next thing happens by itself.
     func pass(to instant: Instant) -> Instant? {
         let next = shared.state.withLock { $0.pass(to: instant) }
-        show()
+        publishChanges()
         return next
     }
 
     // MARK: Cluster
 
-    func snapshot() async throws -> Cluster { shared.state.withLock { $0.fleet.picture } }
+    func snapshot() async throws -> Cluster { shared.state.withLock { $0.cluster.snapshot } }
 
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
         watchers.withLock { $0.append(continuation) }
         let cluster = shared.state.withLock { state in
-            _ = state.takeNews(for: machine)
-            return state.fleet.picture
+            _ = state.takeChanges(for: machine)
+            return state.cluster.snapshot
         }
-        isBlind.withLock { $0 = false }
+        isWatchLost.withLock { $0 = false }
         continuation.yield(.snapshot(cluster))
         return stream
     }
 
     func cordon(node: String, owner: String) async throws -> CordonOutcome {
-        try await write { $0.fleet.cordon(node: node, owner: owner) }
+        try await write { $0.cluster.cordon(node: node, owner: owner) }
     }
 
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome {
-        try await write { $0.fleet.uncordon(node: node, owner: owner) }
+        try await write { $0.cluster.uncordon(node: node, owner: owner) }
     }
 
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
@@ -152,9 +152,9 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
 
-    func mark(node: String, owner: String) async throws { try await write { _ = $0.marks.insert(node) } }
+    func addSteeringTaint(node: String, owner: String) async throws { try await write { _ = $0.marks.insert(node) } }
 
-    func unmark(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
+    func removeSteeringTaint(node: String) async throws { try await write { _ = $0.marks.remove(node) } }
 
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome {
         if hold.withLock({ $0?.holder == holder && $0?.isLost == true }) {
@@ -178,7 +178,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    func leaseTaken() async throws -> Instant? { try await ask { $0.leaseTaken } }
+    func leaseAcquireTime() async throws -> Instant? { try await ask { $0.leaseTaken } }
 
     func releaseLease(holder: String) async throws {
         hold.withLock { if $0?.holder == holder { $0 = nil } }
@@ -187,14 +187,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
     }
 
-    var place: String { "the simulated cluster" }
+    var location: String { "the simulated cluster" }
 
-    func storedCampaign() async throws -> StoredRunState? {
-        _ = try await reachCluster(for: Self.patience)
+    func loadRunState() async throws -> StoredRunState? {
+        _ = try await reachCluster(for: Self.requestTimeout)
         return shared.state.withLock { $0.stored }
     }
 
-    func storeCampaign(_ text: String, replacing version: String?) async throws -> String? {
+    func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let fails = shared.state.withLock { state in
             guard state.faults.copyFails?.contains(time.now) == true else { return false }
             state.failedCopies.append(time.now)
@@ -202,10 +202,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         }
         if fails {
             // As long as the client repeats it.
-            try await time.sleep(until: time.now + Self.patience)
+            try await time.sleep(until: time.now + Self.requestTimeout)
             throw ClusterAPIError.unreachable("failed calling webhook")
         }
-        return try await ask(for: Self.patience) { state in
+        return try await ask(for: Self.requestTimeout) { state in
             guard state.stored?.version == version else { return nil }
             state.writes += 1
             let next = "\(state.writes)"
@@ -217,9 +217,9 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     // MARK: Machines
 
-    func reach(_ node: NodeSSHTarget) async throws {}
+    func checkConnection(_ node: NodeSSHTarget) async throws {}
 
-    func ask(needed script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
+    func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
         let isIdle = try act { $0.idle.contains(node.node) }
         return StepReport(name: "needed", outcome: isIdle ? .alreadyDone : .done)
     }
@@ -238,7 +238,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
             if state.random.chance(state.faults.connectionFails) {
                 throw ClusterAPIError.unreachable("connection reset")
             }
-            state.beginService(of: node)
+            state.beginMaintenance(of: node)
             return state.hosts[node]?.boot ?? 0
         }
         if step.name.hasPrefix("undo of ") {
@@ -264,13 +264,13 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         var slow = pass
         slow.admit = {
             try await pass.admit()
-            try await self.standStill()
+            try await self.waitWhileSuspended()
         }
-        try await slow.enter(at: time)
+        try await slow.waitForPermission(clock: time)
         let holder = hold.withLock { $0?.holder }
         try act { state in
-            try state.show(pass.ticket, to: node)
-            state.judge(step, on: node, by: holder)
+            try state.checkFencingToken(pass.ticket, to: node)
+            state.checkScriptSafety(step, on: node, by: holder)
         }
     }
 
@@ -284,14 +284,14 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     ) async throws -> StepReport {
         if rebootedFrom == nil || rebootedFrom == "\(boot)" {
             try await begin(step, on: node, pass)
-            if rebootedFrom == nil { try await pass.rebooting("\(boot)") }
+            if rebootedFrom == nil { try await pass.willReboot("\(boot)") }
             try act(showing: true) { state in
                 state.hosts[node]?.boot += 1
                 state.hosts[node]?.done[step.name, default: 0] += 1
-                guard let number = state.fleet.ground.node(node) else { return }
-                state.fleet.die(number)
+                guard let number = state.cluster.input.node(node) else { return }
+                state.cluster.takeMachineDown(number)
                 if state.random.chance(state.faults.neverReady) { return }
-                state.plan(.found(node: number), after: .seconds(20 + state.random.below(41)))
+                state.schedule(.found(node: number), after: .seconds(20 + state.random.below(41)))
             }
         }
         try await time.sleep(until: time.now + .seconds(15))
@@ -302,7 +302,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
 
     func begin(_ run: RunRecord) async throws { try act { _ in } }
 
-    func intend(_ effect: RunEffect, run: String, at instant: Instant) async throws {
+    func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {
         try act { $0.disks[machine, default: []].append(JournalLine(at: instant, intent: effect)) }
     }
 
@@ -310,10 +310,10 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         try act { $0.disks[machine, default: []].append(JournalLine(at: instant, event: event)) }
     }
 
-    func observe(_ samples: [RunHealthSample], run: String) async throws {}
+    func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
     func runs() async throws -> [RunRecord] { [] }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
-    func term(of run: String) async throws -> String? { shared.state.withLock(\.term) }
+    func ownershipID(of run: String) async throws -> String? { shared.state.withLock(\.term) }
 
     func events(of run: String) async throws -> [RecordedEvent] {
         shared.state.withLock { state in

@@ -8,24 +8,24 @@ struct DisruptionCounter {
     private var counts: [WorkloadID: Int] = [:]
     private let replicas: [WorkloadID: Int]
     /// How many healthy pods the budget, or the policy's, leaves each workload.
-    private var least: [WorkloadID: Int]
+    private var minHealthy: [WorkloadID: Int]
     /// Nodes that a run has cordoned, and the most that were so at the same time.
     private(set) var out: Set<String> = []
-    private(set) var mostOut = 0
+    private(set) var maxOut = 0
 
     init(_ cluster: Cluster) {
         replicas = cluster.workloads.compactMapValues(\.replicas)
-        least = replicas.mapValues { $0 - 1 }
-        for node in cluster.nodes { see(.node(node)) }
-        for pod in cluster.pods { see(.pod(pod)) }
+        minHealthy = replicas.mapValues { $0 - 1 }
+        for node in cluster.nodes { apply(.node(node)) }
+        for pod in cluster.pods { apply(.pod(pod)) }
     }
 
-    mutating func see(_ change: ClusterChange) {
+    mutating func apply(_ change: ClusterChange) {
         switch change {
         case .node(let node):
             nodes[node.name] = node
             if node.cordonOwner == nil { out.remove(node.name) } else { out.insert(node.name) }
-            mostOut = max(mostOut, out.count)
+            maxOut = max(maxOut, out.count)
         case .nodeGone(let name):
             nodes[name] = nil
             out.remove(name)
@@ -33,7 +33,7 @@ struct DisruptionCounter {
         case .podGone(_, let uid): count(uid, nil)
         case .budget(let budget):
             let id = WorkloadID(kind: "Deployment", namespace: budget.id.namespace, name: budget.id.name)
-            least[id] = replicas[id].map { budget.rule.desiredHealthy(of: $0) }
+            minHealthy[id] = replicas[id].map { budget.rule.desiredHealthy(of: $0) }
         default: break
         }
     }
@@ -45,5 +45,5 @@ struct DisruptionCounter {
     }
 
     /// Workloads with fewer healthy pods than they may have.
-    var short: [WorkloadID] { least.filter { counts[$0.key, default: 0] < $0.value }.map(\.key) }
+    var workloadsBelowMinimum: [WorkloadID] { minHealthy.filter { counts[$0.key, default: 0] < $0.value }.map(\.key) }
 }

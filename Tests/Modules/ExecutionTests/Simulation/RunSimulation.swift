@@ -18,29 +18,29 @@ struct RunSimulation {
     /// Done on every machine before any node leaves service.
     var preparations: [PlaybookStep] = [] {
         didSet {
-            outline.prepares = Set(outline.steps.keys)
+            outline.nodesToPrepare = Set(outline.steps.keys)
             change { $0.preparations = Set(preparations.map(\.name)) }
         }
     }
     var outline: RunSpec
     /// Nodes that somebody else has cordoned before.
-    let foreign: Set<String>
+    let externallyCordoned: Set<String>
     var gates: (any GateChecker)?
     var quorum: (any QuorumChecker)?
     var gateSettings: [GateSettings] = []
     /// The campaign's state is kept in the cluster too.
-    var isKept = false
-    var judge: any WaveValidator = AlwaysAcceptValidator()
+    var storesStateInCluster = false
+    var validator: any WaveValidator = AlwaysAcceptValidator()
     /// How long the first step takes on a machine.
-    var serviceTime: Duration = .seconds(3)
+    var stepDuration: Duration = .seconds(3)
 
     /// - Parameter requests: what each pod asks for.
     init(seed: UInt64, workers: Int, apps: Int, waveSize: Int = 1, asking requests: Resources = Resources(pods: 1)) {
-        let remains = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
-        foreign = Set(remains.nodes.values.filter(\.unschedulable).map(\.name))
-        let planned = Array(remains.nodes.keys.sorted().prefix(workers))
+        let world = SimulatedWorld(seed: seed, workers: workers, apps: apps, asking: requests)
+        externallyCordoned = Set(world.nodes.values.filter(\.unschedulable).map(\.name))
+        let planned = Array(world.nodes.keys.sorted().prefix(workers))
         waves = stride(from: 0, to: workers, by: waveSize).map { Array(planned[$0...].prefix(waveSize)) }
-        shared = CrashableBackend.SharedSimulationState(remains)
+        shared = CrashableBackend.SharedSimulationState(world)
         outline = RunSpec(waves, steps: ["patch", "reboot"])
         outline.steers = true
     }
@@ -53,33 +53,37 @@ struct RunSimulation {
     /// Both steps can be taken back.
     mutating func allowUndo() {
         steps[0].undo = "take it back"
-        outline.undoable = outline.steps.mapValues { _ in [0, 1] }
+        outline.undoableSteps = outline.steps.mapValues { _ in [0, 1] }
     }
 
     /// Maintenance windows in these minutes of each day, for services of so many seconds.
-    mutating func open(daily minutes: Range<Int>..., in zone: TimeZoneTable = .utc, forServicesOf seconds: Int) {
+    mutating func setWindows(
+        daily minutes: Range<Int>...,
+        in zone: TimeZoneTable = .utc,
+        maintenanceSeconds seconds: Int
+    ) {
         let windows = minutes.map {
             MaintenanceWindow(days: Set(0...6), start: $0.lowerBound, end: $0.upperBound, zone: zone)
         }
         outline.windows = WindowSchedule(windows)
-        outline.expected = ExpectedDurations(service: .seconds(seconds), round: .seconds(60))
+        outline.expected = ExpectedDurations(maintenance: .seconds(seconds), round: .seconds(60))
     }
 
     /// One process's life.
     ///
     /// - Parameter meddling: what somebody does to the world whenever time passes.
     /// - Returns: nil where the process died.
-    func live(
-        dyingAt death: Int? = nil,
+    func runProcess(
+        dyingAt crashPoint: Int? = nil,
         aborts: Bool = false,
         holder: String = "a",
         takesOver: Bool = false,
         report: @escaping @Sendable (RunUpdate) -> Void = { _ in },
         meddling: (inout SimulatedWorld, Instant) -> Void = { _, _ in }
     ) throws -> RunConclusion? {
-        let ports = CrashableBackend(self, dyingAt: death)
-        let run = process(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
-        let result = stage.play({ try await run.run() }) { now in
+        let ports = CrashableBackend(self, dyingAt: crashPoint)
+        let run = makeExecutor(ports, aborts: aborts, holder: holder, takesOver: takesOver, report: report)
+        let result = stage.run({ try await run.run() }) { now in
             change { meddling(&$0, now) }
             return ports.pass(to: now)
         }
@@ -88,11 +92,15 @@ struct RunSimulation {
     }
 
     /// A process that dies at this instant.
-    @discardableResult func die(
-        at death: Int,
+    @discardableResult func crash(
+        at crashPoint: Int,
         sourceLocation: SourceLocation = #_sourceLocation
     ) throws -> RunSimulation {
-        try #require(try live(dyingAt: death) == nil, "no death at \(death)", sourceLocation: sourceLocation)
+        try #require(
+            try runProcess(dyingAt: crashPoint) == nil,
+            "no death at \(crashPoint)",
+            sourceLocation: sourceLocation
+        )
         return self
     }
 
@@ -104,13 +112,17 @@ struct RunSimulation {
         sourceLocation: SourceLocation = #_sourceLocation
     ) throws -> RunSimulation {
         let acknowledged = events
-        #expect(try live(holder: holder, takesOver: takesOver) == .finished, comment, sourceLocation: sourceLocation)
+        #expect(
+            try runProcess(holder: holder, takesOver: takesOver) == .finished,
+            comment,
+            sourceLocation: sourceLocation
+        )
         #expect(events.starts(with: acknowledged), comment, sourceLocation: sourceLocation)
         expectDoneOnce(comment, sourceLocation: sourceLocation)
         return self
     }
 
-    func process(
+    func makeExecutor(
         _ ports: CrashableBackend,
         aborts: Bool = false,
         holder: String,
@@ -118,7 +130,7 @@ struct RunSimulation {
         report: @escaping @Sendable (RunUpdate) -> Void = { _ in }
     ) -> RunExecutor {
         let hand = RunSession(
-            who: "ops@a",
+            user: "ops@a",
             process: 1,
             release: "1",
             plan: "",
@@ -126,9 +138,9 @@ struct RunSimulation {
         )
         let setup = RunSetup(
             run: .first,
-            outline: outline,
+            spec: outline,
             jobs: outline.nodeJobs(steps, after: preparations),
-            hand: hand,
+            session: hand,
             abortsRun: aborts,
             holder: holder,
             takesOver: takesOver,
@@ -140,8 +152,8 @@ struct RunSimulation {
             shell: ports,
             journal: ports,
             time: stage,
-            judge: judge,
-            store: isKept ? ports : nil,
+            validator: validator,
+            store: storesStateInCluster ? ports : nil,
             gates: gates,
             quorum: quorum,
             report: report
@@ -150,7 +162,7 @@ struct RunSimulation {
 
     /// What lies in the cluster becomes a machine's journal; false where nothing lies there.
     func fetchJournal(to machine: String = CrashableBackend.firstMachine) throws -> Bool {
-        guard let story = try kept?.story else { return false }
+        guard let story = try sharedRunState?.replayEvents else { return false }
         change { $0.disks[machine] = story.map { JournalLine(at: $0.at, event: $0.event) } }
         return true
     }
@@ -164,13 +176,13 @@ struct RunSimulation {
     func change(_ body: (inout SimulatedWorld) -> Void) { shared.state.withLock { body(&$0) } }
 
     var state: SimulatedWorld { shared.state.withLock { $0 } }
-    var instants: Int { shared.instants.withLock { $0 } }
+    var crashPoints: Int { shared.crashPoints.withLock { $0 } }
     var events: [RunEvent] { state.journal.compactMap(\.event) }
     /// Why waves were held back.
     var holds: [String] { events.compactMap(\.whyHeld) }
     var cordoned: Set<String> { Set(state.nodes.values.filter(\.unschedulable).map(\.name)) }
     /// The run's copy in the cluster.
-    var kept: SharedRunState? { get throws { try state.stored.map { try SharedRunState(text: $0.text) } } }
+    var sharedRunState: SharedRunState? { get throws { try state.stored.map { try SharedRunState(text: $0.text) } } }
 
     func moments(of isMeant: (RunEvent) -> Bool) -> [Instant] {
         state.journal.filter { $0.event.map(isMeant) == true }.map(\.at)
@@ -185,12 +197,24 @@ struct RunSimulation {
             #expect(done == once, "\(comment): \(name)", sourceLocation: sourceLocation)
             #expect(state.hosts[name]?.boot == 2, "\(comment): \(name)", sourceLocation: sourceLocation)
         }
-        #expect(cordoned == foreign, comment, sourceLocation: sourceLocation)
-        #expect(foreign.allSatisfy { state.nodes[$0]?.cordonOwner == nil }, comment, sourceLocation: sourceLocation)
+        #expect(cordoned == externallyCordoned, comment, sourceLocation: sourceLocation)
+        #expect(
+            externallyCordoned.allSatisfy { state.nodes[$0]?.cordonOwner == nil },
+            comment,
+            sourceLocation: sourceLocation
+        )
         #expect(state.marks.isEmpty, comment, sourceLocation: sourceLocation)
         #expect(Set(state.evictions).count == state.evictions.count, comment, sourceLocation: sourceLocation)
-        #expect(state.broken.isEmpty, "\(comment): \(state.broken.first ?? "")", sourceLocation: sourceLocation)
+        #expect(
+            state.budgetViolations.isEmpty,
+            "\(comment): \(state.budgetViolations.first ?? "")",
+            sourceLocation: sourceLocation
+        )
         #expect(state.lease == nil, comment, sourceLocation: sourceLocation)
-        #expect(state.breaches.isEmpty, "\(comment): \(state.breaches.first ?? "")", sourceLocation: sourceLocation)
+        #expect(
+            state.safetyViolations.isEmpty,
+            "\(comment): \(state.safetyViolations.first ?? "")",
+            sourceLocation: sourceLocation
+        )
     }
 }

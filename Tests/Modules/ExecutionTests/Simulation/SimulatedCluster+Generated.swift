@@ -7,24 +7,24 @@ extension SimulatedCluster {
     ///
     /// The scheduler keeps pods of one app apart and cares for nothing else: no campaign is to depend on a wise one. Whole
     /// seconds let much happen at the same moment.
-    static func made(
+    static func generated(
         workers: Int,
         apps: Int,
         asking requests: Resources,
         using random: inout SplitMix
     ) -> SimulatedCluster {
-        let ground = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
-        func number(_ least: Int, _ most: Int) -> Double { Double(least + random.below(most - least + 1)) }
-        let (nodes, visits) = (ground.cluster.nodes.count, 0..<SimulationScenario.visits)
+        let input = SimulationInput(Cluster(size: workers + 4, apps: apps, asking: requests, using: &random))
+        func number(_ lower: Int, _ upper: Int) -> Double { Double(lower + random.below(upper - lower + 1)) }
+        let (nodes, visits) = (input.cluster.nodes.count, 0..<SimulationScenario.samplesPerPod)
         let times = SimulationScenario(
-            service: Array(repeating: 0, count: nodes),
-            earlier: [],
-            grace: ground.pods.map { _ in visits.map { _ in number(1, 5) } },
-            readiness: ground.pods.map { _ in visits.map { _ in number(4, 12) } },
-            ties: (0..<SimulationScenario.turns * nodes).map { _ in number(0, 10_000) },
+            maintenance: Array(repeating: 0, count: nodes),
+            previousMaintenance: [],
+            grace: input.pods.map { _ in visits.map { _ in number(1, 5) } },
+            readiness: input.pods.map { _ in visits.map { _ in number(4, 12) } },
+            tieBreakers: (0..<SimulationScenario.tieBreakerRows * nodes).map { _ in number(0, 10_000) },
             shuffled: []
         )
-        return SimulatedCluster(ground, times)
+        return SimulatedCluster(input, times)
     }
 }
 
@@ -32,8 +32,8 @@ extension Cluster {
     fileprivate init(size: Int, apps count: Int, asking requests: Resources, using random: inout SplitMix) {
         var nodes = (1...size).map { number in
             let name = "n\(String(number + 1000).dropFirst())"
-            let (labels, room) = (["kubernetes.io/hostname": name], Resources(cpu: 1_000_000, pods: 500))
-            return Node(name: name, labels: labels, allocatable: room, kubeletVersion: Version("v1.35.0"))
+            let (labels, capacity) = (["kubernetes.io/hostname": name], Resources(cpu: 1_000_000, pods: 500))
+            return Node(name: name, labels: labels, allocatable: capacity, kubeletVersion: Version("v1.35.0"))
         }
         let apps = (0..<count).map { GeneratedDeployment(number: $0) }
         var pods: [Pod] = []

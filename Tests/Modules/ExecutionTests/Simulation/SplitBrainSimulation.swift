@@ -11,11 +11,11 @@ import TestSupport
 /// Machine a begins. Somebody may take the run over on machine b while a still lives: cut off from the cluster's API but not
 /// from the nodes, standing still, or in good health.
 final class SplitBrainSimulation: Sendable {
-    let voyage: RunSimulation
+    let simulation: RunSimulation
     private let script: EventSchedule
     /// Why processes have ended early.
     let errors = Mutex<[String]>([])
-    private let cast = Mutex<[CrashableBackend]>([])
+    private let backends = Mutex<[CrashableBackend]>([])
 
     /// What happens when, counted from the beginning.
     private struct EventSchedule: Sendable {
@@ -30,12 +30,12 @@ final class SplitBrainSimulation: Sendable {
     init(seed: UInt64) {
         var random = SplitMix(seed: seed &* 7919)
         var voyage = RunSimulation(seed: seed, workers: 5, apps: 3)
-        voyage.isKept = true
+        voyage.storesStateInCluster = true
         voyage.steps = ["patch", "settle"].map { PlaybookStep(name: $0, run: $0) }
         voyage.steps.insert(PlaybookStep(name: "reboot", reboot: true), at: 1)
         voyage.outline.steps = voyage.outline.steps.mapValues { _ in ["patch", "reboot", "settle"] }
-        voyage.outline.deadlines = RunTimeouts(drain: .seconds(600), nodeReady: .seconds(300), recover: .seconds(900))
-        voyage.serviceTime = .seconds(5 + random.below(15))
+        voyage.outline.timeouts = RunTimeouts(drain: .seconds(600), nodeReady: .seconds(300), recover: .seconds(900))
+        voyage.stepDuration = .seconds(5 + random.below(15))
         let members = Set(voyage.waves.prefix(3).joined())
         voyage.quorum = FakeEtcdQuorum(names: members, shared: voyage.shared)
         func moment() -> Duration { .seconds(random.below(240)) }
@@ -48,7 +48,7 @@ final class SplitBrainSimulation: Sendable {
             switch random.below(4) {
             case 0:
                 state.links["a"] = ConnectionFaults(
-                    silence: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
+                    apiOutage: (RunSimulation.start + begin)...(RunSimulation.start + begin + length)
                 )
             case 1:
                 state.links["a"] = ConnectionFaults(
@@ -62,27 +62,29 @@ final class SplitBrainSimulation: Sendable {
             if random.chance(30) { script.interrupts += script.interrupts.map { $0 + .seconds(random.below(10)) } }
             for _ in 0..<random.below(3) {
                 let cordonsAfter = random.chance(50) ? Duration.seconds(5 + random.below(30)) : nil
-                state.plan(.openedByColleague(cordonsAfter: cordonsAfter), after: moment())
+                state.schedule(.openedByColleague(cordonsAfter: cordonsAfter), after: moment())
             }
-            for _ in 0..<random.below(3) { state.plan(.memberLost(.seconds(30 + random.below(200))), after: moment()) }
+            for _ in 0..<random.below(3) {
+                state.schedule(.memberLost(.seconds(30 + random.below(200))), after: moment())
+            }
         }
-        (self.voyage, self.script) = (voyage, script)
+        (self.simulation, self.script) = (voyage, script)
     }
 
     /// - Returns: how the campaign ended; nil where it hangs.
     func play() -> RunConclusion? {
-        let result = voyage.stage.play({ try await self.campaign() }) { now in
-            cast.withLock(\.self).compactMap { $0.pass(to: now) }.min()
+        let result = simulation.stage.run({ try await self.runUntilFinished() }) { now in
+            backends.withLock(\.self).compactMap { $0.pass(to: now) }.min()
         }
         return (try? result?.get()) ?? nil
     }
 
-    private func campaign() async throws -> RunConclusion? {
+    private func runUntilFinished() async throws -> RunConclusion? {
         let first = try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
-            group.addTask { await self.live(on: "a", interrupts: self.script.interrupts) }
+            group.addTask { await self.runProcess(on: "a", interrupts: self.script.interrupts) }
             if let takeover = script.takeover {
                 group.addTask {
-                    try await self.voyage.stage.sleep(until: RunSimulation.start + takeover)
+                    try await self.simulation.stage.sleep(until: RunSimulation.start + takeover)
                     return await self.takeOver(on: "b")
                 }
             }
@@ -92,26 +94,29 @@ final class SplitBrainSimulation: Sendable {
         }
         var conclusion = first
         for number in 0..<12 where conclusion != .finished {
-            try await voyage.stage.sleep(until: voyage.stage.now + script.pause)
-            voyage.change { $0.releaseCordons(but: voyage.foreign) }
+            try await simulation.stage.sleep(until: simulation.stage.now + script.pause)
+            simulation.change { $0.releaseCordons(but: simulation.externallyCordoned) }
             // Whoever comes next takes the run over on a new machine, or goes on where it was last.
-            let last = (try? voyage.kept)?.holder ?? "a"
-            conclusion = number % 3 == 2 ? await takeOver(on: "c\(number)") : await live(on: last)
+            let last = (try? simulation.sharedRunState)?.holder ?? "a"
+            conclusion = number % 3 == 2 ? await takeOver(on: "c\(number)") : await runProcess(on: last)
         }
         return conclusion
     }
 
     private func takeOver(on machine: String) async -> RunConclusion? {
-        guard (try? voyage.fetchJournal(to: machine)) == true else { return nil }
-        return await live(on: machine, takesOver: true)
+        guard (try? simulation.fetchJournal(to: machine)) == true else { return nil }
+        return await runProcess(on: machine, takesOver: true)
     }
 
     /// - Returns: nil where the process ended by an error.
-    private func live(on machine: String, takesOver: Bool = false, interrupts: [Duration] = []) async -> RunConclusion?
-    {
-        let ports = CrashableBackend(voyage, on: machine)
-        cast.withLock { $0.append(ports) }
-        let run = voyage.process(ports, holder: machine, takesOver: takesOver)
+    private func runProcess(
+        on machine: String,
+        takesOver: Bool = false,
+        interrupts: [Duration] = []
+    ) async -> RunConclusion? {
+        let ports = CrashableBackend(simulation, on: machine)
+        backends.withLock { $0.append(ports) }
+        let run = simulation.makeExecutor(ports, holder: machine, takesOver: takesOver)
         return await withTaskGroup(of: RunConclusion?.self) { group in
             group.addTask {
                 do { return try await run.run() } catch {
@@ -119,7 +124,7 @@ final class SplitBrainSimulation: Sendable {
                     return nil
                 }
             }
-            group.addTask { [stage = voyage.stage] in
+            group.addTask { [stage = simulation.stage] in
                 for (number, moment) in interrupts.enumerated() {
                     guard (try? await stage.sleep(until: RunSimulation.start + moment)) != nil else { return nil }
                     if number == 0 { run.interrupt() } else { run.hurry() }

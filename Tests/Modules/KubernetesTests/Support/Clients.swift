@@ -88,7 +88,7 @@ extension CredentialPlugin {
 }
 
 /// A host and port at which nobody listens, and which no other test can get meanwhile: the port stays taken.
-func desertedAddress() throws -> String {
+func closedPortAddress() throws -> String {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)

@@ -27,7 +27,7 @@ final class ScratchFolder: Sendable {
     }
 
     /// The one line with which a snapshot of these bytes is refused; its file is called FILE there.
-    func refusal(of bytes: some Sequence<UInt8>) throws -> String {
+    func errorMessage(of bytes: some Sequence<UInt8>) throws -> String {
         let path = try write("0.json", bytes)
         let error = try #require(throws: SnapshotError.self) { try SnapshotReader.read(paths: [path]) }
         #expect(!error.description.contains("\n"))

@@ -18,24 +18,24 @@ struct JSONFuzzer {
     mutating func damaged(_ bytes: [UInt8]) -> [UInt8] {
         var bytes = bytes
         for _ in 0...below(4) where !bytes.isEmpty {
-            let place = below(bytes.count)
-            let stretch = place..<min(bytes.count, place + 1 + below(40))
+            let offset = below(bytes.count)
+            let range = offset..<min(bytes.count, offset + 1 + below(40))
             switch below(7) {
-            case 0: bytes[place] ^= 1 << UInt8(below(8))
-            case 1: bytes[place] = UInt8(truncatingIfNeeded: random.next())
-            case 2: bytes.removeSubrange(stretch)
-            case 3: bytes.insert(contentsOf: Array(bytes[stretch]), at: below(bytes.count))
-            case 4: bytes.removeSubrange(place...)
-            case 5: replaceValue(&bytes, near: place)
-            default: bytes.insert(contentsOf: Array(Self.tokens[below(Self.tokens.count)].utf8), at: place)
+            case 0: bytes[offset] ^= 1 << UInt8(below(8))
+            case 1: bytes[offset] = UInt8(truncatingIfNeeded: random.next())
+            case 2: bytes.removeSubrange(range)
+            case 3: bytes.insert(contentsOf: Array(bytes[range]), at: below(bytes.count))
+            case 4: bytes.removeSubrange(offset...)
+            case 5: replaceValue(&bytes, near: offset)
+            default: bytes.insert(contentsOf: Array(Self.tokens[below(Self.tokens.count)].utf8), at: offset)
             }
         }
         return bytes
     }
 
     /// Puts a token in place of a value: what stands between a colon and the next comma or brace.
-    private mutating func replaceValue(_ bytes: inout [UInt8], near place: Int) {
-        guard let colon = bytes[place...].firstIndex(of: UInt8(ascii: ":")) else { return }
+    private mutating func replaceValue(_ bytes: inout [UInt8], near offset: Int) {
+        guard let colon = bytes[offset...].firstIndex(of: UInt8(ascii: ":")) else { return }
         let end = bytes[(colon + 1)...].firstIndex { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: "}") } ?? bytes.count
         bytes.replaceSubrange(colon + 1..<end, with: Array(Self.tokens[below(Self.tokens.count)].utf8))
     }

@@ -35,7 +35,7 @@ extension ObjectCollector {
 extension WatchEventMapper {
     /// What it makes of one object of a watch.
     @discardableResult
-    func sees(_ kind: String, _ json: String, gone: Bool = false) throws -> [ClusterChange] {
+    func receive(_ kind: String, _ json: String, gone: Bool = false) throws -> [ClusterChange] {
         try scan(json) { try changes(of: ObjectType(kind: kind), gone: gone, &$0) }
     }
 }

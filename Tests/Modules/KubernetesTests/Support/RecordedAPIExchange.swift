@@ -16,14 +16,14 @@ struct RecordedAPIExchange: Decodable, Sendable, CustomTestStringConvertible {
     var testDescription: String { name }
 
     /// The path without its query.
-    var place: String { String(path.prefix { $0 != "?" }) }
+    var pathWithoutQuery: String { String(path.prefix { $0 != "?" }) }
 
     /// The last part of the path.
-    var last: String { String(place.split(separator: "/").last ?? "") }
+    var last: String { String(pathWithoutQuery.split(separator: "/").last ?? "") }
 
     /// What follows `/namespaces/` and `/pods/`.
     var pod: PodID? {
-        let parts = place.split(separator: "/").map(String.init)
+        let parts = pathWithoutQuery.split(separator: "/").map(String.init)
         guard parts.count >= 6, parts[2] == "namespaces", parts[4] == "pods" else { return nil }
         return PodID(namespace: parts[3], name: parts[5])
     }

@@ -31,7 +31,7 @@ struct StubAPIServer: Sendable {
     private let web: TestWebServer
 
     var port: Int { web.port }
-    var requests: [ReceivedRequest] { web.asked.map { ReceivedRequest($0) } }
+    var requests: [ReceivedRequest] { web.requests.map { ReceivedRequest($0) } }
 
     func requests(_ key: String) -> [ReceivedRequest] { requests.filter { $0.key == key } }
 
@@ -40,7 +40,7 @@ struct StubAPIServer: Sendable {
         _ script: StubResponses = [:],
         _ body: (StubAPIServer) async throws -> Value
     ) async throws -> Value {
-        let script = Mutex(try greeting().merging(script) { _, own in own })
+        let script = Mutex(try defaultResponses().merging(script) { _, own in own })
         return try await TestWebServer.serve { asked in
             let key = ReceivedRequest(asked).key
             let answer = script.withLock { script in
@@ -81,7 +81,7 @@ struct StubAPIServer: Sendable {
     }
 
     /// What a server that serves `policy/v1` says of itself, and empty lists.
-    static func greeting() throws -> StubResponses {
+    static func defaultResponses() throws -> StubResponses {
         var script: StubResponses = [
             "GET /version": [try .recorded("version")],
             "GET /apis/policy": [.json("{\"kind\":\"APIGroup\",\"versions\":[{\"groupVersion\":\"policy/v1\"}]}")],

@@ -32,7 +32,7 @@ struct StubResponse: Sendable {
     }
 
     static let openWatch = stream([], ends: false)
-    static let away = json("{}", status: 503)
+    static let unavailable = json("{}", status: 503)
     static let badToken = common("auth-bad-token-401")
     static let forbidden = common("auth-forbidden-list-nodes-403")
     static let conflict = common("patch-stale-409")

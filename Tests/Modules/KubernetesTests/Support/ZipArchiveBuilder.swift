@@ -8,7 +8,7 @@ enum ZipArchiveBuilder {
         var directory: [UInt8] = []
         for file in files {
             // What gzip puts around the same bytes is left out.
-            let content = isPacked ? Array(try Gzip.pack(file.bytes).dropFirst(10).dropLast(8)) : file.bytes
+            let content = isPacked ? Array(try Gzip.compress(file.bytes).dropFirst(10).dropLast(8)) : file.bytes
             let method = isPacked ? 8 : 0
             let sizes = [(content.count, 4), (file.bytes.count, 4), (file.name.utf8.count, 2)]
             let facts = numbers([(method, 2), (0, 8)]) + numbers(sizes)

@@ -6,22 +6,24 @@ import Testing
 /// The counts that follow changes, against counting the whole picture anew.
 struct HealthCountsTests {
     @Test(arguments: 0..<200) func `following changes gives what a count of everything gives`(seed: UInt64) {
-        var world = RandomClusterChanges(random: SplitMix(seed: seed))
+        var generator = RandomClusterChanges(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
         var counts = HealthCounts(cluster)
         var known: [CurrentResourceHealth.Subject: CurrentResourceHealth] = [:]
-        var guards = NaiveBudgetSelections()
+        var selections = NaiveBudgetSelections()
         for _ in 0..<60 {
-            let change = world.change()
-            guards.prepare(for: change, in: cluster)
+            let change = generator.change()
+            selections.prepare(for: change, in: cluster)
             cluster.apply(change)
-            guards.look(at: cluster)
+            selections.update(at: cluster)
             counts.apply(change)
             for reading in counts.changes() {
                 known[reading.subject] = reading.wanted == 0 && reading.healthy == 0 ? nil : reading
             }
         }
-        let fresh = HealthCounts(cluster, guarded: guards.workloads).readings.filter { $0.wanted > 0 || $0.healthy > 0 }
+        let fresh = HealthCounts(cluster, guarded: selections.workloads).readings.filter {
+            $0.wanted > 0 || $0.healthy > 0
+        }
         let expected = Dictionary(fresh.map { ($0.subject, $0) }, uniquingKeysWith: { $1 })
         #expect(known == expected)
         for workload in cluster.workloads.values {
@@ -35,7 +37,7 @@ struct HealthCountsTests {
             let selected = cluster.pods.filter { budget.selects($0) && !$0.isFinished }
             let reading = known[.budget(budget.id)]
             #expect(reading?.healthy ?? 0 == selected.count(where: \.isHealthy))
-            let expected = cluster.expectedPods(of: budget) + guards.missing(from: budget.id, in: cluster)
+            let expected = cluster.expectedPods(of: budget) + selections.missing(from: budget.id, in: cluster)
             #expect(reading?.wanted ?? 0 == (expected > 0 ? budget.rule.desiredHealthy(of: expected) : 0))
         }
     }
@@ -76,7 +78,7 @@ private struct NaiveBudgetSelections {
         }
     }
 
-    mutating func look(at cluster: Cluster) {
+    mutating func update(at cluster: Cluster) {
         let pods = Dictionary(grouping: cluster.pods.filter { !$0.isFinished }, by: \.workload)
         for budget in cluster.budgets {
             for (workload, pods) in pods {

@@ -12,16 +12,16 @@ struct HealthRecordingStateTests {
     /// while it vouched, second by second.
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(20, of: 60)))
     func `random interruptions neither lose nor invent nor double a second`(seed: UInt64) async throws {
-        var scene = try FlakyWatcherSimulation(seed: seed)
-        defer { scene.remove() }
-        try await scene.play()
-        let record = try await scene.record()
-        let window = Interval(from: at(0), to: at(scene.seconds))
+        var simulation = try FlakyWatcherSimulation(seed: seed)
+        defer { simulation.remove() }
+        try await simulation.play()
+        let record = try await simulation.record()
+        let window = Interval(from: at(0), to: at(simulation.seconds))
         for name in FlakyWatcherSimulation.names {
             let timeline = record.nodes[name] ?? HealthTimeline([])
-            let looked = (0..<scene.seconds).filter { scene.vouched.contains($0) }
-            #expect(timeline.observed(in: window).duration == .seconds(looked.count))
-            let down = looked.filter { !scene.truth[$0].contains(name) }
+            let observed = (0..<simulation.seconds).filter { simulation.observedSeconds.contains($0) }
+            #expect(timeline.observed(in: window).duration == .seconds(observed.count))
+            let down = observed.filter { !simulation.truth[$0].contains(name) }
             #expect(timeline.down(in: window).duration == .seconds(down.count), "\(name)")
         }
     }
@@ -36,11 +36,11 @@ struct HealthRecordingStateTests {
             Pod(id: PodID(namespace: "shop", name: "b"), uid: "b", workload: agent),
         ]
         let workloads = [Workload(id: web, replicas: 1), Workload(id: idle, replicas: 0), Workload(id: agent)]
-        state.look(at: Cluster(nodes: [], pods: pods, workloads: workloads), now: at(0))
-        #expect(state.take(now: at(1)).0.map(\.subject) == [.workload(web)])
+        state.reset(to: Cluster(nodes: [], pods: pods, workloads: workloads), now: at(0))
+        #expect(state.takePending(now: at(1)).0.map(\.subject) == [.workload(web)])
         state.apply([.podGone(PodID(namespace: "shop", name: "b"), uid: "b")], now: at(2))
         state.apply([.workloadGone(web)], now: at(3))
-        let written = state.take(now: at(4)).0
+        let written = state.takePending(now: at(4)).0
         #expect(written.map(\.wanted) == [0])
         #expect(written.map(\.at) == [at(3)])
     }
@@ -50,10 +50,10 @@ struct HealthRecordingStateTests {
         let known = FlakyWatcherSimulation.names.map {
             WatchedHealthSample(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
         }
-        var state = HealthRecordingState(known: known, taken: [ahead])
-        state.look(at: FlakyWatcherSimulation.cluster(["n-1", "n-2"]), now: at(0))
+        var state = HealthRecordingState(known: known, coveredIntervals: [ahead])
+        state.reset(to: FlakyWatcherSimulation.cluster(["n-1", "n-2"]), now: at(0))
         #expect(state.mayWrite(at: at(1)) == true)
-        let (seen, until) = state.take(now: at(1))
+        let (seen, until) = state.takePending(now: at(1))
         let first = seen.filter { if case .node = $0.subject { true } else { false } }
         #expect(first.map(\.at) == [at(0), at(0)], "the log knows nothing of this time yet")
         #expect(until == at(1))
@@ -62,23 +62,23 @@ struct HealthRecordingStateTests {
         #expect(state.mayWrite(at: at(7215)) == false)
         #expect(state.span == nil)
         #expect(state.mayWrite(at: at(7265)) == true)
-        let last = state.take(now: at(7265)).0.filter { if case .node = $0.subject { true } else { false } }
+        let last = state.takePending(now: at(7265)).0.filter { if case .node = $0.subject { true } else { false } }
         #expect(last.map(\.at) == [at(7265), at(7265)])
         #expect(last.map(\.healthy).sorted() == [0, 1])
     }
 
     @Test func `nothing is forgotten in the first hour, in which a wrong clock may be set right`() {
         var state = HealthRecordingState()
-        let answers = [0, 3599, 3600, 3601].map { state.isTimeToForget(at($0)) }
+        let answers = [0, 3599, 3600, 3601].map { state.isPruningDue(at($0)) }
         #expect(answers == [false, false, true, false])
     }
 
     @Test func `a clock that is set back never takes a second twice`() {
         var state = HealthRecordingState()
-        state.look(at: FlakyWatcherSimulation.cluster(["n-1"]), now: at(100))
-        _ = state.take(now: at(110))
+        state.reset(to: FlakyWatcherSimulation.cluster(["n-1"]), now: at(100))
+        _ = state.takePending(now: at(110))
         state.apply([.node(FlakyWatcherSimulation.node("n-1", ready: false))], now: at(50))
-        let (changed, until) = state.take(now: at(60))
+        let (changed, until) = state.takePending(now: at(60))
         #expect(changed.map(\.at) == [at(110)])
         #expect(until == at(110))
     }
@@ -93,7 +93,7 @@ struct FlakyWatcherSimulation {
 
     let seconds = 400
     private(set) var truth: [Set<String>] = []
-    private(set) var vouched: Set<Int> = []
+    private(set) var observedSeconds: Set<Int> = []
     private var random: SplitMix
     private var ready = Set(names)
     private let file: ObservationDatabase
@@ -125,7 +125,7 @@ struct FlakyWatcherSimulation {
             case (true, 0): state = nil  // Killed: what it had not written is lost.
             case (true, 1): try await disconnect(at: second)
             case (true, 2):
-                second = standStill(from: second)
+                second = suspend(from: second)
                 try await write(at: second)
             case (false, 0...6): try await start(at: second)
             default: if state != nil, second % Self.beat == 0 { try await write(at: second) }
@@ -146,7 +146,7 @@ struct FlakyWatcherSimulation {
 
     private mutating func start(at second: Int) async throws {
         var fresh = HealthRecordingState(known: try await file.latest())
-        fresh.look(at: Self.cluster(ready), now: at(second))
+        fresh.reset(to: Self.cluster(ready), now: at(second))
         state = fresh
         spanStart = second
         try await write(at: second)
@@ -154,12 +154,12 @@ struct FlakyWatcherSimulation {
 
     private mutating func disconnect(at second: Int) async throws {
         try await write(at: second)
-        state?.goBlind()
+        state?.markWatchLost()
         state = nil
     }
 
     /// The process sleeps for a minute in which the world goes on.
-    private mutating func standStill(from second: Int) -> Int {
+    private mutating func suspend(from second: Int) -> Int {
         let end = min(seconds - 1, second + 60)
         for _ in second..<end { truth.append(ready) }
         return end
@@ -167,15 +167,15 @@ struct FlakyWatcherSimulation {
 
     private mutating func write(at second: Int) async throws {
         guard var state else { return }
-        if state.leap(to: at(second), beat: .seconds(Self.beat)) != nil { spanStart = second }
-        let (changed, until) = state.take(now: at(second))
+        if state.detectTimeJump(to: at(second), flushInterval: .seconds(Self.beat)) != nil { spanStart = second }
+        let (changed, until) = state.takePending(now: at(second))
         if let span = state.span {
             try await file.extendSpan(span, with: changed, until: until)
         } else {
             state.span = try await file.beginSpan(changed, at: until)
         }
         self.state = state
-        vouched.formUnion(spanStart..<second)
+        observedSeconds.formUnion(spanStart..<second)
         spanStart = min(spanStart, second)
     }
 }

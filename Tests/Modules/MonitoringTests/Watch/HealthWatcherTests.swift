@@ -61,16 +61,16 @@ struct HealthWatcherTests {
         let end = at(7260)
         let span = try await log.beginSpan([], at: at(7200))
         try await log.extendSpan(span, with: [], until: end)
-        let (news, tell) = AsyncStream<HealthWatcherEvent>.makeStream()
+        let (events, continuation) = AsyncStream<HealthWatcherEvent>.makeStream()
         let time = AutoAdvancingClock(at: at(0), longest: .seconds(2))
         let watcher = HealthWatcher(control: ScriptedClusterControl([[.snapshot(Self.ready)]]), log: log, time: time) {
-            tell.yield($0)
+            continuation.yield($0)
         }
         let work = Task { try await watcher.run() }
-        let first = await news.first { _ in true }
+        let first = await events.first { _ in true }
         work.cancel()
         _ = await work.result
-        #expect(first == .taken(Interval(from: at(7200), to: end)))
+        #expect(first == .alreadyRecorded(Interval(from: at(7200), to: end)))
     }
 
     @Test func `one that was never let in ends with the reason`() async {
@@ -91,12 +91,21 @@ struct HealthWatcherTests {
         beat: Duration = .seconds(5),
         looks: Int
     ) async throws {
-        let (news, tell) = AsyncStream<HealthWatcherEvent>.makeStream()
-        let watcher = HealthWatcher(control: control, ask: ask, shift: shift, log: log, time: time, beat: beat) {
-            tell.yield($0)
+        let (events, continuation) = AsyncStream<HealthWatcherEvent>.makeStream()
+        let watcher = HealthWatcher(
+            control: control,
+            checkLiveness: ask,
+            clockShift: shift,
+            log: log,
+            time: time,
+            flushInterval: beat
+        ) {
+            continuation.yield($0)
         }
         let work = Task { try await watcher.run() }
-        _ = await news.filter { if case .looking = $0 { true } else { false } }.dropFirst(looks - 1).first { _ in true }
+        _ = await events.filter { if case .watching = $0 { true } else { false } }.dropFirst(looks - 1).first { _ in
+            true
+        }
         work.cancel()
         _ = await work.result
         try await watcher.finish()

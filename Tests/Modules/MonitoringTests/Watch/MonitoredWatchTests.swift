@@ -12,17 +12,17 @@ struct MonitoredWatchTests {
         var observations: MonitoredWatch.Stream.Iterator
 
         mutating func expect(_ expected: String..., sourceLocation: SourceLocation = #_sourceLocation) async throws {
-            for words in expected {
-                let seen = Self.words(try await observations.next(isolation: #isolation))
-                #expect(seen == words, sourceLocation: sourceLocation)
+            for expectedText in expected {
+                let seen = Self.describe(try await observations.next(isolation: #isolation))
+                #expect(seen == expectedText, sourceLocation: sourceLocation)
             }
         }
 
-        private static func words(_ observation: ClusterWatchEvent?) -> String {
+        private static func describe(_ observation: ClusterWatchEvent?) -> String {
             switch observation {
             case .snapshot: "snapshot"
             case .change, .relisted: "change"
-            case .answered(let moment): "answered at \(Double(moment.milliseconds) / 1000)"
+            case .upToDate(let moment): "answered at \(Double(moment.milliseconds) / 1000)"
             case .interrupted(_, let since):
                 "interrupted since \(since.map { "\(Double($0.milliseconds) / 1000)" } ?? "now")"
             case nil: "end"
@@ -32,22 +32,22 @@ struct MonitoredWatchTests {
 
     /// Follows a cluster: the first look brings `news`, each other one a snapshot and no more.
     private func listen(
-        to news: MonitoredWatch.Stream? = nil,
+        to events: MonitoredWatch.Stream? = nil,
         ask: @escaping @Sendable () async throws -> Void = {}
     ) -> WatchEventReader {
-        let first = Mutex(news)
-        let lookout = MonitoredWatch(
+        let first = Mutex(events)
+        let watch = MonitoredWatch(
             time: time,
             observe: {
                 first.withLock { $0.take() } ?? MonitoredWatch.Stream { $0.yield(.snapshot(Cluster(nodes: []))) }
             },
             ask: ask
         )
-        return WatchEventReader(observations: lookout.observe().makeAsyncIterator())
+        return WatchEventReader(observations: watch.observe().makeAsyncIterator())
     }
 
     private func pass(_ seconds: Int, waiting: Int = 2) async {
-        await time.pass(.seconds(seconds), whileWaiting: waiting)
+        await time.advance(.seconds(seconds), whileWaiting: waiting)
     }
 
     @Test func `a quiet cluster is seen up to its last answer, and then looked at anew`() async throws {
@@ -104,11 +104,11 @@ struct MonitoredWatchTests {
     }
 
     @Test func `a server that answers each question late is seen all the while`() async throws {
-        let (news, tell) = MonitoredWatch.Stream.makeStream()
-        var seen = listen(to: news) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
+        let (events, continuation) = MonitoredWatch.Stream.makeStream()
+        var seen = listen(to: events) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
         await pass(5)
         await pass(5, waiting: 3)
-        tell.yield(.snapshot(Cluster(nodes: [])))
+        continuation.yield(.snapshot(Cluster(nodes: [])))
         try await seen.expect("snapshot")
         await pass(5, waiting: 4)
         for second in [5.0, 10, 15, 20, 25] {
@@ -120,12 +120,12 @@ struct MonitoredWatchTests {
 
     /// A link that was dead for a while brings all at once what happened meanwhile.
     @Test func `news that come after a long silence are not taken for present ones`() async throws {
-        let (news, tell) = MonitoredWatch.Stream.makeStream()
-        tell.yield(.snapshot(Cluster(nodes: [])))
-        var seen = listen(to: news)
+        let (events, continuation) = MonitoredWatch.Stream.makeStream()
+        continuation.yield(.snapshot(Cluster(nodes: [])))
+        var seen = listen(to: events)
         try await seen.expect("snapshot")
-        time.leap(.seconds(100))
-        tell.yield(.change(.nodeGone("n-1")))
+        time.advanceWithoutWaking(.seconds(100))
+        continuation.yield(.change(.nodeGone("n-1")))
         try await seen.expect("interrupted since 0.0", "snapshot")
     }
 }

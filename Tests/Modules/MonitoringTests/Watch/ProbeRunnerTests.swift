@@ -13,7 +13,7 @@ struct ProbeRunnerTests {
         #expect(log.id == ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .milliseconds(500)))
         #expect(log.spans.map(\.isUp) == [true, false, true, true])
         #expect(log.spans.map { $0.end.since($0.start) } == [1000, 1000, 1000, 0].map { .milliseconds($0) })
-        #expect(log.spans[1].lead == .milliseconds(500))
+        #expect(log.spans[1].sinceLastSuccess == .milliseconds(500))
         #expect(log.looks?.good == 5 && log.looks?.failed == 2 && log.looks?.missed == 1)
         #expect(log.looks?.latency.percentile(0.5) == .milliseconds(3))
     }
@@ -45,7 +45,7 @@ struct ProbeRunnerTests {
             target: .tcp(host: "h", port: 1),
             interval: interval
         )
-        let runner = ProbeRunner([probe], prober: prober, log: log, time: prober.time, beat: .seconds(3600))
+        let runner = ProbeRunner([probe], prober: prober, log: log, time: prober.time, flushInterval: .seconds(3600))
         let work = Task { try await runner.run() }
         await prober.played()
         work.cancel()
@@ -65,7 +65,7 @@ private final class ScriptedProber: WorkloadProber {
 
     init(_ answers: [ScriptedResult]) { self.answers = Mutex(answers) }
 
-    func look(_ probe: ProbeSettings) async throws -> ProbeResult {
+    func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult {
         let next = answers.withLock { $0.isEmpty ? nil : $0.removeFirst() }
         guard let next else {
             end.continuation.finish()

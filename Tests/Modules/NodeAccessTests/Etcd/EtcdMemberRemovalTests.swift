@@ -50,8 +50,8 @@ struct EtcdMemberRemovalTests {
     func `the dead node's member is found`(kind: String, member: EtcdStatusReport.Member) throws {
         let removal = try #require(try Self.removal(Self.kubeadm.dropLast() + [member]))
         #expect(removal.member == member)
-        #expect(removal.through == "cp-1")
-        #expect(removal.votersLeft == 2)
+        #expect(removal.viaNode == "cp-1")
+        #expect(removal.remainingVoters == 2)
     }
 
     @Test func `a node that etcd does not count has nothing to remove`() throws {

@@ -5,7 +5,7 @@ import Testing
 @testable import Reporting
 
 /// The page in the hands of a browser, as a customer opens it; with `make conformance`.
-@Suite(.serialized, .enabled(if: HeadlessBrowser.isWanted, "make conformance installs the browser"))
+@Suite(.serialized, .enabled(if: HeadlessBrowser.isEnabled, "make conformance installs the browser"))
 struct ReportPageBrowserTests {
     private static let languages = [ReportLanguage.en, .ko]
 
@@ -13,15 +13,15 @@ struct ReportPageBrowserTests {
         language: ReportLanguage
     ) throws {
         try Self.browse(language: language) { browser in
-            #expect(browser.complaints.isEmpty)
+            #expect(browser.consoleMessages.isEmpty)
             #expect(browser.requests.isEmpty)
         }
     }
 
     @Test(arguments: languages) func `every number on the page is the JSON's`(language: ReportLanguage) throws {
         try Self.browse(language: language) { browser in
-            let complaints = try #require(try browser.evaluate(PageAuditScripts.numbers) as? [String])
-            #expect(complaints.isEmpty)
+            let problems = try #require(try browser.evaluate(PageAuditScripts.numbers) as? [String])
+            #expect(problems.isEmpty)
             let count = try browser.evaluate("document.querySelectorAll('data').length") as? Int
             #expect(count ?? 0 > 40)
         }
@@ -31,22 +31,22 @@ struct ReportPageBrowserTests {
         language: ReportLanguage
     ) throws {
         try Self.browse(language: language) { browser in
-            for look in DisplayMode.all + [DisplayMode(name: "phone", width: 360)] {
-                try look.show(in: browser)
-                let complaints = try #require(try browser.evaluate(PageAuditScripts.accessibility) as? [String])
-                #expect(complaints.isEmpty, "\(look.name)")
+            for mode in DisplayMode.all + [DisplayMode(name: "phone", width: 360)] {
+                try mode.show(in: browser)
+                let problems = try #require(try browser.evaluate(PageAuditScripts.accessibility) as? [String])
+                #expect(problems.isEmpty, "\(mode.name)")
             }
         }
     }
 
     @Test func `a long night can be read as well`() throws {
         try Self.browse(LargeRunFixture.report) { browser in
-            for look in [
+            for mode in [
                 DisplayMode(name: "phone", width: 390), DisplayMode(name: "paper", width: 688, isOnPaper: true),
             ] {
-                try look.show(in: browser)
+                try mode.show(in: browser)
                 for audit in [PageAuditScripts.numbers, PageAuditScripts.accessibility] {
-                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(look.name)")
+                    #expect(try #require(try browser.evaluate(audit) as? [String]).isEmpty, "\(mode.name)")
                 }
             }
         }
@@ -68,20 +68,20 @@ struct ReportPageBrowserTests {
     }
 
     /// The recorded pictures were looked at by a person before they were put there.
-    @Test(arguments: DisplayMode.all) func `the page looks as recorded`(look: DisplayMode) throws {
-        try Self.browse(language: look.language) { browser in
-            try look.show(in: browser)
-            let picture = try browser.picture()
-            let file = Project.file("Tests/Modules/ReportingTests/Golden/page-\(look.name).png")
+    @Test(arguments: DisplayMode.all) func `the page looks as recorded`(mode: DisplayMode) throws {
+        try Self.browse(language: mode.language) { browser in
+            try mode.show(in: browser)
+            let screenshot = try browser.screenshot()
+            let file = Project.file("Tests/Modules/ReportingTests/Golden/page-\(mode.name).png")
             if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1" {
-                try picture.write(to: file)
+                try screenshot.write(to: file)
                 Issue.record("recorded \(file.lastPathComponent): look at it")
                 return
             }
             let golden = try Data(contentsOf: file).base64EncodedString()
             // The page itself lets no script fetch anything.
             try browser.open("<!doctype html><title>-</title>")
-            let difference = PageAuditScripts.difference(golden, picture.base64EncodedString())
+            let difference = PageAuditScripts.difference(golden, screenshot.base64EncodedString())
             #expect(try browser.evaluate(difference) as? Double ?? 1 < 0.02)
         }
     }

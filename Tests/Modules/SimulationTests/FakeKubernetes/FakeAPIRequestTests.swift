@@ -123,10 +123,10 @@ struct FakeAPIRequestTests {
 
     @Test func `a fault on writes leaves reads alone`() {
         var cluster = cluster(node("n1"))
-        cluster.faults.writesFail = "etcdserver: request timed out"
+        cluster.faults.writeFailureMessage = "etcdserver: request timed out"
         #expect(cluster.cordon("n1").status == 500)
         #expect(cluster.send("GET", Self.n1).json?["spec", "unschedulable"] == nil)
-        cluster.faults.writesFail = nil
+        cluster.faults.writeFailureMessage = nil
         #expect(cluster.cordon("n1").status == 200)
     }
 

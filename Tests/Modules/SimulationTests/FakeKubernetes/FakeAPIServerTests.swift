@@ -27,7 +27,7 @@ struct FakeAPIServerTests {
 
     @Test func `time runs by itself, and faults come from outside`() async throws {
         try await serving { server in
-            let watch = HTTPRequest(.GET, "\(try await server.address)/api/v1/nodes?watch=1", limit: .seconds(40))
+            let watch = HTTPRequest(.GET, "\(try await server.address)/api/v1/nodes?watch=1", timeout: .seconds(40))
             try await HTTPClient().stream(watch) { (_, events) async throws in
                 let old = await server.withCluster { cluster in
                     cluster.reboot(node: "worker-1", duration: .seconds(30))

@@ -16,7 +16,7 @@ struct FakeKubernetesNodeTests {
         cluster.pass(seconds: 100)
         #expect(!cluster.nodeObject("n1").isReady)
         for pod in pods { #expect(cluster.app("web").contains { $0.uid == pod.uid && !$0.isReady }) }
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let node = cluster.nodeObject("n1")
         #expect(node.isReady && node.taints.isEmpty)
         #expect(node["status", "nodeInfo", "bootID"] != boot)
@@ -36,11 +36,11 @@ struct FakeKubernetesNodeTests {
         cluster.pass(seconds: 6)
         #expect(cluster.nodeObject("n1").taints == [shut, "node.kubernetes.io/not-ready:NoExecute"])
         #expect(cluster.app("web").count { $0.nodeName == "n1" && $0.isReady } == 2, "the kubelet still reports them")
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("web").allSatisfy { $0.nodeName == "n2" && $0.isReady })
         #expect(Set(cluster.app("agent").compactMap(\.nodeName)) == ["n1", "n2"])
         cluster.setReady(node: "n1", true)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.nodeObject("n1").taints.isEmpty)
     }
 
@@ -54,7 +54,7 @@ struct FakeKubernetesNodeTests {
         #expect(cluster.nodeObject("n1").taints.contains("node.kubernetes.io/unreachable:NoExecute"))
         #expect(cluster.app("web").filter { $0.nodeName == "n1" }.allSatisfy { !$0.isReady })
         cluster.setReachable(node: "n1", true)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.nodeObject("n1").isReady)
         #expect(cluster.app("web").allSatisfy { $0.isReady })
     }
@@ -97,7 +97,7 @@ struct FakeKubernetesNodeTests {
     @Test func `a deleted node takes its pods, and they come back elsewhere`() {
         var cluster = busy()
         cluster.send("DELETE", "/api/v1/nodes/n1")
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("web").count { $0.isReady && $0.nodeName == "n2" } == 4)
     }
 

@@ -23,7 +23,7 @@ struct FakeKubernetesSeedingTests {
     @Test func `a copy of a healthy cluster stays as it is`() {
         var original = FakeKubernetes.demo(seed: 5)
         var copy = copy(of: &original)
-        copy.settle()
+        copy.advanceUntilIdle()
         for kind in [ResourceKind.node, .pod, .replicaSet, .statefulSet] {
             let before = original.objects(kind)
             let after = copy.objects(kind)
@@ -42,7 +42,7 @@ struct FakeKubernetesSeedingTests {
         original.evict("shop", pod.name)
         var copy = copy(of: &original)
         #expect(copy.app("web").contains { $0.uid == pod.uid })
-        copy.settle()
+        copy.advanceUntilIdle()
         #expect(!copy.app("web").contains { $0.uid == pod.uid })
         #expect(copy.app("web").count { $0.isReady } == 12)
     }
@@ -53,7 +53,7 @@ struct FakeKubernetesSeedingTests {
         var copy = copy(of: &original) { object in
             if object["kind"] == "ReplicaSet" { object["metadata", "name"] = "web-5d8f" }
         }
-        copy.settle()
+        copy.advanceUntilIdle()
         #expect(copy.objects(.replicaSet).map(\.key.name) == ["web-5d8f"])
         #expect(copy.app("web").count { $0.isReady && $0.name.hasPrefix("web-5d8f-") } == 2)
     }
@@ -69,7 +69,7 @@ struct FakeKubernetesSeedingTests {
         cluster.advance(to: morning)
         #expect(cluster.app("web").isEmpty)
         #expect(cluster.nextEventTime != nil)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let rest = cluster.now
         cluster.advance(to: morning)
         #expect(cluster.now == rest)
@@ -84,7 +84,7 @@ struct FakeKubernetesSeedingTests {
                 cluster.evict(pod.key.namespace, pod.key.name)
             }
             cluster.reboot(node: "worker-2", duration: .seconds(90))
-            cluster.settle()
+            cluster.advanceUntilIdle()
             return ResourceKind.allCases.flatMap { kind in cluster.objects(kind).map(\.object.text) }
         }
         let first = history(11)

@@ -10,7 +10,7 @@ struct FakeKubernetesWorkloadTests {
         cluster.patch(Self.path, ["metadata": ["labels": ["a": "b"]]])
         for (generation, replicas) in [(1, 2), (2, 6), (3, 0)] {
             cluster.patch(Self.path, ["spec": ["replicas": FakeAPIJSONValue(replicas)]])
-            cluster.settle()
+            cluster.advanceUntilIdle()
             #expect(cluster.objects(.deployment)[0].object["metadata", "generation"]?.integer == generation)
             #expect(cluster.app("web").count == replicas)
             #expect(cluster.budgetStatus("shop", "web")["disruptionsAllowed"]?.integer == replicas / 2)
@@ -22,12 +22,12 @@ struct FakeKubernetesWorkloadTests {
         let old = cluster.app("web").map(\.uid)
         let template: FakeAPIJSONValue = ["metadata": ["annotations": ["restarted": "now"]]]
         cluster.patch(Self.path, ["spec": ["template": template]], .strategic)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let sizes = cluster.objects(.replicaSet).compactMap { $0.object["spec", "replicas"]?.integer }
         #expect(sizes.sorted() == [0, 2])
         #expect(cluster.app("web").map { $0.isReady && !old.contains($0.uid) } == [true, true])
         cluster.send("DELETE", Self.path)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("web").isEmpty)
         #expect(cluster.objects(.replicaSet).isEmpty)
     }
@@ -42,12 +42,12 @@ struct FakeKubernetesWorkloadTests {
     @Test func `a cordoned node keeps its pods, and gets its daemon back but nothing else`() throws {
         var cluster = cluster(node("n1"), web(2), .daemonSet("kube-system", "agent"))
         cluster.cordon("n1")
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("web").count(where: \.isReady) == 2)
         let daemon = try #require(cluster.app("agent").first)
         cluster.evict("kube-system", daemon.name)
         cluster.evict("shop", cluster.app("web")[0].name)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("agent").map { $0.isReady && $0.uid != daemon.uid } == [true])
         #expect(cluster.app("web").count(where: \.isReady) == 1)
     }
@@ -57,7 +57,7 @@ struct FakeKubernetesWorkloadTests {
         cluster.create([node("n1"), .job("batch", "report", completions: 2, seconds: 30)])
         cluster.pass(seconds: 20)
         #expect(cluster.app("report").map { $0["status", "phase"] } == ["Running"])
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let job = cluster.object(.job, ObjectKey(namespace: "batch", name: "report"))
         #expect(job?["status", "succeeded"] == 2)
         #expect(job?.condition("Complete")?["status"] == "True")
@@ -70,7 +70,7 @@ struct FakeKubernetesWorkloadTests {
         cluster.pass(seconds: 44)
         #expect(cluster.app("web").map { $0["status", "phase"] } == ["Running"])
         #expect(!cluster.app("web")[0].isReady)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("web")[0].isReady)
     }
 
@@ -86,27 +86,27 @@ struct FakeKubernetesWorkloadTests {
         let message = waiting?.condition("PodScheduled")?["message"]
         #expect(message == "0/1 nodes are available: 1 Insufficient cpu.")
         cluster.create(node("n2", cpu: "1"))
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("big").count(where: \.isReady) == 2)
         #expect(cluster.app("agent").count(where: \.isReady) == 2)
     }
 
     @Test func `pods that want a companion wait until there is one`() {
-        let rule = FakePodTemplate.apart(app: "cache")["affinity", "podAntiAffinity"] ?? .null
+        let rule = FakePodTemplate.antiAffinity(app: "cache")["affinity", "podAntiAffinity"] ?? .null
         let companion = FakePodTemplate(spec: ["affinity": ["podAffinity": rule]])
         var cluster = cluster(node("n1"), node("n2"), web(3, companion))
         #expect(cluster.app("web").allSatisfy { $0.nodeName == nil })
         cluster.create(.deployment("shop", "cache", replicas: 1))
-        cluster.settle()
-        let place = cluster.app("cache").first?.nodeName
-        #expect(place != nil && cluster.app("web").allSatisfy { $0.nodeName == place })
+        cluster.advanceUntilIdle()
+        let nodeName = cluster.app("cache").first?.nodeName
+        #expect(nodeName != nil && cluster.app("web").allSatisfy { $0.nodeName == nodeName })
     }
 
     @Test func `a pod keeps others away in its own namespace only`() {
-        let hermit = FakePodTemplate(spec: FakePodTemplate.apart(app: "web"))
+        let hermit = FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "web"))
         var cluster = cluster(node("n1"), .deployment("shop", "hermit", replicas: 1, pod: hermit))
         cluster.create([web(1), .deployment("other", "web", replicas: 1)])
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let placed = cluster.app("web").filter { $0.nodeName != nil }
         #expect(placed.map { $0["metadata", "namespace"] } == ["other"])
     }
@@ -119,7 +119,7 @@ struct FakeKubernetesWorkloadTests {
             .deployment("shop", "z-high", replicas: 1, pod: critical)
         )
         cluster.create(node("n1", cpu: "1"))
-        cluster.settle()
+        cluster.advanceUntilIdle()
         #expect(cluster.app("z-high").first?.isReady == true)
         #expect(cluster.app("a-low").first?.nodeName == nil)
     }
@@ -172,13 +172,13 @@ struct FakeKubernetesWorkloadTests {
         let slow = FakePodTemplate(grace: 300, annotations: [FakePodTimingAnnotation.stopSeconds: "200"])
         var cluster = cluster(node("n1"), web(1, slow))
         let name = cluster.app("web")[0].name
-        for (asked, given) in [(nil, 300), (5, 5), (100, 5)] as [(Int?, Int)] {
-            let options = asked.map {
+        for (requested, expected) in [(nil, 300), (5, 5), (100, 5)] as [(Int?, Int)] {
+            let options = requested.map {
                 FakeAPIJSONValue.object(JSONObject([("gracePeriodSeconds", FakeAPIJSONValue($0))]))
             }
             #expect(cluster.evict("shop", name, options: options).status == 201)
             let pod = cluster.app("web").first { $0.name == name }
-            #expect(pod?["metadata", "deletionGracePeriodSeconds"]?.integer == given)
+            #expect(pod?["metadata", "deletionGracePeriodSeconds"]?.integer == expected)
         }
         cluster.pass(seconds: 6)
         #expect(!cluster.app("web").contains { $0.name == name })

@@ -17,7 +17,7 @@ struct RecordedResponseTests {
     private func with(_ objects: [FakeAPIObject] = []) -> FakeKubernetes {
         var cluster = cluster(node("node-001"), node("node-020"))
         cluster.create(objects)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
@@ -27,21 +27,23 @@ struct RecordedResponseTests {
     }
 
     /// Evictions without a budget, by the pod that each is for.
-    private static let free = [
+    private static let evictionsWithoutBudget = [
         "01-ok-201": "2mh5n", "02-pod-gone-404": "other", "09-uid-mismatch-409": "4q8f9", "09b-rv-mismatch": "4q8f9",
         "11-dryrun-in-body": "4t97h", "11b-dryrun-in-query": "4t97h", "14-policy-v1beta1-body": "6cxlp",
         "15-empty-body": "6gbwp", "16-name-mismatch": "6gbwp", "17-namespace-mismatch": "6gbwp",
         "18-no-metadata": "6kkln",
     ]
 
-    @Test(arguments: free.keys.sorted())
+    @Test(arguments: evictionsWithoutBudget.keys.sorted())
     func `an eviction without a budget`(name: String) throws {
-        var cluster = with([Self.running("shop", "search-df886d847-\(Self.free[name] ?? "")", app: "search")])
+        var cluster = with([
+            Self.running("shop", "search-df886d847-\(Self.evictionsWithoutBudget[name] ?? "")", app: "search")
+        ])
         try replay("eviction/\(name)", on: &cluster)
     }
 
     /// Evictions under budgets.
-    private static let held: [String: [FakeAPIObject]] = [
+    private static let blockedEvictions: [String: [FakeAPIObject]] = [
         "03-pdb-minAvailable-1-of-1-429": [
             running("payments", "license-server-74c5546d8c-fwrhz", app: "license-server"),
             .budget("payments", "license-server", minAvailable: 1),
@@ -57,9 +59,9 @@ struct RecordedResponseTests {
         ],
     ]
 
-    @Test(arguments: held.keys.sorted())
+    @Test(arguments: blockedEvictions.keys.sorted())
     func `an eviction that budgets do not allow`(name: String) throws {
-        var cluster = with(Self.held[name] ?? [])
+        var cluster = with(Self.blockedEvictions[name] ?? [])
         try replay("eviction/\(name)", on: &cluster)
     }
 
@@ -89,10 +91,10 @@ struct RecordedResponseTests {
         cluster.setControllersRunning(false)
         #expect(cluster.evict("shop", "api-1").status == 201)
         #expect(cluster.evict("shop", "api-2").status == 201)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         try replay("eviction/31-kcm-down/try-10", on: &cluster)
         cluster.setControllersRunning(true)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         let causes = cluster.evict("shop", "api-76d4cb6f4d-bs7cg").json?["details", "causes"]?.array
         #expect(causes?.first?["message"] == "The disruption budget api needs 1 healthy pods and has 1 currently")
     }

@@ -16,7 +16,7 @@ func web(_ replicas: Int, _ pod: FakePodTemplate = FakePodTemplate()) -> FakeAPI
 func cluster(_ objects: FakeAPIObject..., options: FakeKubernetesOptions = FakeKubernetesOptions()) -> FakeKubernetes {
     var cluster = FakeKubernetes(seed: 1, startingAt: morning, options: options)
     cluster.create(objects)
-    cluster.settle()
+    cluster.advanceUntilIdle()
     return cluster
 }
 

@@ -12,37 +12,42 @@ struct PlanSimulatorTests {
     /// Expects that every night serves all six nodes in time.
     ///
     /// - Returns: the workloads that were missed, each with its share of the nights.
-    @discardableResult private func missed(
+    @discardableResult private func outageShares(
         on cluster: Cluster,
         waivers: [Waiver] = [],
         nights count: Int = 5,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async -> [String: Double] {
         let rehearsal = ShopCluster.rehearsal(on: cluster, MaintenancePolicy(maxOut: .count(2), waivers: waivers))
-        let nights = await rehearsal.nights(count)
+        let nights = await rehearsal.simulateRuns(count)
         let report = SimulationReport(rehearsal, nights, window: nil)
         let reason: Comment = "\(report.reason ?? "")"
-        #expect(nights.allSatisfy { $0.end == .done && $0.returns.count == 6 }, reason, sourceLocation: sourceLocation)
-        #expect(report.fits == 1 && report.halted == 0 && report.surelyDone == 6, sourceLocation: sourceLocation)
+        #expect(
+            nights.allSatisfy { $0.end == .done && $0.returnTimes.count == 6 },
+            reason,
+            sourceLocation: sourceLocation
+        )
+        #expect(report.fits == 1 && report.halted == 0 && report.nodesReliablyDone == 6, sourceLocation: sourceLocation)
         return Dictionary(uniqueKeysWithValues: report.workloads.map { ($0.workload, $0.share) })
     }
 
     @Test func `where nothing goes wrong every night ends, and only a single pod is missed`() async {
-        #expect(await missed(on: ShopCluster.cluster(), nights: 10) == ["shop/tool": 1])
+        #expect(await outageShares(on: ShopCluster.cluster(), nights: 10) == ["shop/tool": 1])
     }
 
     @Test func `a single pod that starts first is not missed`() async {
         #expect(
-            await missed(on: ShopCluster.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10).isEmpty
+            await outageShares(on: ShopCluster.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10)
+                .isEmpty
         )
     }
 
     @Test func `a small snapshot, which has no UIDs, plays like any other`() async {
-        await missed(on: ShopCluster.cluster().changing { $0.uid = "" }, nights: 1)
+        await outageShares(on: ShopCluster.cluster().changing { $0.uid = "" }, nights: 1)
     }
 
     @Test func `one budget for several workloads stops no night`() async {
-        await missed(on: ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
+        await outageShares(on: ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
     }
 
     @Test func `a budget that counts the pods of a DaemonSet as well stops no night`() async {
@@ -52,14 +57,19 @@ struct PlanSimulatorTests {
             let id = PodID(namespace: "shop", name: "agent-\(node.name)")
             cluster.apply(.pod(Pod(id: id, labels: ["app": "agent"], node: node.name, owner: owner)))
         }
-        await missed(on: cluster)
+        await outageShares(on: cluster)
     }
 
     @Test func `a virtual machine that migrates holds no night up, and nobody misses it`() async {
-        let keeper = DisruptionBudget.ManagingOperator(name: "KubeVirt", deed: "migrates it", movesWhileRunning: true)
+        let managingOperator = DisruptionBudget.ManagingOperator(
+            name: "KubeVirt",
+            actionText: "migrates it",
+            migratesLive: true
+        )
         #expect(
-            await missed(on: ShopCluster.cluster(under: .minAvailable(.count(1)), keptBy: keeper, apps: ["tool"]))
-                .isEmpty
+            await outageShares(
+                on: ShopCluster.cluster(under: .minAvailable(.count(1)), keptBy: managingOperator, apps: ["tool"])
+            ).isEmpty
         )
     }
 
@@ -69,7 +79,7 @@ struct PlanSimulatorTests {
         pod.owner = OwnerReference(kind: "DaemonSet", name: "ingress")
         pod.workload = WorkloadID(kind: "DaemonSet", namespace: "shop", name: "ingress")
         cluster.apply(.pod(pod))
-        #expect(await missed(on: cluster) == ["shop/ingress": 1, "shop/tool": 1])
+        #expect(await outageShares(on: cluster) == ["shop/ingress": 1, "shop/tool": 1])
     }
 
     @Test(arguments: ["db", "follower"])
@@ -77,7 +87,7 @@ struct PlanSimulatorTests {
         let end = Instant(milliseconds: 1)
         let waiver = Waiver(rule: .impossibleBudget, subject: "shop/all", reason: "agreed", expires: end)
         let cluster = ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"])
-        await missed(on: cluster.changing("db-1", "db-2") { $0.labels = ["app": others] }, waivers: [waiver])
+        await outageShares(on: cluster.changing("db-1", "db-2") { $0.labels = ["app": others] }, waivers: [waiver])
     }
 
     @Test(arguments: ["tool-0", "tool-9"])
@@ -86,7 +96,7 @@ struct PlanSimulatorTests {
         var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "tool-0")))
         (pod.id.name, pod.uid, pod.terminating) = (name, name, true)
         cluster.apply(.pod(pod))
-        await missed(on: cluster)
+        await outageShares(on: cluster)
     }
 
     @Test func `pods follow the labels of their node to the one that takes its place`() async {
@@ -95,7 +105,7 @@ struct PlanSimulatorTests {
         old.labels["pool"] = "web"
         cluster.apply(.node(old))
         let rehearsal = ShopCluster.rehearsal(of: .replace(node: "node-1", with: "node-6"), on: cluster)
-        let nights = await rehearsal.nights(4)
+        let nights = await rehearsal.simulateRuns(4)
         #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
     }
 
@@ -108,7 +118,7 @@ struct PlanSimulatorTests {
         cluster.apply(.workload(Workload(id: helper, replicas: 1)))
         cluster.apply(.pod(pod))
         let rehearsal = ShopCluster.rehearsal(of: .replace(node: "node-1", with: nil), on: cluster)
-        let nights = await rehearsal.nights(2)
+        let nights = await rehearsal.simulateRuns(2)
         #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
     }
 
@@ -128,7 +138,7 @@ struct PlanSimulatorTests {
         let cluster = Cluster(nodes: nodes, pods: pods, workloads: workloads)
         let rehearsal = ShopCluster.rehearsal(on: cluster, MaintenancePolicy(maxOut: .count(1)))
         #expect(rehearsal.plan.nodes.count == 3)
-        #expect(await rehearsal.nights(5).allSatisfy { $0.end == .done })
+        #expect(await rehearsal.simulateRuns(5).allSatisfy { $0.end == .done })
     }
 
     @Test func `rates are given as shares, and what is none is refused`() throws {
@@ -143,18 +153,21 @@ struct PlanSimulatorTests {
     @Test func `the same seed gives the same nights, and another one others`() async {
         var rates = FaultRates()
         rates.failingStep = 0.2
-        let first = await ShopCluster.rehearsal(rates: rates).nights(8)
-        let second = await ShopCluster.rehearsal(rates: rates).nights(8)
-        #expect(first.map(\.returns) == second.map(\.returns) && first.map(\.end) == second.map(\.end))
-        #expect(ShopCluster.rehearsal(rates: rates).night(3).night.returns == first[2].returns)
-        #expect(await ShopCluster.rehearsal(rates: rates, seed: 2).nights(8).map(\.returns) != first.map(\.returns))
+        let first = await ShopCluster.rehearsal(rates: rates).simulateRuns(8)
+        let second = await ShopCluster.rehearsal(rates: rates).simulateRuns(8)
+        #expect(first.map(\.returnTimes) == second.map(\.returnTimes) && first.map(\.end) == second.map(\.end))
+        #expect(ShopCluster.rehearsal(rates: rates).simulateRun(3).night.returnTimes == first[2].returnTimes)
+        #expect(
+            await ShopCluster.rehearsal(rates: rates, seed: 2).simulateRuns(8).map(\.returnTimes)
+                != first.map(\.returnTimes)
+        )
     }
 
     @Test func `a step that fails stops the night with its reason`() async {
         var rates = FaultRates.none
         rates.failingStep = 1
         let rehearsal = ShopCluster.rehearsal(rates: rates)
-        let report = SimulationReport(rehearsal, await rehearsal.nights(4), window: nil)
+        let report = SimulationReport(rehearsal, await rehearsal.simulateRuns(4), window: nil)
         #expect(report.fits == 0 && report.halted == 1)
         #expect(report.reason?.contains("exit status 1") == true, "\(report.reason ?? "")")
     }
@@ -162,7 +175,7 @@ struct PlanSimulatorTests {
     @Test func `a server that is away for a minute, and a slow image, cost time and nothing else`() async {
         var rates = FaultRates.none
         (rates.silentServer, rates.slowPod) = (1, 0.3)
-        let nights = await ShopCluster.rehearsal(rates: rates).nights(6)
+        let nights = await ShopCluster.rehearsal(rates: rates).simulateRuns(6)
         #expect(nights.allSatisfy { $0.end == .done })
     }
 
@@ -170,12 +183,12 @@ struct PlanSimulatorTests {
         var rates = FaultRates.none
         rates.killedRun = 1
         let killed = ShopCluster.rehearsal(rates: rates)
-        let calm = await ShopCluster.rehearsal().nights(6)
-        for (usual, night) in zip(calm, await killed.nights(6)) {
-            #expect(night.end == .done && night.returns.count == 6)
-            #expect(night.length ?? 0 >= usual.length ?? 0)
+        let calm = await ShopCluster.rehearsal().simulateRuns(6)
+        for (usual, night) in zip(calm, await killed.simulateRuns(6)) {
+            #expect(night.end == .done && night.returnTimes.count == 6)
+            #expect(night.duration ?? 0 >= usual.duration ?? 0)
         }
-        let nights = (1...6).map { killed.night($0).record.events }
+        let nights = (1...6).map { killed.simulateRun($0).record.events }
         let resumed = nights.filter { $0.contains { $0.event == .resumed } }
         #expect(!resumed.isEmpty)
         for events in resumed {
@@ -185,35 +198,37 @@ struct PlanSimulatorTests {
     }
 
     @Test func `a bad update stops the run after the first nodes`() async {
-        let cost = await ShopCluster.rehearsal().badUpdate(nights: 4)
+        let cost = await ShopCluster.rehearsal().simulateBadUpdate(runs: 4)
         // Two may be out at once.
         #expect(cost.unnoticed == 0 && (1...2).contains(cost.worst))
         let careful = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .zero))
-        #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).badUpdate(nights: 4).worst == 1)
+        #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).simulateBadUpdate(runs: 4).worst == 1)
     }
 
     @Test func `a window that is too short has room for the first waves`() async throws {
         let rehearsal = ShopCluster.rehearsal()
-        let nights = await rehearsal.nights(20)
-        let half = try #require(nights.compactMap(\.length).max()) / 2
-        #expect(PlanSimulator.isShort(half, for: nights) && !PlanSimulator.isShort(half * 2, for: nights))
-        let part = try #require(await rehearsal.part(within: half, nights: 20))
-        #expect(part.wave < rehearsal.plan.waves.count && part.nodes < 6 && part.fits >= 0.95)
-        let ends = await rehearsal.nights(5, until: part.wave)
-        #expect(ends.allSatisfy { $0.end == .done && $0.returns.count == part.nodes })
+        let nights = await rehearsal.simulateRuns(20)
+        let half = try #require(nights.compactMap(\.duration).max()) / 2
+        #expect(
+            PlanSimulator.isWindowTooShort(half, for: nights) && !PlanSimulator.isWindowTooShort(half * 2, for: nights)
+        )
+        let part = try #require(await rehearsal.fittingPrefix(within: half, runs: 20))
+        #expect(part.wave < rehearsal.plan.waves.count && part.nodes < 6 && part.finishRate >= 0.95)
+        let ends = await rehearsal.simulateRuns(5, until: part.wave)
+        #expect(ends.allSatisfy { $0.end == .done && $0.returnTimes.count == part.nodes })
     }
 
     @Test func `nodes fail at any stage, and several pods of a workload outlive it`() async {
-        let sweep = await ShopCluster.rehearsal().deaths(most: TestThoroughness.cases(9, of: 36))
+        let sweep = await ShopCluster.rehearsal().simulateNodeFailures(maxCases: TestThoroughness.cases(9, of: 36))
         // Six nodes at six stages.
         #expect(sweep.possible == 36 && sweep.cases == TestThoroughness.cases(9, of: 36))
-        #expect(sweep.harms.isEmpty, "\(sweep.harms)")
+        #expect(sweep.causedOutages.isEmpty, "\(sweep.causedOutages)")
     }
 
     @Test func `more room, or more nodes out, is tried on the same nights`() async {
-        let remedies = await ShopCluster.rehearsal().remedies(nights: 3)
+        let remedies = await ShopCluster.rehearsal().simulateAlternatives(runs: 3)
         #expect(remedies.map(\.change) == ["one more node like node-6", "--max-out 3"])
-        #expect(remedies.allSatisfy { $0.nights.allSatisfy { $0.end == .done } })
+        #expect(remedies.allSatisfy { $0.runs.allSatisfy { $0.end == .done } })
     }
 
     private func upgrade(
@@ -229,18 +244,18 @@ struct PlanSimulatorTests {
 
     @Test func `an upgrade brings every node to its version`() {
         let rehearsal = upgrade(out: 2, rates: .none)
-        let night = rehearsal.night(1).night
-        #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returns.count == 6)
+        let night = rehearsal.simulateRun(1).night
+        #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returnTimes.count == 6)
     }
 
     @Test func `a rehearsal of default length finds that a deleted node would keep others waiting`() async {
-        let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.nights(200)
-        let sound = await upgrade(out: 1, rates: FaultRates()).nights(200)
+        let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.simulateRuns(200)
+        let sound = await upgrade(out: 1, rates: FaultRates()).simulateRuns(200)
         // As long as a wave without a proof waits before others go first, or the run halts.
-        let patience = RunTimeouts().recover / .seconds(1)
+        let recoverTimeout = RunTimeouts().recover / .seconds(1)
         let kept = zip(forgetful, sound).filter { forgetful, sound in
-            guard let usual = sound.length else { return false }
-            return forgetful.length.map { $0 > usual + patience } ?? true
+            guard let usual = sound.duration else { return false }
+            return forgetful.duration.map { $0 > usual + recoverTimeout } ?? true
         }
         #expect(!kept.isEmpty)
     }
@@ -250,13 +265,13 @@ struct PlanSimulatorTests {
 private struct BuggyWaveValidator: WaveValidator {
     let judge: any WaveValidator
 
-    func verdict(on wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
+    func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
     {
-        if let gone = remaining.first(where: { cluster.node($0) == nil }) { return .refuted(reason: "no node \(gone)") }
-        return judge.verdict(on: wave, remaining: remaining, settled: settled, in: cluster)
+        if let gone = remaining.first(where: { cluster.node($0) == nil }) { return .blocked(reason: "no node \(gone)") }
+        return judge.validate(wave, remaining: remaining, settled: settled, in: cluster)
     }
 
-    func guests(of request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
-        request.remaining.allSatisfy { cluster.node($0) != nil } ? judge.guests(of: request, in: cluster) : []
+    func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
+        request.remaining.allSatisfy { cluster.node($0) != nil } ? judge.earlyStarts(for: request, in: cluster) : []
     }
 }

@@ -6,8 +6,10 @@ import Simulation
 /// Six nodes with a shop of three pods that may not share a node, a database of three, and a tool of one pod.
 enum ShopCluster {
     static func cluster() -> Cluster {
-        let room = Resources(cpu: 4_000, memory: 8 << 30, pods: 110)
-        let nodes = (1...6).map { Node(name: "node-\($0)", allocatable: room, kubeletVersion: Version("v1.35.0")) }
+        let allocatable = Resources(cpu: 4_000, memory: 8 << 30, pods: 110)
+        let nodes = (1...6).map {
+            Node(name: "node-\($0)", allocatable: allocatable, kubeletVersion: Version("v1.35.0"))
+        }
         let apps = [("web", 3), ("db", 3), ("tool", 1)]
         let pods = apps.enumerated().flatMap { offset, app in
             (0..<app.1).map { pod(app.0, $0, on: nodes[(offset + $0 * 2) % nodes.count].name) }
@@ -23,20 +25,22 @@ enum ShopCluster {
     /// One budget in place of both, for all pods of these apps; its name is `all`.
     static func cluster(
         under rule: DisruptionBudget.Rule,
-        keptBy keeper: DisruptionBudget.ManagingOperator? = nil,
+        keptBy managingOperator: DisruptionBudget.ManagingOperator? = nil,
         apps: [String]
     ) -> Cluster {
         var cluster = cluster()
         for budget in cluster.budgets { cluster.apply(.budgetGone(budget.id)) }
         let selector = LabelSelector(matchExpressions: [.init(key: "app", operator: .in, values: apps)])
         let id = BudgetID(namespace: "shop", name: "all")
-        cluster.apply(.budget(DisruptionBudget(id: id, selector: selector, rule: rule, keeper: keeper)))
+        cluster.apply(
+            .budget(DisruptionBudget(id: id, selector: selector, rule: rule, managingOperator: managingOperator))
+        )
         return cluster
     }
 
     /// Nothing goes wrong in its nights, unless the rates say so.
     static func rehearsal(
-        of purpose: PlanRequest.PlanKind = .service,
+        of purpose: PlanRequest.PlanKind = .maintenance,
         on cluster: Cluster = ShopCluster.cluster(),
         _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2)),
         rates: FaultRates = .none,
@@ -44,7 +48,7 @@ enum ShopCluster {
         judgedBy judge: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) -> PlanSimulator {
         let (campaign, start) = (PlanRequest(purpose: purpose), Instant(milliseconds: 0))
-        let plan = Planner(cluster: cluster, policy: policy, campaign: campaign, createdAt: start).plan()
+        let plan = Planner(cluster: cluster, policy: policy, request: campaign, createdAt: start).plan()
         return PlanSimulator(
             plan,
             on: cluster,

@@ -6,67 +6,75 @@ import Testing
 
 /// What happens in a simulated cluster beside the campaign, and what its API answers then.
 struct SimulatedClusterTests {
-    private static func fleet(_ cluster: Cluster = ShopCluster.cluster()) -> SimulatedCluster {
-        let ground = SimulationInput(cluster)
+    private static func simulatedCluster(_ cluster: Cluster = ShopCluster.cluster()) -> SimulatedCluster {
+        let input = SimulationInput(cluster)
         return SimulatedCluster(
-            ground,
-            SimulationScenario(ground, SimulationParameters(rates: .none), KeyedRandom(seed: 1))
+            input,
+            SimulationScenario(input, SimulationParameters(rates: .none), KeyedRandom(seed: 1))
         )
     }
 
     @Test(arguments: [(200, true), (400, false)])
     func `a machine that comes back soon still has its pods`(seconds: Int, isSoon: Bool) throws {
-        var fleet = Self.fleet()
-        let node = try #require(fleet.ground.node("node-1"))
-        let pods = fleet.residents[node]
-        fleet.die(node)
-        let lost = fleet.picture
+        var simulated = Self.simulatedCluster()
+        let node = try #require(simulated.input.node("node-1"))
+        let pods = simulated.podsOnNode[node]
+        simulated.takeMachineDown(node)
+        let lost = simulated.snapshot
         #expect(lost.node("node-1")?.ready == false)
         #expect(lost.pods.count { !$0.isHealthy } == pods.count && !pods.isEmpty)
-        _ = fleet.pass(to: SimulatedCluster.start + .seconds(seconds))
-        fleet.revive(node)
-        #expect((fleet.residents[node] == pods) == isSoon)
-        _ = fleet.pass(to: SimulatedCluster.start + .seconds(3600))
-        let found = fleet.picture
+        _ = simulated.advance(to: SimulatedCluster.start + .seconds(seconds))
+        simulated.bringMachineUp(node)
+        #expect((simulated.podsOnNode[node] == pods) == isSoon)
+        _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
+        let found = simulated.snapshot
         #expect(found.node("node-1")?.ready == true)
         #expect(found.pods.count == 7 && found.pods.allSatisfy(\.isHealthy))
     }
 
     @Test func `a budget that its owner tightens lets nobody go until it is loosened`() throws {
-        var fleet = Self.fleet()
-        let pod = try #require(fleet.pod("web-0"))
-        let workload = fleet.ground.workload[pod]
-        fleet.retune(workload, to: .maxUnavailable(.count(0)))
-        #expect(fleet.evict(uid: "web-0") == .budgetSpent(message: "its budget is spent"))
-        let budget = fleet.picture.budgets.first { $0.id.name == "web" }
+        var simulated = Self.simulatedCluster()
+        let pod = try #require(simulated.pod("web-0"))
+        let workload = simulated.input.workload[pod]
+        simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(0)))
+        #expect(simulated.evict(uid: "web-0") == .budgetSpent(message: "its budget is spent"))
+        let budget = simulated.snapshot.budgets.first { $0.id.name == "web" }
         #expect(budget?.rule == .maxUnavailable(.count(0)) && budget?.status?.disruptionsAllowed == 0)
-        fleet.retune(workload, to: .maxUnavailable(.count(1)))
-        #expect(fleet.evict(uid: "web-0") == .admitted)
+        simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(1)))
+        #expect(simulated.evict(uid: "web-0") == .admitted)
     }
 
     @Test func `a budget over two workloads lets one pod go at a time, whosever it is`() {
-        var fleet = Self.fleet(ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
-        let answers = [fleet.evict(uid: "web-0"), fleet.evict(uid: "db-0")]
+        var simulated = Self.simulatedCluster(
+            ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"])
+        )
+        let answers = [simulated.evict(uid: "web-0"), simulated.evict(uid: "db-0")]
         #expect(answers == [.admitted, .budgetSpent(message: "its budget is spent")])
-        _ = fleet.pass(to: SimulatedCluster.start + .seconds(3600))
-        #expect(fleet.evict(uid: "db-0") == .admitted)
+        _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
+        #expect(simulated.evict(uid: "db-0") == .admitted)
     }
 
     @Test func `an operator that counts nodes lets all pods of one go, and then those of the next`() {
-        let keeper = DisruptionBudget.ManagingOperator(name: "Rook", deed: "sees to it", letsNodesGo: true)
+        let managingOperator = DisruptionBudget.ManagingOperator(
+            name: "Rook",
+            actionText: "sees to it",
+            releasesWholeNodes: true
+        )
         let rule = DisruptionBudget.Rule.maxUnavailable(.count(1))
-        var fleet = Self.fleet(ShopCluster.cluster(under: rule, keptBy: keeper, apps: ["web", "tool"]))
+        var simulated = Self.simulatedCluster(
+            ShopCluster.cluster(under: rule, keptBy: managingOperator, apps: ["web", "tool"])
+        )
         // Two stand on node-3, and one on node-1.
-        let answers = [fleet.evict(uid: "web-1"), fleet.evict(uid: "tool-0")]
-        let other = fleet.evict(uid: "web-0")
+        let answers = [simulated.evict(uid: "web-1"), simulated.evict(uid: "tool-0")]
+        let other = simulated.evict(uid: "web-0")
         #expect(answers == [.admitted, .admitted] && other == .budgetSpent(message: "its budget is spent"))
-        _ = fleet.pass(to: SimulatedCluster.start + .seconds(3600))
-        #expect(fleet.evict(uid: "web-0") == .admitted)
+        _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
+        #expect(simulated.evict(uid: "web-0") == .admitted)
     }
 
     @Test func `a pod is deleted past its budget`() {
-        var fleet = Self.fleet(ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"]))
-        let answers = [fleet.evict(uid: "db-0"), fleet.delete(uid: "db-0"), fleet.delete(uid: "nobody")]
+        var simulated = Self.simulatedCluster(ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"]))
+        let answers = [simulated.evict(uid: "db-0"), simulated.delete(uid: "db-0"), simulated.delete(uid: "nobody")]
         #expect(answers == [.budgetSpent(message: "its budget is spent"), .admitted, .gone])
     }
 
@@ -82,14 +90,14 @@ struct SimulatedClusterTests {
             nodeAffinity: [NodeSelectorTerm(matchExpressions: [.init(key: "zone", operator: .in, values: ["a"])])]
         )
         cluster.apply(.volume(volume))
-        var fleet = Self.fleet(cluster)
-        _ = fleet.cordon(node: "node-3", owner: "run-1")
-        #expect(fleet.evict(uid: "tool-0") == .admitted)
-        _ = fleet.pass(to: SimulatedCluster.start + .seconds(3600))
-        let waiting = fleet.picture.pods.first { $0.workload?.name == "tool" }
+        var simulated = Self.simulatedCluster(cluster)
+        _ = simulated.cordon(node: "node-3", owner: "run-1")
+        #expect(simulated.evict(uid: "tool-0") == .admitted)
+        _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
+        let waiting = simulated.snapshot.pods.first { $0.workload?.name == "tool" }
         #expect(waiting?.phase == .pending && waiting?.node == nil)
-        _ = fleet.uncordon(node: "node-3", owner: "run-1")
-        #expect(fleet.picture.pods.first { $0.workload?.name == "tool" }?.node == "node-3")
+        _ = simulated.uncordon(node: "node-3", owner: "run-1")
+        #expect(simulated.snapshot.pods.first { $0.workload?.name == "tool" }?.node == "node-3")
     }
 
     private static let web = PodAffinityTerm(
@@ -102,7 +110,7 @@ struct SimulatedClusterTests {
     @Test(arguments: [
         ("apart", ["node-6"]), ("beside", ["node-1", "node-2", "node-4", "node-5"]), ("port", ["node-2"]),
     ])
-    func `a pod goes only where its rules about other workloads let it`(rule: String, places: [String]) {
+    func `a pod goes only where its rules about other workloads let it`(rule: String, expectedNodes: [String]) {
         var cluster = ShopCluster.cluster()
         for var node in cluster.nodes {
             node.labels["rack"] = node.name == "node-6" ? "b" : "a"
@@ -115,26 +123,26 @@ struct SimulatedClusterTests {
             cluster.apply(.pod(pod))
         }
         let open = cluster.nodes.map(\.name).filter { target in
-            var fleet = Self.fleet(cluster)
+            var simulated = Self.simulatedCluster(cluster)
             for node in cluster.nodes where node.name != target || target == "node-3" {
-                _ = fleet.cordon(node: node.name, owner: "run-1")
+                _ = simulated.cordon(node: node.name, owner: "run-1")
             }
-            _ = fleet.evict(uid: "tool-0")
-            _ = fleet.pass(to: SimulatedCluster.start + .seconds(3600))
-            return fleet.picture.pods.first { $0.workload?.name == "tool" }?.node == target
+            _ = simulated.evict(uid: "tool-0")
+            _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
+            return simulated.snapshot.pods.first { $0.workload?.name == "tool" }?.node == target
         }
-        #expect(open == places)
+        #expect(open == expectedNodes)
     }
 
     @Test func `a colleague's cordon is not ours to take away`() throws {
-        var fleet = Self.fleet()
-        let node = try #require(fleet.ground.node("node-1"))
-        fleet.cordon(node, owner: nil)
-        let cordon = fleet.cordon(node: "node-1", owner: "run-1")
-        let uncordon = fleet.uncordon(node: "node-1", owner: "run-1")
+        var simulated = Self.simulatedCluster()
+        let node = try #require(simulated.input.node("node-1"))
+        simulated.cordon(node, owner: nil)
+        let cordon = simulated.cordon(node: "node-1", owner: "run-1")
+        let uncordon = simulated.uncordon(node: "node-1", owner: "run-1")
         #expect(cordon == .foreign(owner: nil) && uncordon == .foreign(owner: nil))
-        #expect(fleet.picture.node("node-1")?.unschedulable == true)
-        let own = [fleet.cordon(node: "node-2", owner: "run-1"), fleet.cordon(node: "node-2", owner: "run-1")]
+        #expect(simulated.snapshot.node("node-1")?.unschedulable == true)
+        let own = [simulated.cordon(node: "node-2", owner: "run-1"), simulated.cordon(node: "node-2", owner: "run-1")]
         #expect(own == [.cordoned, .alreadyOurs])
     }
 }

@@ -13,9 +13,14 @@ struct SimulationHTMLRendererTests {
 
     @Test func `the page has both pictures, and is whole without a network`() async {
         let rehearsal = ShopCluster.rehearsal(rates: FaultRates())
-        let nights = await rehearsal.nights(20)
-        let report = SimulationReport(rehearsal, nights, window: 3600, badUpdate: await rehearsal.badUpdate(nights: 2))
-        let words = SimulationTextRenderer(
+        let runs = await rehearsal.simulateRuns(20)
+        let report = SimulationReport(
+            rehearsal,
+            runs,
+            window: 3600,
+            badUpdate: await rehearsal.simulateBadUpdate(runs: 2)
+        )
+        let textRenderer = SimulationTextRenderer(
             report,
             plan: "a<b>.json",
             command: "evenkeel rehearse a<b>.json",
@@ -24,10 +29,10 @@ struct SimulationHTMLRendererTests {
             width: 100,
             usesColor: false
         )
-        let page = SimulationHTMLRenderer(words, nights, of: rehearsal).text
+        let page = SimulationHTMLRenderer(textRenderer, runs, of: rehearsal).text
         #expect(page.contains("a&lt;b&gt;.json") && !page.contains("a<b>"))
         #expect(!page.contains("http:") && !page.contains("https:") && !page.contains("<script"))
-        let korean = SimulationHTMLRenderer(words, nights, of: rehearsal, language: .ko).text
+        let korean = SimulationHTMLRenderer(textRenderer, runs, of: rehearsal, language: .ko).text
         #expect(
             UntranslatedWordFinder.english(in: korean, names: ["node", "service", "evenkeel", "plan", "canary"]).isEmpty
         )

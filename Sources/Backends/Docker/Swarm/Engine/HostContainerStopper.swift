@@ -23,14 +23,14 @@ struct LazyConnectingContainerStopper: HostContainerStopper {
     let route: HostRouteProvider
 
     /// Longer than any sensible grace period: the engine answers when the container has ended.
-    private static let longest: Duration = .seconds(300)
+    private static let stopTimeout: Duration = .seconds(300)
 
     func stop(_ container: String, on host: String, address: String?) async throws {
         let route = try await route(host, address)
         do {
-            let link = try await DockerClient.open(route, silence: Self.longest)
-            let answer = try await link.exchange(.POST, "/containers/\(container)/stop")
-            await link.close()
+            let client = try await DockerClient.open(route, timeout: Self.stopTimeout)
+            let answer = try await client.exchange(.POST, "/containers/\(container)/stop")
+            await client.close()
             await route.close()
             // 304: it has ended by itself. 404: it is gone.
             guard answer.isSuccess || [304, 404].contains(answer.status) else {

@@ -5,11 +5,11 @@ import HTTP
 protocol SwarmAPI: Sendable {
     /// - Parameter patience: how long all managers may be silent.
     /// - Throws: `ControlError`, with what came of each.
-    func answer(
+    func response(
         to method: HTTPRequest.Method,
         _ path: String,
         _ body: Data?,
-        patience: Duration
+        timeout: Duration
     ) async throws -> DockerResponse
 
     func close() async
@@ -20,8 +20,8 @@ extension SwarmAPI {
         _ method: HTTPRequest.Method,
         _ path: String,
         _ body: Data? = nil,
-        patience: Duration = SwarmManagerClient.patience
+        timeout: Duration = SwarmManagerClient.defaultTimeout
     ) async throws -> DockerResponse {
-        try await answer(to: method, path, body, patience: patience)
+        try await response(to: method, path, body, timeout: timeout)
     }
 }

@@ -8,55 +8,55 @@ import Support
 actor SwarmManagerClient: SwarmAPI {
     /// So long all managers may be silent: an election takes 10 to 17 s, in which none answers, and a manager that boots
     /// needs its time too.
-    static let patience: Duration = .seconds(60)
+    static let defaultTimeout: Duration = .seconds(60)
 
     private let routes: [any DockerRoute]
     private let time: any WallClock
-    private let passedOver: @Sendable (String) -> Void
-    private var links: [Int: Task<DockerClient, any Error>] = [:]
+    private let onFailover: @Sendable (String) -> Void
+    private var clients: [Int: Task<DockerClient, any Error>] = [:]
     /// The manager that answered last.
-    private var present = 0
+    private var currentIndex = 0
 
     /// - Parameter passedOver: told why a manager was left for another one.
-    init(_ routes: [any DockerRoute], time: any WallClock, passedOver: @escaping @Sendable (String) -> Void) {
+    init(_ routes: [any DockerRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
         self.routes = routes
         self.time = time
-        self.passedOver = passedOver
+        self.onFailover = onFailover
     }
 
     /// Asks one manager after another until one answers for the swarm.
     ///
     /// - Throws: `ControlError`, with what came of each.
-    func answer(
+    func response(
         to method: HTTPRequest.Method,
         _ path: String,
         _ body: Data?,
-        patience: Duration
+        timeout: Duration
     ) async throws -> DockerResponse {
-        let end = time.now + patience
+        let end = time.now + timeout
         while true {
-            var troubles: [ClusterAPIError] = []
+            var errors: [ClusterAPIError] = []
             for offset in routes.indices {
-                let index = (present + offset) % routes.count
+                let index = (currentIndex + offset) % routes.count
                 switch try await attempt(index, method, path, body) {
                 case .success(let answer):
-                    present = index
+                    currentIndex = index
                     return answer
-                case .failure(let trouble):
-                    troubles.append(trouble)
-                    if offset + 1 < routes.count { passedOver("\(trouble)") }
+                case .failure(let error):
+                    errors.append(error)
+                    if offset + 1 < routes.count { onFailover("\(error)") }
                 }
             }
-            let mayPass = troubles.contains { if case .unreachable = $0 { true } else { false } }
-            guard mayPass, time.now < end else { throw Self.sum(troubles, mayPass) }
+            let isRetryable = errors.contains { if case .unreachable = $0 { true } else { false } }
+            guard isRetryable, time.now < end else { throw Self.combinedError(errors, isRetryable) }
             try await time.sleep(until: time.now + .seconds(1))
         }
     }
 
-    private static func sum(_ troubles: [ClusterAPIError], _ mayPass: Bool) -> ClusterAPIError {
-        let lines = troubles.map { "\($0)" }.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
+    private static func combinedError(_ errors: [ClusterAPIError], _ isRetryable: Bool) -> ClusterAPIError {
+        let lines = errors.map { "\($0)" }.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
         let text = lines.joined(separator: "; and ")
-        return mayPass ? .unreachable(text) : .refused(text)
+        return isRetryable ? .unreachable(text) : .refused(text)
     }
 
     private func attempt(
@@ -67,10 +67,10 @@ actor SwarmManagerClient: SwarmAPI {
     ) async throws -> Result<DockerResponse, ClusterAPIError> {
         let name = routes[index].name
         do {
-            let answer = try await link(index).exchange(method, path, body)
-            guard let fault = answer.managersFault else { return .success(answer) }
-            let words = fault.words(name)
-            return .failure(fault == .noLeader ? .unreachable(words) : .refused(words))
+            let answer = try await client(index).exchange(method, path, body)
+            guard let problem = answer.managerProblem else { return .success(answer) }
+            let message = problem.message(name)
+            return .failure(problem == .noLeader ? .unreachable(message) : .refused(message))
         } catch {
             try Task.checkCancellation()
             await drop(index)
@@ -79,16 +79,16 @@ actor SwarmManagerClient: SwarmAPI {
     }
 
     /// One way to each manager, however many ask at once.
-    private func link(_ index: Int) async throws -> DockerClient {
-        if let opening = links[index] { return try await opening.value }
+    private func client(_ index: Int) async throws -> DockerClient {
+        if let opening = clients[index] { return try await opening.value }
         let route = routes[index]
         let opening = Task { try await DockerClient.open(route) }
-        links[index] = opening
+        clients[index] = opening
         return try await opening.value
     }
 
     private func drop(_ index: Int) async {
-        guard let link = links.removeValue(forKey: index) else { return }
+        guard let link = clients.removeValue(forKey: index) else { return }
         if let link = await tryOrLog({ try await link.value }) { await link.close() }
     }
 

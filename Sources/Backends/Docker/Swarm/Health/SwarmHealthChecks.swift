@@ -3,20 +3,22 @@ import ClusterModel
 
 /// What is wrong with a swarm, or would go wrong when its hosts are serviced.
 struct SwarmHealthChecks {
-    private(set) var all: [HealthProblem] = []
+    private(set) var problems: [HealthProblem] = []
     private let state: SwarmState
     private let placement: SwarmPlacementRules
 
     /// - Parameters:
     ///   - nodes: the hosts, as the picture of the swarm has them.
     ///   - isTaken: a run has the swarm at this moment; what it has lent is in good hands.
-    init(_ state: SwarmState, nodes: [Node], isTaken: Bool) {
+    init(_ state: SwarmState, nodes: [Node], isRunActive: Bool) {
         self.state = state
         placement = SwarmPlacementRules(nodes, state)
-        lookAtManagers()
-        lookAtHosts()
-        for service in state.services.sorted(by: { $0.name < $1.name }) where service.mode != .job { look(at: service) }
-        if !isTaken { lookForLoans() }
+        checkManagers()
+        checkHosts()
+        for service in state.services.sorted(by: { $0.name < $1.name }) where service.mode != .job {
+            checkService(at: service)
+        }
+        if !isRunActive { checkLeftoverChanges() }
     }
 
     private mutating func add(
@@ -26,15 +28,15 @@ struct SwarmHealthChecks {
         _ message: String,
         fix: String
     ) {
-        all.append(HealthProblem(check, severity, subject, message, fix: fix))
+        problems.append(HealthProblem(check, severity, subject, message, fix: fix))
     }
 
     private func name(_ host: SwarmNode) -> String { state.hosts.name(of: host.id) ?? host.id }
 
-    private mutating func lookAtManagers() {
+    private mutating func checkManagers() {
         let managers = state.nodes.filter(\.isManager)
-        let bearable = (managers.count - 1) / 2
-        if bearable == 0 {
+        let toleratedFailures = (managers.count - 1) / 2
+        if toleratedFailures == 0 {
             add(
                 "managers",
                 .warning,
@@ -51,17 +53,18 @@ struct SwarmHealthChecks {
                 fix: "promote one more, or demote one"
             )
         }
-        let away = managers.filter { !$0.isReady }.map(name).sorted()
-        if !away.isEmpty, away.count >= bearable {
+        let unavailable = managers.filter { !$0.isReady }.map(name).sorted()
+        if !unavailable.isEmpty, unavailable.count >= toleratedFailures {
             add(
                 "managers",
                 .broken,
-                away.joined(separator: ", "),
-                "of \(managers.count) managers \(away.count) are away: one more, and nobody can change the swarm",
-                fix: "bring them back, or replace them: `evenkeel plan replace \(away[0]) --with HOST --delete-node`"
+                unavailable.joined(separator: ", "),
+                "of \(managers.count) managers \(unavailable.count) are away: one more, and nobody can change the swarm",
+                fix:
+                    "bring them back, or replace them: `evenkeel plan replace \(unavailable[0]) --with HOST --delete-node`"
             )
         }
-        if state.locksManagers {
+        if state.hasAutolock {
             add(
                 "autolock",
                 .note,
@@ -72,7 +75,7 @@ struct SwarmHealthChecks {
         }
     }
 
-    private mutating func lookAtHosts() {
+    private mutating func checkHosts() {
         for host in state.nodes where host.availability != .active && host.labels[SwarmNode.ownerLabel] == nil {
             add(
                 "closed-host",
@@ -94,8 +97,8 @@ struct SwarmHealthChecks {
         }
     }
 
-    private mutating func look(at service: SwarmService) {
-        if let update = service.updateInTheWay {
+    private mutating func checkService(at service: SwarmService) {
+        if let update = service.blockingUpdate {
             add(
                 "update",
                 service.updateState.hasSuffix("paused") ? .broken : .note,
@@ -106,9 +109,9 @@ struct SwarmHealthChecks {
         }
         guard case .replicated(let replicas) = service.mode, replicas > 0 else { return }
         let tasks = state.tasks.filter { $0.service == service.id && $0.isLive && !$0.isStopping }
-        lookForMissing(service, replicas, tasks)
+        checkMissingTasks(service, replicas, tasks)
         let hosts = Set(tasks.compactMap(\.node))
-        if tasks.count > 1, let only = hosts.first, hosts.count == 1, placement.hasChoice(service) {
+        if tasks.count > 1, let only = hosts.first, hosts.count == 1, placement.allowsSeveralHosts(service) {
             add(
                 "crowded-service",
                 .warning,
@@ -119,17 +122,17 @@ struct SwarmHealthChecks {
         }
     }
 
-    private mutating func lookForMissing(_ service: SwarmService, _ replicas: Int, _ tasks: [SwarmTask]) {
+    private mutating func checkMissingTasks(_ service: SwarmService, _ replicas: Int, _ tasks: [SwarmTask]) {
         let running = tasks.count { $0.state == .running }
         if running >= replicas { return }
-        let trouble = tasks.first { !$0.trouble.isEmpty }.map { ": \($0.trouble)" } ?? ""
+        let errorText = tasks.first { !$0.errorMessage.isEmpty }.map { ": \($0.errorMessage)" } ?? ""
         // Nobody makes a task that its restart policy has given up.
         let isGivenUp = tasks.count < replicas && !service.replacesStopped
         add(
             "missing-tasks",
             .broken,
             service.name,
-            "\(running) of \(replicas) tasks are healthy\(trouble)",
+            "\(running) of \(replicas) tasks are healthy\(errorText)",
             fix: isGivenUp
                 ? "its restart policy has given them up: `docker service update --force \(service.name)` starts them again"
                 : "look at `docker service ps --no-trunc \(service.name)`"
@@ -137,17 +140,17 @@ struct SwarmHealthChecks {
     }
 
     /// What a run that never came to its end has left.
-    private mutating func lookForLoans() {
-        let wayOn = "continue with `evenkeel resume`, or undo with `evenkeel abort`"
+    private mutating func checkLeftoverChanges() {
+        let advice = "continue with `evenkeel resume`, or undo with `evenkeel abort`"
         var fixes: [(subject: String, fix: String)] = []
         for host in state.nodes {
             guard let owner = host.labels[SwarmNode.ownerLabel] else { continue }
             let name = name(host)
-            fixes.append((name, "\(wayOn), or run `evenkeel uncordon \(name) --owner \(ShellQuoting.quoted(owner))`"))
+            fixes.append((name, "\(advice), or run `evenkeel uncordon \(name) --owner \(ShellQuoting.quoted(owner))`"))
         }
         fixes.sort { $0.subject < $1.subject }
-        for name in state.services.filter({ TemporaryServiceChange.isNoted(on: $0.spec) }).map(\.name).sorted() {
-            fixes.append((name, "\(wayOn); after a drain by hand the next run takes it back"))
+        for name in state.services.filter({ TemporaryServiceChange.isApplied(on: $0.spec) }).map(\.name).sorted() {
+            fixes.append((name, "\(advice); after a drain by hand the next run takes it back"))
         }
         for (subject, fix) in fixes {
             let message = "a run or a drain of Evenkeel that is over has left it changed"

@@ -39,10 +39,10 @@ struct SwarmMount: Hashable, Sendable {
     var isScratch: Bool { type == "volume" && source.isEmpty }
 
     /// A folder of the host's own, or one that other hosts reach: only its people know.
-    var isFolder: Bool { type == "bind" && isShared }
+    var isBindMount: Bool { type == "bind" && isShared }
 
     /// On another host a task may begin without what lies there.
-    var staysBehind: Bool { isLocalData || isFolder }
+    var mayLeaveDataBehind: Bool { isLocalData || isBindMount }
 
     /// Something outside the task that others may write to, too.
     var isShared: Bool {
@@ -64,8 +64,8 @@ struct SwarmMount: Hashable, Sendable {
     private var isRemote: Bool {
         let driver = json["VolumeOptions"]["DriverConfig"]
         if !["", "local"].contains(driver["Name"].text) { return true }
-        let system = driver["Options"]["type"].text
-        return !["", "none", "bind", "tmpfs", "ext4", "xfs", "btrfs"].contains(system)
+        let fileSystem = driver["Options"]["type"].text
+        return !["", "none", "bind", "tmpfs", "ext4", "xfs", "btrfs"].contains(fileSystem)
     }
 
     /// Sockets and settings of the host, such as `/var/run/docker.sock`, are there on each.

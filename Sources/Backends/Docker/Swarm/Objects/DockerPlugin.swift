@@ -6,7 +6,7 @@ struct DockerPlugin: Hashable, Sendable {
     var name: String
 
     /// Whether the engine of a host has it, by the rule of swarmkit's scheduler (`PluginFilter`).
-    func isThere(on host: SwarmNode) -> Bool {
+    func isInstalled(on host: SwarmNode) -> Bool {
         let names = host.json["Description"]["Engine"]["Plugins"].elements.filter { $0["Type"].text == type }
             .map { $0["Name"].text }
         // Old engines do not tell what they can log with.

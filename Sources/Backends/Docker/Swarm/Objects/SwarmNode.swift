@@ -11,7 +11,7 @@ struct SwarmNode: Hashable, Sendable {
     }
 
     var id: String { json["ID"].text }
-    var version: Int64 { json["Version"]["Index"].count }
+    var version: Int64 { json["Version"]["Index"].intValue }
     var hostName: String { json["Description"]["Hostname"].text }
     var createdAt: String { json["CreatedAt"].text }
     var labels: [String: String] { json["Spec"]["Labels"].labels }
@@ -41,12 +41,12 @@ extension SwarmNode {
     /// The run that keeps the host from service.
     static let ownerLabel = "evenkeel.cordoned-by"
     /// From when on tasks may move to a host that has been serviced.
-    static let opensLabel = "evenkeel.opens-at"
+    static let opensAtLabel = "evenkeel.opens-at"
 
     /// Its service is over, and it takes tasks again in a moment.
-    var isResting: Bool { availability != .active && labels[Self.opensLabel] != nil }
+    var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
     /// It takes the tasks that have waited for it, and those that move come a moment later.
-    var isFresh: Bool { availability == .active && labels[Self.opensLabel] != nil }
+    var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 
 /// What hosts are called: by their host names. Where several have the same, as one that has joined anew, the newest has it,

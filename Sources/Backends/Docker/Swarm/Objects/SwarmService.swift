@@ -12,7 +12,7 @@ struct SwarmService: Hashable, Sendable {
     }
 
     var id: String { json["ID"].text }
-    var version: Int64 { json["Version"]["Index"].count }
+    var version: Int64 { json["Version"]["Index"].intValue }
     var spec: JSONValue { json["Spec"] }
     var name: String { spec["Name"].text }
     var labels: [String: String] { spec["Labels"].labels }
@@ -25,7 +25,7 @@ struct SwarmService: Hashable, Sendable {
     var mode: Mode {
         let mode = spec["Mode"].members
         if let replicated = mode["Replicated"] {
-            return .replicated(replicated["Replicas"] == .null ? 1 : Int(replicated["Replicas"].count))
+            return .replicated(replicated["Replicas"] == .null ? 1 : Int(replicated["Replicas"].intValue))
         }
         return mode["Global"] == nil ? .job : .global
     }
@@ -33,21 +33,21 @@ struct SwarmService: Hashable, Sendable {
     /// A task that has stopped gets a successor without anybody's doing.
     var replacesStopped: Bool {
         let policy = template["RestartPolicy"]
-        return policy["Condition"].text != "none" && policy["MaxAttempts"].count == 0
+        return policy["Condition"].text != "none" && policy["MaxAttempts"].intValue == 0
     }
 
     /// `docker service rollback` would change something.
     var hasEarlierVersion: Bool { json["PreviousSpec"] != .null && json["PreviousSpec"] != spec }
 
     /// Somebody's own rollout is under way, or has stopped half-way: another update would go on with it.
-    var isInUpdate: Bool {
+    var hasExternalUpdate: Bool {
         ["updating", "paused", "rollback_started", "rollback_paused"].contains(updateState)
-            && !TemporaryServiceChange.isNoted(on: spec)
+            && !TemporaryServiceChange.isApplied(on: spec)
     }
 
     /// That rollout in words, and what ends it; nil where there is none.
-    var updateInTheWay: (words: String, fix: String)? {
-        guard isInUpdate else { return nil }
+    var blockingUpdate: (words: String, fix: String)? {
+        guard hasExternalUpdate else { return nil }
         let isPaused = updateState.hasSuffix("paused")
         // Docker keeps one earlier version, which a rollback has brought back already.
         let isRollback = updateState.hasPrefix("rollback")
@@ -62,15 +62,15 @@ struct SwarmService: Hashable, Sendable {
     /// Ports of the host that a task binds.
     var hostPorts: [HostPort] {
         spec["EndpointSpec"]["Ports"].elements.filter {
-            $0["PublishMode"].text == "host" && $0["PublishedPort"].count > 0
+            $0["PublishMode"].text == "host" && $0["PublishedPort"].intValue > 0
         }
-        .map { HostPort(port: Int($0["PublishedPort"].count), protocol: $0["Protocol"].text.uppercased()) }
+        .map { HostPort(port: Int($0["PublishedPort"].intValue), protocol: $0["Protocol"].text.uppercased()) }
     }
 }
 
 extension SwarmService {
     /// `STACK/SERVICE`, or `default/SERVICE` for one that belongs to no stack.
-    var place: PodID {
+    var qualifiedName: PodID {
         let stack = labels["com.docker.stack.namespace"] ?? ""
         guard !stack.isEmpty, stack != "default", name.hasPrefix("\(stack)_"), name.count > stack.count + 1 else {
             return PodID(namespace: "default", name: name)
@@ -78,7 +78,7 @@ extension SwarmService {
         return PodID(namespace: stack, name: String(name.dropFirst(stack.count + 1)))
     }
 
-    var workload: WorkloadID { WorkloadID(kind: kind, namespace: place.namespace, name: place.name) }
+    var workload: WorkloadID { WorkloadID(kind: kind, namespace: qualifiedName.namespace, name: qualifiedName.name) }
 
     var kind: String {
         switch mode {

@@ -15,19 +15,19 @@ struct SwarmTask: Hashable, Sendable {
     var id: String { json["ID"].text }
     var service: String { json["ServiceID"].text }
     /// Zero for a task of a global service.
-    var slot: Int64 { json["Slot"].count }
+    var slot: Int64 { json["Slot"].intValue }
     /// Nil while it has no place. A task that runs on each host names its own before it may start there.
     var node: String? { json["NodeID"].text.isEmpty || state <= .pending ? nil : json["NodeID"].text }
     /// With a health check, `running` means that it has passed.
     var state: State { State(rawValue: json["Status"]["State"].text) ?? .new }
-    var wanted: State { State(rawValue: json["DesiredState"].text) ?? .running }
+    var desiredState: State { State(rawValue: json["DesiredState"].text) ?? .running }
     /// Why it waits, or has failed.
-    var trouble: String { json["Status"]["Err"].text }
+    var errorMessage: String { json["Status"]["Err"].text }
 
     /// Its container runs, or may still come to run.
     var isLive: Bool { state <= .running }
     /// It was told to stop, and counts as `running` until it has. A job's task is wanted as `complete` from its start on.
-    var isStopping: Bool { wanted > .complete }
+    var isStopping: Bool { desiredState > .complete }
     /// Empty until it has one.
     var container: String { json["Status"]["ContainerStatus"]["ContainerID"].text }
 }

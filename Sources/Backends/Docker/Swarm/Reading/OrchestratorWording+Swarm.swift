@@ -14,13 +14,13 @@ extension OrchestratorWording {
         terms.server = "manager"
         terms.scratch = "anonymous volumes"
         terms.requests = "the reservations of its service"
-        terms.everywhere = "its service runs on each host, and stops last"
-        terms.excluded = "that the constraints or plugins of its service exclude"
-        terms.widening =
+        terms.daemonPodText = "its service runs on each host, and stops last"
+        terms.excludedNodesText = "that the constraints or plugins of its service exclude"
+        terms.nodeAffinityFix =
             "change the constraints of its service, install its plugins on another host, or add a host that fits"
-        terms.joining = ""
-        terms.limiting = "set the label \(SwarmServiceMapper.budgetLabel) to 1"
-        terms.freeing = ""
+        terms.antiAffinityFix = ""
+        terms.maxUnavailableFix = "set the label \(SwarmServiceMapper.budgetLabel) to 1"
+        terms.unhealthyPodFix = ""
         return terms
     }()
 }

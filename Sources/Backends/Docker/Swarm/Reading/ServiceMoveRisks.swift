@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Why a service cannot be moved as it stands, each with what its people can do.
 struct ServiceMoveRisks {
-    private(set) var caveats: [EvictionRisk] = []
+    private(set) var risks: [EvictionRisk] = []
 
     init(_ service: SwarmService, _ affinity: [NodeSelectorTerm], _ nodes: [Node]) {
         if service.mode == .job, !service.replacesStopped {
@@ -13,20 +13,20 @@ struct ServiceMoveRisks {
         }
         guard case .replicated(let replicas) = service.mode else { return }
         // With a waiver too: the engine would stop tasks that serve, for new ones that may never do.
-        if let update = service.updateInTheWay {
+        if let update = service.blockingUpdate {
             let why: LocalizableMessage = "\(update.words), and any change of the service would go on with it"
-            caveats.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))
+            risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))
         }
-        let choice = nodes.filter { node in affinity.isEmpty || affinity.contains { $0.matches(node) } }
-        guard TaskMoveStrategy(of: service) == .stay || choice.count <= 1 else { return }
+        let eligibleNodes = nodes.filter { node in affinity.isEmpty || affinity.contains { $0.matches(node) } }
+        guard TaskMoveStrategy(of: service) == .stay || eligibleNodes.count <= 1 else { return }
         if !service.replacesStopped {
             add(
                 "\(service.name) stays with its host, and its restart policy may not start it again afterwards",
                 "set its restart condition to any, without a limit of attempts"
             )
         }
-        if replicas > 1, choice.count > 1 {
-            let data = service.mounts.first(where: \.staysBehind)?.source
+        if replicas > 1, eligibleNodes.count > 1 {
+            let data = service.mounts.first(where: \.mayLeaveDataBehind)?.source
             add(
                 data.map { "\(service.name) keeps data in \($0) of its host: on another host it starts without that" }
                     ?? "\(service.name) is to stay with its host, but Swarm starts one of several tasks elsewhere",
@@ -36,6 +36,6 @@ struct ServiceMoveRisks {
     }
 
     private mutating func add(_ why: LocalizableMessage, _ fix: LocalizableMessage) {
-        caveats.append(.forbidden(why: why, fix: fix))
+        risks.append(.forbidden(why: why, fix: fix))
     }
 }

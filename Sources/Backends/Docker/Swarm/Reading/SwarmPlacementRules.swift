@@ -18,7 +18,7 @@ struct SwarmPlacementRules {
     }
 
     /// Whether a service may run on more than one host.
-    func hasChoice(_ service: SwarmService) -> Bool {
+    func allowsSeveralHosts(_ service: SwarmService) -> Bool {
         let affinity = affinity(of: service)
         return nodes.count { node in affinity.isEmpty || affinity.contains { $0.matches(node) } } > 1
     }
@@ -27,7 +27,7 @@ struct SwarmPlacementRules {
     func affinity(of service: SwarmService) -> [NodeSelectorTerm] {
         let placement = service.template["Placement"]
         var term = NodeSelectorTerm()
-        for constraint in placement["Constraints"].texts { add(constraint, to: &term) }
+        for constraint in placement["Constraints"].strings { add(constraint, to: &term) }
         addPlugins(of: service, to: &term)
         let platforms = placement["Platforms"].elements.map { requirements(of: $0) }
         if platforms.isEmpty || platforms.contains(where: \.isEmpty) {
@@ -55,7 +55,7 @@ struct SwarmPlacementRules {
         }
         // Case does not matter in values, and no host has what an unknown key asks for.
         let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
-        let isKnown = HostConstraintLabels.knows(key)
+        let isKnown = HostConstraintLabels.isKnown(key)
         term.matchExpressions.append(
             LabelSelector.Requirement(
                 key: key,
@@ -67,7 +67,7 @@ struct SwarmPlacementRules {
 
     private func addPlugins(of service: SwarmService, to term: inout NodeSelectorTerm) {
         let plugins = service.plugins.union(networks[service.id, default: []])
-        let lacking = Set(hosts.filter { host in !plugins.allSatisfy { $0.isThere(on: host) } }.map(\.id))
+        let lacking = Set(hosts.filter { host in !plugins.allSatisfy { $0.isInstalled(on: host) } }.map(\.id))
         if lacking.isEmpty { return }
         let names = nodes.filter { !lacking.contains($0.uid) }.map(\.name).sorted()
         term.matchFields.append(LabelSelector.Requirement(key: "metadata.name", operator: .in, values: names))
@@ -87,11 +87,11 @@ struct SwarmPlacementRules {
         var requirements: [LabelSelector.Requirement] = []
         if !system.isEmpty {
             requirements.append(
-                LabelSelector.Requirement(key: HostConstraintLabels.system, operator: .in, values: [system])
+                LabelSelector.Requirement(key: HostConstraintLabels.operatingSystem, operator: .in, values: [system])
             )
         }
         if !architecture.isEmpty {
-            let names = Self.sameArchitectures.first { $0.contains(architecture) } ?? [architecture]
+            let names = Self.architectureAliases.first { $0.contains(architecture) } ?? [architecture]
             requirements.append(
                 LabelSelector.Requirement(key: HostConstraintLabels.architecture, operator: .in, values: names)
             )
@@ -100,23 +100,23 @@ struct SwarmPlacementRules {
     }
 
     /// Images and machines call them by different names.
-    private static let sameArchitectures = [["amd64", "x86_64"], ["arm64", "aarch64"]]
+    private static let architectureAliases = [["amd64", "x86_64"], ["arm64", "aarch64"]]
 }
 
 /// What constraints may ask of a host, by their own names; people select hosts by the same.
 enum HostConstraintLabels {
-    static let system = "node.platform.os"
+    static let operatingSystem = "node.platform.os"
     static let architecture = "node.platform.arch"
     static let prefixes = ["node.labels.", "engine.labels."]
-    private static let names: Set<String> = ["node.id", "node.hostname", "node.role", system, architecture]
+    private static let names: Set<String> = ["node.id", "node.hostname", "node.role", operatingSystem, architecture]
 
-    static func knows(_ key: String) -> Bool { names.contains(key) || prefixes.contains { key.hasPrefix($0) } }
+    static func isKnown(_ key: String) -> Bool { names.contains(key) || prefixes.contains { key.hasPrefix($0) } }
 
     static func labels(of node: SwarmNode) -> Labels {
         let platform = node.json["Description"]["Platform"]
         var labels = [
             "node.id": node.id, "node.hostname": node.hostName, "node.role": node.isManager ? "manager" : "worker",
-            system: platform["OS"].text, architecture: platform["Architecture"].text,
+            operatingSystem: platform["OS"].text, architecture: platform["Architecture"].text,
         ]
         for (key, value) in node.labels where !key.hasPrefix("evenkeel.") { labels["node.labels.\(key)"] = value }
         for (key, value) in node.json["Description"]["Engine"]["Labels"].labels {

@@ -40,20 +40,20 @@ struct SwarmSnapshotBuilder {
         )
         // The managers keep the swarm's state among them, and need a majority.
         cluster.apiHosts = Set(state.nodes.filter(\.isManager).compactMap { hosts.name(of: $0.id) })
-        cluster.store = "the managers' quorum"
-        cluster.terms = .swarm
+        cluster.datastore = "the managers' quorum"
+        cluster.wording = .swarm
         return cluster
     }
 
     private static func node(_ host: SwarmNode, _ state: SwarmState, _ limited: [SwarmService]) -> Node {
         let resources = host.json["Description"]["Resources"]
-        var offer = Resources(
-            cpu: resources["NanoCPUs"].count / 1_000_000,
-            memory: resources["MemoryBytes"].count,
-            pods: mostTasks,
+        var allocatable = Resources(
+            cpu: resources["NanoCPUs"].intValue / 1_000_000,
+            memory: resources["MemoryBytes"].intValue,
+            pods: maxTasks,
             extended: GenericResourceParser.read(resources["GenericResources"])
         )
-        for service in limited { offer.extended[service.replicasResource] = service.maxReplicas }
+        for service in limited { allocatable.extended[service.replicasResource] = service.maxReplicas }
         var labels = HostConstraintLabels.labels(of: host)
         // Where failures are shared: the label that people give for it.
         if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
@@ -62,10 +62,10 @@ struct SwarmSnapshotBuilder {
             uid: host.id,
             resourceVersion: "\(host.version)",
             labels: labels,
-            unschedulable: host.availability != .active && !host.isResting,
+            unschedulable: host.availability != .active && !host.isAboutToReopen,
             cordonOwner: host.availability == .active ? nil : host.labels[SwarmNode.ownerLabel],
             ready: host.isReady,
-            allocatable: offer,
+            allocatable: allocatable,
             address: host.address
         )
         node.containerRuntime = "docker://\(host.engineVersion)"
@@ -73,15 +73,15 @@ struct SwarmSnapshotBuilder {
     }
 
     /// A swarm sets no limit; this only has to be more than any host can bear.
-    private static let mostTasks: Int64 = 10_000
+    private static let maxTasks: Int64 = 10_000
 }
 
 /// Resources that a site has made up, such as GPUs: as a number, or each by its name.
 enum GenericResourceParser {
     static func read(_ list: JSONValue) -> [String: Int64] {
         list.elements.reduce(into: [:]) { amounts, entry in
-            let (some, named) = (entry["DiscreteResourceSpec"], entry["NamedResourceSpec"])
-            if some != .null { amounts[some["Kind"].text, default: 0] += some["Value"].count }
+            let (discrete, named) = (entry["DiscreteResourceSpec"], entry["NamedResourceSpec"])
+            if discrete != .null { amounts[discrete["Kind"].text, default: 0] += discrete["Value"].intValue }
             if named != .null { amounts[named["Kind"].text, default: 0] += 1 }
         }
     }
@@ -89,7 +89,7 @@ enum GenericResourceParser {
 
 extension SwarmService {
     /// How many of its tasks one host may have; 0 for any number.
-    var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].count }
+    var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].intValue }
     /// A host has as many of these as it may have tasks of the service.
     var replicasResource: String { "tasks of \(name)" }
 }

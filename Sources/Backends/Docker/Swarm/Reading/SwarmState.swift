@@ -10,7 +10,7 @@ struct SwarmState: Hashable, Sendable {
     var imageChecks: [String: Bool] = [:]
 
     var hosts: SwarmHostNames { SwarmHostNames(nodes) }
-    var locksManagers: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }
+    var hasAutolock: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }
 
     func node(named name: String) -> SwarmNode? {
         guard let id = hosts.id(of: name) else { return nil }
@@ -25,16 +25,16 @@ struct SwarmState: Hashable, Sendable {
     }
 
     /// Whether any task has no place at present. Those of removed jobs stay for ever.
-    var hasWaitingTask: Bool {
+    var hasUnscheduledTask: Bool {
         tasks.contains { $0.node == nil && $0.isLive && !$0.isStopping && service($0.service) != nil }
     }
 
     /// Whether the host has been given back, but is not yet as it was before.
-    func isSettling(_ node: SwarmNode) -> Bool {
-        node.isResting
+    func isReturning(_ node: SwarmNode) -> Bool {
+        node.isAboutToReopen
             || node.availability == .active
                 && services.contains { service in
-                    [TemporaryServiceChange.homeLabel, TemporaryServiceChange.awayLabel].contains {
+                    [TemporaryServiceChange.pinLabel, TemporaryServiceChange.excludeLabel].contains {
                         service.labels[$0 + node.id] != nil
                     }
                 }

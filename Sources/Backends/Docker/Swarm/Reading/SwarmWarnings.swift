@@ -5,7 +5,7 @@ struct SwarmWarnings {
     private(set) var notes: [SnapshotWarning] = []
 
     init(_ state: SwarmState, _ placement: SwarmPlacementRules) {
-        if state.locksManagers {
+        if state.hasAutolock {
             notes.append(
                 .remark(
                     "the managers lock themselves: after a reboot each waits for its key, and counts as down until then",
@@ -16,13 +16,13 @@ struct SwarmWarnings {
             )
         }
         let moving = state.services.filter { service in
-            service.isReplicated && TaskMoveStrategy(of: service) != .stay && placement.hasChoice(service)
+            service.isReplicated && TaskMoveStrategy(of: service) != .stay && placement.allowsSeveralHosts(service)
         }
-        warnOfHealth(of: moving, state)
-        warnOfRollbacks(of: moving)
+        warnAboutHealthChecks(of: moving, state)
+        warnAboutRollbacks(of: moving)
         for service in state.services.sorted(by: { $0.name < $1.name }) {
-            warnOfLabels(of: service)
-            if placement.hasChoice(service) { warnOfFolder(of: service) }
+            warnAboutLabels(of: service)
+            if placement.allowsSeveralHosts(service) { warnAboutBindMount(of: service) }
         }
     }
 
@@ -34,7 +34,7 @@ struct SwarmWarnings {
     }
 
     /// The old task of such a service stops as soon as the new one has started, whether that serves yet or not.
-    private mutating func warnOfHealth(of services: [SwarmService], _ state: SwarmState) {
+    private mutating func warnAboutHealthChecks(of services: [SwarmService], _ state: SwarmState) {
         let unchecked = services.filter { !($0.hasHealthCheck ?? state.imageChecks[$0.image] ?? false) }
         guard let names = Self.list(unchecked) else { return }
         let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.imageChecks[$0.image] == nil }
@@ -49,7 +49,7 @@ struct SwarmWarnings {
     }
 
     /// Docker remembers one earlier version, and each move is an update.
-    private mutating func warnOfRollbacks(of services: [SwarmService]) {
+    private mutating func warnAboutRollbacks(of services: [SwarmService]) {
         let services = services.filter(\.hasEarlierVersion)
         guard let names = Self.list(services) else { return }
         notes.append(
@@ -65,13 +65,13 @@ struct SwarmWarnings {
     }
 
     /// Labels with a value that nobody understands change nothing.
-    private mutating func warnOfLabels(of service: SwarmService) {
+    private mutating func warnAboutLabels(of service: SwarmService) {
         let moves = TaskMoveStrategy.allCases.map(\.rawValue).joined(separator: ", ")
         if let value = service.labels[TaskMoveStrategy.label], TaskMoveStrategy(rawValue: value) == nil {
-            warnOfLabel(TaskMoveStrategy.label, value, of: service, "one of \(moves)")
+            warnAboutLabel(TaskMoveStrategy.label, value, of: service, "one of \(moves)")
         }
         if let value = service.labels[SwarmServiceMapper.budgetLabel], CountOrPercent(value) == nil {
-            warnOfLabel(
+            warnAboutLabel(
                 SwarmServiceMapper.budgetLabel,
                 value,
                 of: service,
@@ -80,7 +80,7 @@ struct SwarmWarnings {
         }
     }
 
-    private mutating func warnOfLabel(_ label: String, _ value: String, of service: SwarmService, _ known: String) {
+    private mutating func warnAboutLabel(_ label: String, _ value: String, of service: SwarmService, _ known: String) {
         notes.append(
             .remark(
                 "the label \(label)=\(value) of \(service.name) is not understood, and changes nothing",
@@ -91,10 +91,10 @@ struct SwarmWarnings {
     }
 
     /// Whoever has said how the service leaves knows where its data lies.
-    private mutating func warnOfFolder(of service: SwarmService) {
+    private mutating func warnAboutBindMount(of service: SwarmService) {
         guard service.isReplicated,
             service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil,
-            TaskMoveStrategy(of: service) != .stay, let folder = service.mounts.first(where: \.isFolder)?.source
+            TaskMoveStrategy(of: service) != .stay, let folder = service.mounts.first(where: \.isBindMount)?.source
         else { return }
         notes.append(
             .remark(
@@ -112,11 +112,11 @@ extension SwarmService {
     var image: String { template["ContainerSpec"]["Image"].text }
 
     /// Nil where it leaves that to its image.
-    var hasHealthCheck: Bool? { Self.isCheck(template["ContainerSpec"]["Healthcheck"]) }
+    var hasHealthCheck: Bool? { Self.isHealthCheckEnabled(template["ContainerSpec"]["Healthcheck"]) }
 
     /// - Parameter check: as services and images describe theirs.
-    static func isCheck(_ check: JSONValue) -> Bool? {
-        let test = check["Test"].texts
+    static func isHealthCheckEnabled(_ check: JSONValue) -> Bool? {
+        let test = check["Test"].strings
         return test.isEmpty ? nil : test != ["NONE"]
     }
 }

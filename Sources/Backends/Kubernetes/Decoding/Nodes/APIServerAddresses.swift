@@ -27,6 +27,6 @@ struct APIServerAddresses: Hashable {
         }
         name = head.name
         let service = head.labels["kubernetes.io/service-name"] ?? head.name
-        if head.home == "default", service == "kubernetes" { hosts = addresses }
+        if head.namespaceOrDefault == "default", service == "kubernetes" { hosts = addresses }
     }
 }

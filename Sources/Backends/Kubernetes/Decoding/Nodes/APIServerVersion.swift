@@ -13,6 +13,6 @@ struct APIServerVersion: Hashable, Sendable {
         guard let major = fields["emulationMajor"].flatMap({ Int($0) }) else { return }
         guard let minor = fields["emulationMinor"].flatMap({ Int($0.prefix(while: \.isWholeNumber)) }) else { return }
         let behaviour = Version(major: major, minor: minor)
-        if release?.isOfLaterMinor(than: behaviour) == true { emulated = behaviour }
+        if release?.hasLaterMinor(than: behaviour) == true { emulated = behaviour }
     }
 }

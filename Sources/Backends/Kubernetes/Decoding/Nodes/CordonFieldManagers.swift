@@ -10,7 +10,7 @@ struct CordonFieldManagers {
 
     /// The annotation is left over from an earlier cordon. False where nobody says who wrote the present one: the record is
     /// left out of snapshots, and of what `kubectl get` shows.
-    var areOthers: Bool { isKnown && !isOurs }
+    var isExternalCordon: Bool { isKnown && !isOurs }
 
     /// - Parameter metadata: stands at a node's metadata.
     init(metadata cursor: JSONCursor) throws {
@@ -41,11 +41,11 @@ struct CordonFieldManagers {
 extension JSONCursor {
     /// Passes over an object and says whether it has this key.
     fileprivate mutating func hasKey(_ name: String) throws -> Bool {
-        var isThere = false
+        var isFound = false
         try object { cursor, key in
-            isThere = isThere || key.is(name)
+            isFound = isFound || key.is(name)
             try cursor.skip()
         }
-        return isThere
+        return isFound
     }
 }

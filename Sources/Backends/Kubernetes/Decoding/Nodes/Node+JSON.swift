@@ -11,7 +11,7 @@ extension Node {
         var head = ObjectMetadata()
         self.init(name: "", ready: false, allocatable: .zero)
         var conditions: [String: String] = [:]
-        var isOthersCordon = false
+        var isExternalCordon = false
         try cursor.object { cursor, key in
             switch key {
             case "metadata":
@@ -19,7 +19,7 @@ extension Node {
                 try head.read(&cursor, shared)
                 // Most nodes have no such annotation, and a long record of writers.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
-                    isOthersCordon = try CordonFieldManagers(metadata: start).areOthers
+                    isExternalCordon = try CordonFieldManagers(metadata: start).isExternalCordon
                 }
             case "spec": try readSpec(&cursor)
             case "status": try readStatus(&cursor, shared, &conditions, &images)
@@ -30,7 +30,7 @@ extension Node {
         uid = head.uid
         resourceVersion = head.resourceVersion
         labels = head.labels
-        cordonOwner = unschedulable && isOthersCordon ? nil : head.annotations[Node.cordonOwnerAnnotation]
+        cordonOwner = unschedulable && isExternalCordon ? nil : head.annotations[Node.cordonOwnerAnnotation]
         isKeptFromScaleDown = head.annotations[Node.scaleDownAnnotation] != nil
         let sign = ExternalMaintenance(
             labels: labels,
@@ -38,16 +38,16 @@ extension Node {
             taints: taints,
             conditions: conditions
         )
-        let wish = head.annotations[MaintenanceHold.annotation].map {
-            MaintenanceHold.work(of: $0, sign: MaintenanceHold.annotation)
+        let hold = head.annotations[MaintenanceHold.annotation].map {
+            MaintenanceHold.parse($0, marker: MaintenanceHold.annotation)
         }
         // That an autoscaler may delete the node some day does not end the wish to keep it.
-        foreignWork = sign?.isCertain == true ? sign : wish ?? sign ?? machineManager(head.annotations)
-        if head.isTerminating, foreignWork?.isCertain != true {
-            foreignWork = ExternalMaintenance(
+        externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
+        if head.isTerminating, externalMaintenance?.isCertain != true {
+            externalMaintenance = ExternalMaintenance(
                 by: "somebody",
-                sign: "its Node object is being deleted",
-                stage: .deleting
+                marker: "its Node object is being deleted",
+                state: .deleting
             )
         }
     }
@@ -55,10 +55,10 @@ extension Node {
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
     /// Who may have cordoned the node: Cluster API does so before it replaces a machine, and leaves no other sign.
-    private func machineManager(_ annotations: Labels) -> ExternalMaintenance? {
+    private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }
-        return ExternalMaintenance(by: "Cluster API", sign: "annotation \(key)=\(machine)", stage: .maybeDeleting)
+        return ExternalMaintenance(by: "Cluster API", marker: "annotation \(key)=\(machine)", state: .maybeDeleting)
     }
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {
@@ -117,20 +117,20 @@ extension Node {
             if condition.is("Ready") {
                 ready = condition.isTrue
                 notReadyMessage = ready ? nil : condition.message?.text
-                notReadySince = ready ? nil : condition.changed?.instant
-                shared.saysReadiness = true
-                heartbeat = condition.reported?.instant
-                shared.noteReport(condition.reported)
+                notReadySince = ready ? nil : condition.lastTransitionTime?.instant
+                shared.hasNodeReadiness = true
+                heartbeat = condition.lastHeartbeatTime?.instant
+                shared.noteHeartbeat(condition.lastHeartbeatTime)
             }
             let reason = condition.reason?.text ?? ""
             if !condition.isTrue {
                 if condition.name == EtcdVoteProblem.condition {
-                    voteFault = EtcdVoteProblem(rawValue: reason) ?? .unhealthy
+                    voteProblem = EtcdVoteProblem(rawValue: reason) ?? .unhealthy
                 }
                 return
             }
-            if reason.hasPrefix(NodeLifecycleConditions.author) {
-                showsMaintenance = true
+            if reason.hasPrefix(NodeLifecycleConditions.reasonPrefix) {
+                hasMaintenanceConditions = true
             } else {
                 conditions[condition.name] = reason
             }

@@ -5,24 +5,32 @@ import Support
 /// What objects show that matters only when the cluster's version changes.
 extension PreUpgradeClusterFacts {
     /// Annotations by which kubeadm marks a node, and k3s and RKE2 say how they were started.
-    private static let nodeMarks = ["kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args"]
+    private static let distributionAnnotations = [
+        "kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args",
+    ]
 
     mutating func readAnnotations(of node: Node, json cursor: JSONCursor) {
-        for (mark, text) in Self.marks(ofNodeAt: cursor) {
-            guard mark != Self.nodeMarks[0] else {
-                isOfKubeadm = true
+        for (annotation, text) in Self.readDistributionAnnotations(ofNodeAt: cursor) {
+            guard annotation != Self.distributionAnnotations[0] else {
+                isKubeadm = true
                 continue
             }
-            let words = Array(text.utf8).withUnsafeBufferPointer { bytes in
+            let commandLine = Array(text.utf8).withUnsafeBufferPointer { bytes in
                 var cursor = JSONCursor(bytes)
                 return tryOrLog { try cursor.strings() }
             }
-            keep(Self.passedOn(words ?? [], of: mark.hasPrefix("k3s") ? "k3s" : "rke2", on: node.name))
+            addArguments(
+                Self.componentArguments(
+                    commandLine ?? [],
+                    of: annotation.hasPrefix("k3s") ? "k3s" : "rke2",
+                    on: node.name
+                )
+            )
         }
     }
 
     /// Reads nothing else of the node, of which there may be thousands.
-    private static func marks(ofNodeAt cursor: JSONCursor) -> [String: String] {
+    private static func readDistributionAnnotations(ofNodeAt cursor: JSONCursor) -> [String: String] {
         var (cursor, found) = (cursor, [String: String]())
         tryOrLog {
             try cursor.members { cursor, key in
@@ -32,8 +40,8 @@ extension PreUpgradeClusterFacts {
                 }
                 try cursor.object(at: "annotations") { cursor in
                     try cursor.object { cursor, key in
-                        if let mark = nodeMarks.first(where: key.is) {
-                            found[mark] = try cursor.scalar()
+                        if let annotation = distributionAnnotations.first(where: key.is) {
+                            found[annotation] = try cursor.scalar()
                         } else {
                             try cursor.skip()
                         }
@@ -46,11 +54,15 @@ extension PreUpgradeClusterFacts {
     }
 
     /// `--kubelet-arg=v=2` is the argument `--v=2` of the kubelet; all others are the distribution's own.
-    private static func passedOn(_ words: [String], of distribution: String, on node: String) -> [ComponentArgument] {
-        ComponentArgument.all(in: words, of: distribution, on: node).flatMap { argument in
+    private static func componentArguments(
+        _ commandLine: [String],
+        of distribution: String,
+        on node: String
+    ) -> [ComponentArgument] {
+        ComponentArgument.parse(commandLine, of: distribution, on: node).flatMap { argument in
             guard argument.name.hasSuffix("-arg") else { return [argument] }
             let component = String(argument.name.dropFirst(2).dropLast(4))
-            return ComponentArgument.all(in: ["--\(argument.value)"], of: component, on: node)
+            return ComponentArgument.parse(["--\(argument.value)"], of: component, on: node)
         }
     }
 
@@ -58,21 +70,21 @@ extension PreUpgradeClusterFacts {
     mutating func readStaticPod(_ pod: Pod, json cursor: JSONCursor) {
         for program in ContainerCommand.all(ofPodAt: cursor) {
             guard let component = program.component else { continue }
-            keep(ComponentArgument.all(in: program.words, of: component, on: pod.node))
+            addArguments(ComponentArgument.parse(program.commandLine, of: component, on: pod.node))
         }
         var (start, head) = (cursor, ObjectMetadata())
         tryOrLog { try start.object(at: "metadata") { try head.read(&$0) } }
-        if head.annotations.keys.contains(where: { $0.hasPrefix("kubeadm.kubernetes.io/") }) { isOfKubeadm = true }
+        if head.annotations.keys.contains(where: { $0.hasPrefix("kubeadm.kubernetes.io/") }) { isKubeadm = true }
         if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
-            use(.isStaticWithSeccompAnnotations, "pod \(pod.id)")
+            recordUse(.isStaticWithSeccompAnnotations, "pod \(pod.id)")
         }
-        if Self.namesObjects(podAt: cursor) { use(.isStaticWithReferences, "pod \(pod.id)") }
+        if Self.refersToAPIObjects(podAt: cursor) { recordUse(.isStaticWithReferences, "pod \(pod.id)") }
     }
 
     private static let seccomp = "seccomp.security.alpha.kubernetes.io/"
 
     /// A kubelet reads no objects of the API for a static pod.
-    private static func namesObjects(podAt cursor: JSONCursor) -> Bool {
+    private static func refersToAPIObjects(podAt cursor: JSONCursor) -> Bool {
         let volumes: Set<String> = ["configMap", "secret", "persistentVolumeClaim", "csi", "ephemeral"]
         var (cursor, found) = (cursor, false)
         tryOrLog {
@@ -103,7 +115,7 @@ extension PreUpgradeClusterFacts {
                     var start = cursor
                     try start.object(at: "metadata") { try head.read(&$0) }
                     if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
-                        use(.hasSeccompAnnotations, "pods of \(id.kind) \(id.namespace)/\(id.name)")
+                        recordUse(.hasSeccompAnnotations, "pods of \(id.kind) \(id.namespace)/\(id.name)")
                     }
                     try cursor.skip()
                 }
@@ -116,7 +128,9 @@ extension PreUpgradeClusterFacts {
             if let addOn = AddOnTable.standard.addOn(ofImage: program.image, in: workload), !addOns.contains(addOn) {
                 addOns.append(addOn)
             }
-            if let component = program.component { keep(ComponentArgument.all(in: program.words, of: component)) }
+            if let component = program.component {
+                addArguments(ComponentArgument.parse(program.commandLine, of: component))
+            }
         }
     }
 
@@ -133,8 +147,8 @@ extension PreUpgradeClusterFacts {
                 }
             }
         }
-        guard ControlPlane.isOfSystem(head.namespace) else { return }
-        if head.name == "kubeadm-config" { isOfKubeadm = true }
+        guard ControlPlane.isSystemNamespace(head.namespace) else { return }
+        if head.name == "kubeadm-config" { isKubeadm = true }
         for text in texts where text.contains("apiVersion") {
             let found = ComponentConfigParser.arguments(in: text, source: "ConfigMap \(head.namespace)/\(head.name)")
             // Each upgrade writes kubeadm's own configuration in its newest version.
@@ -163,9 +177,9 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    private mutating func keep(_ found: [ComponentArgument]) { arguments += found.compactMap(\.trimmed) }
+    private mutating func addArguments(_ found: [ComponentArgument]) { arguments += found.compactMap(\.trimmed) }
 
-    private mutating func use(_ habit: DeprecatedPodUsage, _ object: String) {
+    private mutating func recordUse(_ habit: DeprecatedPodUsage, _ object: String) {
         uses[habit.rawValue, default: []].insert(object)
     }
 }

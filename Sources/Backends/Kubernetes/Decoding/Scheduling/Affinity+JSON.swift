@@ -16,7 +16,7 @@ struct RequiredAffinity: Hashable {
             case "nodeAffinity": try readRequired(&cursor) { $0.nodes = try NodeSelectorTerm.list(&$1) }
             case "podAffinity": try readRequired(&cursor) { $0.pods = try $0.terms(&$1) }
             case "podAntiAffinity": try readRequired(&cursor) { $0.antiPods = try $0.terms(&$1) }
-            default: try pass(&cursor, key)
+            default: try skipField(&cursor, key)
             }
         }
     }
@@ -28,12 +28,12 @@ struct RequiredAffinity: Hashable {
         try cursor.object { cursor, key in
             switch key {
             case "requiredDuringSchedulingIgnoredDuringExecution": try read(&self, &cursor)
-            default: try pass(&cursor, key)
+            default: try skipField(&cursor, key)
             }
         }
     }
 
-    private mutating func pass(_ cursor: inout JSONCursor, _ key: JSONStringSlice) throws {
+    private mutating func skipField(_ cursor: inout JSONCursor, _ key: JSONStringSlice) throws {
         if let name = try cursor.skip(key, knowing: .affinity) { unknown.append("affinity.\(name)") }
     }
 
@@ -67,8 +67,8 @@ struct UnresolvedAffinityTerm: Hashable {
     /// A term that names no namespaces in any way means the pod's own.
     func term(of pod: PodID, _ labels: Labels) -> PodAffinityTerm {
         var term = term
-        term.selector?.compare(matchKeys, .in, with: labels)
-        term.selector?.compare(mismatchKeys, .notIn, with: labels)
+        term.selector?.addLabelKeys(matchKeys, .in, with: labels)
+        term.selector?.addLabelKeys(mismatchKeys, .notIn, with: labels)
         if term.namespaces.isEmpty, term.namespaceSelector == nil { term.namespaces = [pod.namespace] }
         return term
     }
@@ -76,7 +76,7 @@ struct UnresolvedAffinityTerm: Hashable {
 
 extension LabelSelector {
     /// Adds what the API server writes into the selector of a pod when it admits it: a template does not have that.
-    fileprivate mutating func compare(_ keys: [String], _ comparison: Requirement.Operator, with labels: Labels) {
+    fileprivate mutating func addLabelKeys(_ keys: [String], _ comparison: Requirement.Operator, with labels: Labels) {
         for key in keys {
             let isWritten = matchExpressions.contains { $0.key == key && $0.operator == comparison }
             guard !isWritten, let value = labels[key] else { continue }

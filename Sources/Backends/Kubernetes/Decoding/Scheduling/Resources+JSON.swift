@@ -3,7 +3,7 @@ import ClusterModel
 extension Resources {
     /// More than any machine has, and little enough that what a whole cluster has can be added up. Larger amounts
     /// (`100E` is a legal quantity) count as this.
-    static let ceiling: Int64 = 1 << 50
+    static let maxAmount: Int64 = 1 << 50
 
     /// Reads a resource list (`requests`, `allocatable`).
     ///
@@ -17,16 +17,16 @@ extension Resources {
             guard one.set(name, quantity: quantity) else {
                 throw cursor.error("\(name): \u{201C}\(quantity)\u{201D} is no quantity")
             }
-            guard one.isPositive else { throw cursor.error("\(name): \(quantity) is negative") }
-            cpu = max(cpu, min(one.cpu, Self.ceiling))
-            memory = max(memory, min(one.memory, Self.ceiling))
-            ephemeralStorage = max(ephemeralStorage, min(one.ephemeralStorage, Self.ceiling))
-            pods = max(pods, min(one.pods, Self.ceiling))
-            for (name, amount) in one.extended { extended[name] = min(amount, Self.ceiling) }
+            guard one.isNonNegative else { throw cursor.error("\(name): \(quantity) is negative") }
+            cpu = max(cpu, min(one.cpu, Self.maxAmount))
+            memory = max(memory, min(one.memory, Self.maxAmount))
+            ephemeralStorage = max(ephemeralStorage, min(one.ephemeralStorage, Self.maxAmount))
+            pods = max(pods, min(one.pods, Self.maxAmount))
+            for (name, amount) in one.extended { extended[name] = min(amount, Self.maxAmount) }
         }
     }
 
-    private var isPositive: Bool {
+    private var isNonNegative: Bool {
         cpu >= 0 && memory >= 0 && ephemeralStorage >= 0 && pods >= 0 && extended.values.allSatisfy { $0 >= 0 }
     }
 }

@@ -11,16 +11,18 @@ extension Toleration {
                 if let name = try cursor.skip(key, knowing: .toleration) { unknown.append("tolerations.\(name)") }
             }
         }
-        let word = fields["operator"] ?? ""
-        let order = Comparison(rawValue: word)
-        if order == nil, !["", "Equal", "Exists"].contains(word) { unknown.append("tolerations.operator.\(word)") }
+        let operatorName = fields["operator"] ?? ""
+        let order = Comparison(rawValue: operatorName)
+        if order == nil, !["", "Equal", "Exists"].contains(operatorName) {
+            unknown.append("tolerations.operator.\(operatorName)")
+        }
         self.init(
             key: fields["key"].flatMap { $0.isEmpty ? nil : $0 },
-            exists: word == "Exists",
+            exists: operatorName == "Exists",
             value: fields["value"] ?? "",
             effect: fields["effect"].flatMap(Taint.Effect.init(rawValue:)),
-            order: order,
-            lasts: fields["tolerationSeconds"] == nil
+            comparison: order,
+            isPermanent: fields["tolerationSeconds"] == nil
         )
     }
 }
@@ -64,8 +66,10 @@ extension LabelSelector.Requirement {
                 switch key {
                 case "key": requirement.key = try cursor.text()
                 case "operator":
-                    let word = try cursor.text()
-                    guard let known = Operator(rawValue: word) else { throw cursor.error(.unknownOperator(word)) }
+                    let operatorName = try cursor.text()
+                    guard let known = Operator(rawValue: operatorName) else {
+                        throw cursor.error(.unknownOperator(operatorName))
+                    }
                     requirement.operator = known
                 case "values": requirement.values = try cursor.strings()
                 default: try cursor.skip()

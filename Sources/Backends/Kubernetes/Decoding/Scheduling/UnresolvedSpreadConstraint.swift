@@ -4,13 +4,13 @@ import ClusterModel
 struct UnresolvedSpreadConstraint: Hashable {
     private var constraint = TopologySpread(maxSkew: 1, topologyKey: "", selector: nil)
     private var labelKeys: [String] = []
-    private var forbids = true
+    private var isRequired = true
     /// Fields that are in use and that nobody here knows.
     private(set) var unknown: [String] = []
 
     /// Reads the constraints that forbid; the others are wishes.
-    static func forbidding(_ cursor: inout JSONCursor) throws -> [UnresolvedSpreadConstraint] {
-        try cursor.list { try UnresolvedSpreadConstraint(json: &$0) }.filter(\.forbids)
+    static func requiredConstraints(_ cursor: inout JSONCursor) throws -> [UnresolvedSpreadConstraint] {
+        try cursor.list { try UnresolvedSpreadConstraint(json: &$0) }.filter(\.isRequired)
     }
 
     private init(json cursor: inout JSONCursor) throws {
@@ -18,7 +18,7 @@ struct UnresolvedSpreadConstraint: Hashable {
             switch key {
             case "maxSkew": constraint.maxSkew = try cursor.integer(in: 1...Int(Int32.max)) ?? 1
             case "topologyKey": constraint.topologyKey = try cursor.text()
-            case "whenUnsatisfiable": forbids = try cursor.text() != "ScheduleAnyway"
+            case "whenUnsatisfiable": isRequired = try cursor.text() != "ScheduleAnyway"
             case "labelSelector": constraint.selector = try LabelSelector(ifPresent: &cursor)
             case "minDomains": constraint.minDomains = try cursor.integer(in: 1...Int(Int32.max))
             case "nodeAffinityPolicy": constraint.nodeAffinityPolicy = try Self.policy(&cursor) ?? .honor

@@ -7,7 +7,7 @@ struct CSINodeLimits: Hashable {
     /// `Int.max` for a driver without a limit.
     var counts: [String: Int] = [:]
     /// Labels by which the drivers tell where the machine stands.
-    var places: Set<String> = []
+    var topologyKeys: Set<String> = []
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
         var head = ObjectMetadata()
@@ -27,7 +27,7 @@ struct CSINodeLimits: Hashable {
         try cursor.object { cursor, key in
             switch key {
             case "name": name = try cursor.text()
-            case "topologyKeys": places.formUnion(try cursor.strings())
+            case "topologyKeys": topologyKeys.formUnion(try cursor.strings())
             case "allocatable": try cursor.object(at: "count") { count = try $0.integer(in: 0...Int(Int32.max)) }
             default: try cursor.skip()
             }
@@ -40,12 +40,12 @@ struct CSINodeLimits: Hashable {
 enum InTreeVolumes {
     /// By the field of a PersistentVolume.
     static func driver(of field: JSONStringSlice) -> String? {
-        successors.first { field.is($0.field) }?.driver
+        migrations.first { field.is($0.field) }?.driver
     }
 
     /// Reads a volume that a pod names without a claim: the scheduler counts it for the driver, too.
     static func volume(in field: JSONStringSlice, _ cursor: inout JSONCursor) throws -> Volume? {
-        guard let plugin = successors.first(where: { field.is($0.field) }) else { return nil }
+        guard let plugin = migrations.first(where: { field.is($0.field) }) else { return nil }
         var disk = ""
         try cursor.object(at: plugin.disk) { disk = try $0.text() }
         if disk.isEmpty { return nil }
@@ -58,16 +58,16 @@ enum InTreeVolumes {
 
     /// By the provisioner of a StorageClass; those that are not Kubernetes' own are drivers themselves.
     static func driver(ofProvisioner name: String) -> String? {
-        let isOwn = name.isEmpty || name.hasPrefix("kubernetes.io/")
-        return isOwn ? successors.first { $0.provisioner == name }?.driver : name
+        let isInTree = name.isEmpty || name.hasPrefix("kubernetes.io/")
+        return isInTree ? migrations.first { $0.provisioner == name }?.driver : name
     }
 
     /// The fields of a volume that tell such a plugin, each with the one that names the disk.
     static var fields: [(field: String, disk: String)] {
-        successors.map { ($0.field.description, $0.disk.description) }
+        migrations.map { ($0.field.description, $0.disk.description) }
     }
 
-    static var drivers: [String] { successors.map(\.driver) }
+    static var drivers: [String] { migrations.map(\.driver) }
 
     private struct CSIMigration {
         var field: StaticString
@@ -81,7 +81,7 @@ enum InTreeVolumes {
         }
     }
 
-    private static let successors = [
+    private static let migrations = [
         CSIMigration("awsElasticBlockStore", "volumeID", "kubernetes.io/aws-ebs", "ebs.csi.aws.com"),
         CSIMigration("gcePersistentDisk", "pdName", "kubernetes.io/gce-pd", "pd.csi.storage.gke.io"),
         CSIMigration("azureDisk", "diskURI", "kubernetes.io/azure-disk", "disk.csi.azure.com"),

@@ -11,20 +11,20 @@ extension NodeExclusiveInlineVolume {
     /// - Parameter cursor: at a volume of a pod; whoever calls reads on from there.
     init?(_ kind: String, _ cursor: JSONCursor) {
         guard let members = Self.kinds[kind] else { return nil }
-        var (cursor, words, isReadOnly) = (cursor, [String: String](), false)
+        var (cursor, values, isReadOnly) = (cursor, [String: String](), false)
         tryOrLog {
             try cursor.object { cursor, key in
                 if key.is("readOnly") {
                     isReadOnly = try cursor.boolean()
                 } else if let member = members.first(where: { $0 == key.text }) {
-                    words[member] = try cursor.scalar()
+                    values[member] = try cursor.scalar()
                 } else {
                     try cursor.skip()
                 }
             }
         }
-        if words.isEmpty { return nil }
-        let name = members.compactMap { words[$0] }.joined(separator: "/")
+        if values.isEmpty { return nil }
+        let name = members.compactMap { values[$0] }.joined(separator: "/")
         self.init(name: "\(kind) \(name)", isReadOnly: isReadOnly && kind != "awsElasticBlockStore")
     }
 }

@@ -19,11 +19,11 @@ struct PersistentVolumeClaim: Hashable {
     static let boundAnnotation = "pv.kubernetes.io/bind-completed"
 
     /// KubeVirt keeps the state of a machine's firmware in a claim of its own, and copies that when the machine moves.
-    static let firmwareBeginning = "persistent-state-for-"
+    static let firmwareClaimPrefix = "persistent-state-for-"
 
     /// Several nodes may write to it at a time; a claim of unknown modes is taken for such a one.
     var isForManyNodes: Bool {
-        accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareBeginning)
+        accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareClaimPrefix)
     }
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -73,7 +73,7 @@ struct PersistentVolume: Hashable {
     /// The machine that serves it over the network.
     var host: String?
     /// Its kind, if some release does not mount that by itself any more.
-    var removed: String?
+    var removedType: String?
     var isTerminating = false
     var onlyReplica: Volume.SingleReplicaLocation?
     /// Of Longhorn.
@@ -90,12 +90,14 @@ struct PersistentVolume: Hashable {
         }
         name = head.name
         isTerminating = head.isTerminating
-        for key in Volume.topologyLabels { topology[key] = head.labels[key].flatMap(Self.places) }
+        for key in Volume.topologyLabels { topology[key] = head.labels[key].flatMap(Self.parseZones) }
     }
 
     private mutating func readSpec(_ cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
-            if try cursor.peek() == .object, ReleaseTable.kubernetes.removes(volume: key.text) { removed = key.text }
+            if try cursor.peek() == .object, ReleaseTable.kubernetes.removes(volume: key.text) {
+                removedType = key.text
+            }
             switch key {
             case "accessModes": accessModes = Set(try cursor.strings())
             case "nodeAffinity":
@@ -140,7 +142,7 @@ struct PersistentVolume: Hashable {
         }
         guard driver == Volume.longhorn else { return }
         self.replicas = replicas
-        if replicas == 1 { onlyReplica = staysBesidePod ? .besidePod : .anywhere }
+        if replicas == 1 { onlyReplica = staysBesidePod ? .onPodNode : .anywhere }
     }
 
     /// Without the port.
@@ -149,10 +151,10 @@ struct PersistentVolume: Hashable {
     }
 
     /// `a__b` names two places; a name that is empty makes the whole label worthless (`LabelZonesToSet`).
-    private static func places(_ text: String) -> Set<String>? {
-        let places = text.split(separator: "__", omittingEmptySubsequences: false)
+    private static func parseZones(_ text: String) -> Set<String>? {
+        let zones = text.split(separator: "__", omittingEmptySubsequences: false)
             .map { $0.drop { $0 == " " } }
-        return places.contains(where: \.isEmpty) ? nil : Set(places.map(String.init))
+        return zones.contains(where: \.isEmpty) ? nil : Set(zones.map(String.init))
     }
 }
 
@@ -173,7 +175,7 @@ struct StorageClass: Hashable {
     /// The driver that attaches its volumes.
     var driver: String?
     /// Where its volumes may be made: one of the terms must match; empty means anywhere.
-    var places: [NodeSelectorTerm] = []
+    var allowedTopologies: [NodeSelectorTerm] = []
 
     static let defaultAnnotation = "storageclass.kubernetes.io/is-default-class"
 
@@ -184,7 +186,7 @@ struct StorageClass: Hashable {
             case "metadata":
                 try head.read(&cursor, shared, annotations: .one(Self.defaultAnnotation))
             case "provisioner": driver = InTreeVolumes.driver(ofProvisioner: try cursor.text())
-            case "allowedTopologies": places = try cursor.list { try NodeSelectorTerm(topology: &$0) }
+            case "allowedTopologies": allowedTopologies = try cursor.list { try NodeSelectorTerm(topology: &$0) }
             case "volumeBindingMode": waitsForPod = try cursor.text() == "WaitForFirstConsumer"
             default: try cursor.skip()
             }

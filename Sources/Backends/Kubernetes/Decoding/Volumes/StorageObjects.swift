@@ -6,9 +6,9 @@ struct StorageObjects: Sendable {
     var volumes: [String: PersistentVolume] = [:]
     var classes: [String: StorageClass] = [:]
     /// Labels by which drivers tell where a machine stands.
-    var driverPlaces: Set<String> = []
+    var driverTopologyKeys: Set<String> = []
     /// Drivers whose room for new volumes the scheduler minds.
-    var reportingDrivers: Set<String> = []
+    var capacityReportingDrivers: Set<String> = []
     /// By driver: whether its volumes have to be attached to a node, as its CSIDriver says.
     var attachingDrivers: [String: Bool] = [:]
     /// That room, as far as the source holds it.
@@ -18,8 +18,8 @@ struct StorageObjects: Sendable {
 
     /// Labels of nodes by which drivers, volumes and classes know from where data can be reached.
     var nodeKeys: Set<String> {
-        let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.places)].joined().joined()
-        return terms.reduce(into: driverPlaces) { keys, term in
+        let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.allowedTopologies)].joined().joined()
+        return terms.reduce(into: driverTopologyKeys) { keys, term in
             for requirement in term.matchExpressions { keys.insert(requirement.key) }
         }
     }
@@ -32,12 +32,13 @@ struct StorageObjects: Sendable {
 
     /// What the scheduler's volume plugins see in a claim.
     func volume(_ claim: PersistentVolumeClaim) -> Volume {
-        if claim.isEphemeral { return nextVolume(like: claim) }
+        if claim.isEphemeral { return replacementVolume(like: claim) }
         var volume = Volume(claim: claim.id, binding: binding(of: claim))
         volume.isForOnePod = claim.accessModes.contains("ReadWriteOncePod")
         volume.isForManyNodes = claim.isForManyNodes
         let bound = volumes[claim.volume]
-        volume.nodeAffinity = bound?.nodeAffinity ?? (claim.isBound ? [] : storageClass(of: claim)?.places ?? [])
+        volume.nodeAffinity =
+            bound?.nodeAffinity ?? (claim.isBound ? [] : storageClass(of: claim)?.allowedTopologies ?? [])
         volume.topology = bound?.topology ?? [:]
         volume.isLocal = bound?.isLocal ?? false
         volume.onlyReplica = bound?.onlyReplica
@@ -48,7 +49,7 @@ struct StorageObjects: Sendable {
         let isAttached = bound?.isShared != true && volume.driver.map(attaches) != false
         let isExclusive = !modes.isEmpty && modes.isDisjoint(with: ["ReadWriteMany", "ReadOnlyMany"])
         volume.attachesToOneNode = isExclusive && !volume.isLocal && isAttached
-        if volume.binding == .waitsForPod { volume.newRoom = newRoom(for: claim) }
+        if volume.binding == .waitsForPod { volume.requiredCapacity = requiredCapacity(for: claim) }
         if case .bound = volume.binding {
             // The external-attacher refuses a volume that is being deleted.
             let isLost = bound?.isTerminating == true && volume.driver != nil && isAttached
@@ -67,15 +68,15 @@ struct StorageObjects: Sendable {
     ]
 
     /// What the pod's successor gets in its place, wherever its class makes volumes.
-    private func nextVolume(like claim: PersistentVolumeClaim) -> Volume {
+    private func replacementVolume(like claim: PersistentVolumeClaim) -> Volume {
         let storageClass = storageClass(of: claim)
         var volume = Volume(
             claim: claim.id,
             binding: .waitsForPod,
-            nodeAffinity: storageClass?.places ?? [],
+            nodeAffinity: storageClass?.allowedTopologies ?? [],
             driver: volumes[claim.volume].map(\.driver) ?? storageClass?.driver
         )
-        volume.newRoom = newRoom(for: claim)
+        volume.requiredCapacity = requiredCapacity(for: claim)
         return volume
     }
 

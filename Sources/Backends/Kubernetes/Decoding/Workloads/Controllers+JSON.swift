@@ -11,8 +11,8 @@ struct WorkloadController: Hashable {
     /// Its rollout starts the new pod before the old one ends, and nobody has said how it is to move.
     private var mayStartFirst = false
     /// Why a pod of it that leaves now would not come back, or would come back to where it was.
-    private var hindrance: EvictionRisk?
-    private var limitOfIndex: JobIndexFailureLimit?
+    private var ownEvictionRisk: EvictionRisk?
+    private var indexFailureLimit: JobIndexFailureLimit?
 
     init(kind: String, json cursor: inout JSONCursor, _ shared: ParseCache = ParseCache()) throws {
         var head = ObjectMetadata()
@@ -30,26 +30,26 @@ struct WorkloadController: Hashable {
     }
 
     private init(_ head: ObjectMetadata, _ state: WorkloadControllerState) {
-        let id = WorkloadID(kind: state.kind, namespace: head.home, name: head.name)
+        let id = WorkloadID(kind: state.kind, namespace: head.namespaceOrDefault, name: head.name)
         let wanted = id.keepsReplicas ? state.replicas ?? 1 : nil
         workload = Workload(id: id, replicas: wanted, minReadySeconds: state.minReadySeconds)
         if let lock = head.annotations[KuredLock.annotation] { workload.lockedNodes = KuredLock.nodes(in: lock) }
         let canStartFirst = state.surges && wanted == 1
-        let wish = head.annotations[Workload.moveAnnotation]
-        workload.startsFirst = canStartFirst && wish == Workload.startFirst
-        mayStartFirst = canStartFirst && wish == nil && !Self.isSynced(head)
-        workload.isRecreated = state.isRecreated
+        let moveMode = head.annotations[Workload.moveAnnotation]
+        workload.startsFirst = canStartFirst && moveMode == Workload.startFirst
+        mayStartFirst = canStartFirst && moveMode == nil && !Self.isManagedByGitOps(head)
+        workload.usesRecreateStrategy = state.isRecreated
         workload.failure = state.failure
         workload.isOrdered = state.isOrdered
-        workload.restingLabels = state.restingLabels
+        workload.scaledToZeroLabels = state.scaledToZeroLabels
         workload.revisions = state.revisions.mayChangePods ? state.revisions : nil
         owner = head.owner
         template = state.template
         revisions = state.revisions
-        hindrance = state.hindrance
-        limitOfIndex = state.limitOfIndex
+        ownEvictionRisk = state.evictionRisk
+        indexFailureLimit = state.indexFailureLimit
         workload.jobFailures = state.jobFailures
-        if above == nil, wanted != nil || state.kind == "Job" {
+        if parent == nil, wanted != nil || state.kind == "Job" {
             workload.owner = head.owner.map { OwnerReference(kind: $0.kind, name: $0.name) }
         }
     }
@@ -57,14 +57,14 @@ struct WorkloadController: Hashable {
     private static func annotations(of kind: String) -> ObjectMetadata.AnnotationFilter {
         switch kind {
         case "DaemonSet": .one(KuredLock.annotation)
-        case "Deployment": .those([Workload.moveAnnotation] + syncAnnotations)
+        case "Deployment": .only([Workload.moveAnnotation] + syncAnnotations)
         default: .none
         }
     }
 
     /// Argo CD takes changes back that are not in Git, and the rollout with them (argo-cd#28769, argo-helm#3654). Flux may be set up
     /// to do so, too.
-    private static func isSynced(_ head: ObjectMetadata) -> Bool {
+    private static func isManagedByGitOps(_ head: ObjectMetadata) -> Bool {
         syncAnnotations.contains { head.annotations[$0] != nil } || syncLabels.contains { head.labels[$0] != nil }
     }
 
@@ -85,20 +85,20 @@ struct WorkloadController: Hashable {
     /// Why a pod of it had better stay where it is.
     ///
     /// - Parameter failures: how many pods of the same index of a Job have failed.
-    func reasonToStay(after failures: Int) -> EvictionRisk? {
-        hindrance ?? limitOfIndex.flatMap { failures < $0.failures ? nil : $0.hindrance }
+    func evictionRisk(after failures: Int) -> EvictionRisk? {
+        ownEvictionRisk ?? indexFailureLimit.flatMap { failures < $0.failures ? nil : $0.risk }
     }
 
     /// How often pods of the same index of a Job may still fail; nil where the index has no limit of its own.
-    func failuresLeft(after failures: Int) -> Int? { limitOfIndex.map { max(0, $0.failures - failures) } }
+    func failuresLeft(after failures: Int) -> Int? { indexFailureLimit.map { max(0, $0.failures - failures) } }
 
     /// The workload it is a part of: a ReplicaSet's Deployment or Argo Rollout.
     ///
     /// Other controllers are workloads of their own: a CronJob's Jobs, an operator's StatefulSets. Only of those it is known how
     /// many pods they keep.
-    var above: WorkloadID? {
+    var parent: WorkloadID? {
         guard let owner, OwnerReference(kind: workload.id.kind, name: "").replacesAtOnce else { return nil }
-        let whole = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)
-        return whole.hasEqualPods ? whole : nil
+        let parentID = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)
+        return parentID.hasInterchangeablePods ? parentID : nil
     }
 }

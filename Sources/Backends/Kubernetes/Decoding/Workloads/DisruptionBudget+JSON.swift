@@ -17,7 +17,7 @@ extension DisruptionBudget {
         id = head.id
         if isBeta, selector?.isEmpty == true { selector = nil }
         status = counted.status(generation: head.generation)
-        keeper = ManagingOperator(of: selector)
+        managingOperator = ManagingOperator(of: selector)
         owner = head.owner
     }
 

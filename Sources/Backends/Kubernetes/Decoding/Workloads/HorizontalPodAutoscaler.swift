@@ -15,6 +15,10 @@ struct HorizontalPodAutoscaler: Hashable {
             }
         }
         name = head.name
-        workload = WorkloadID(kind: target["kind"] ?? "", namespace: head.home, name: target["name"] ?? "")
+        workload = WorkloadID(
+            kind: target["kind"] ?? "",
+            namespace: head.namespaceOrDefault,
+            name: target["name"] ?? ""
+        )
     }
 }

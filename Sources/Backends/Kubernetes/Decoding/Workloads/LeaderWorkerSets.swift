@@ -16,7 +16,7 @@ enum LeaderWorkerSets {
                 WorkloadID(kind: leaders.kind, namespace: leaders.namespace, name: "\(leaders.name)-\(number)")
             }
             let members = [leaders] + workers.sorted()
-            for member in members { cluster.partners[member] = members }
+            for member in members { cluster.serviceGroups[member] = members }
             cluster.groupLeaders.insert(leaders)
         }
     }
@@ -24,7 +24,7 @@ enum LeaderWorkerSets {
     /// The leaders of those that have workers.
     private static func leaders(in cluster: Cluster) -> Set<WorkloadID> {
         var leaders: Set<WorkloadID> = []
-        for row in cluster.podRows {
+        for row in cluster.templateRanges {
             let pod = cluster.pods[row.lowerBound]
             guard let workload = pod.workload, workload.kind == "StatefulSet", let name = pod.labels[label],
                 name != workload.name

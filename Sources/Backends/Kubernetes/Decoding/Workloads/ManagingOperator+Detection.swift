@@ -11,8 +11,8 @@ extension DisruptionBudget.ManagingOperator {
             Self.longhorn, Self.kubeVirt, Self.strimzi, Self.cloudNativePG, Self.zalando, Self.rook, Self.portworx,
             Self.elastic,
         ]
-        guard let keeper = known.lazy.compactMap({ $0(selector) }).first else { return nil }
-        self = keeper
+        guard let managingOperator = known.lazy.compactMap({ $0(selector) }).first else { return nil }
+        self = managingOperator
     }
 
     /// Longhorn: `generateInstanceManagerPDBManifest` in `controller/instance_manager_controller.go`.
@@ -20,7 +20,7 @@ extension DisruptionBudget.ManagingOperator {
         guard selector.value(of: "longhorn.io/component") == "instance-manager" else { return nil }
         return Self(
             name: "Longhorn",
-            deed: "takes it away once the node is cordoned and the users of its volumes have left"
+            actionText: "takes it away once the node is cordoned and the users of its volumes have left"
         )
     }
 
@@ -29,20 +29,20 @@ extension DisruptionBudget.ManagingOperator {
         guard selector.value(of: "kubevirt.io/created-by") != nil else { return nil }
         return Self(
             name: "KubeVirt",
-            deed: "migrates the virtual machine to another node when it is to be evicted",
-            movesWhileRunning: true
+            actionText: "migrates the virtual machine to another node when it is to be evicted",
+            migratesLive: true
         )
     }
 
     /// Strimzi: `matchingLabel` in `ValidatingWebhook.java` of the Drain Cleaner, which looks after no other pods.
     private static func strimzi(_ selector: LabelSelector) -> Self? {
-        guard let name = selector.value(of: StrimziDrainCleaner.label), !StrimziDrainCleaner.ending(of: name).isEmpty
+        guard let name = selector.value(of: StrimziDrainCleaner.label), !StrimziDrainCleaner.suffix(of: name).isEmpty
         else {
             return nil
         }
         return Self(
             name: "Strimzi",
-            deed: "restarts the pod elsewhere when it is to be evicted, if its Drain Cleaner runs"
+            actionText: "restarts the pod elsewhere when it is to be evicted, if its Drain Cleaner runs"
         )
     }
 }
@@ -59,10 +59,10 @@ extension DisruptionBudget.ManagingOperator {
             else { continue }
             return Self(
                 name: name,
-                deed: "lets another instance take over once the node is cordoned",
+                actionText: "lets another instance take over once the node is cordoned",
                 // Its poolers have the label of the cluster too, and no role.
                 peers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
-                wayOut: "give its Cluster a second instance, or set enablePDB to false there"
+                fix: "give its Cluster a second instance, or set enablePDB to false there"
             )
         }
         return nil
@@ -75,7 +75,8 @@ extension DisruptionBudget.ManagingOperator {
         if selector.value(of: "critical-operation") == "true" {
             return Self(
                 name: name,
-                deed: "lets no pod go that has the label critical-operation, as during an upgrade of the database",
+                actionText:
+                    "lets no pod go that has the label critical-operation, as during an upgrade of the database",
                 condition: "that label is gone from its pods"
             )
         }
@@ -83,9 +84,9 @@ extension DisruptionBudget.ManagingOperator {
         guard selector.value(of: role) == "master", !others.isEmpty else { return nil }
         return Self(
             name: name,
-            deed: "lets another instance take over once the node is cordoned",
+            actionText: "lets another instance take over once the node is cordoned",
             peers: LabelSelector(matchLabels: others, having: role),
-            wayOut: "set numberOfInstances to 2 in its postgresql object"
+            fix: "set numberOfInstances to 2 in its postgresql object"
         )
     }
 
@@ -96,17 +97,17 @@ extension DisruptionBudget.ManagingOperator {
         if app == "rook-ceph-mon" {
             return Self(
                 name: "Rook",
-                deed: "lets a monitor of Ceph go while the others are in quorum",
+                actionText: "lets a monitor of Ceph go while the others are in quorum",
                 condition: "all monitors of Ceph are in quorum"
             )
         }
-        let isOfPlace = selector.matchLabels.keys.contains { $0.hasPrefix("topology-location-") }
-        guard app == "rook-ceph-osd" || isOfPlace else { return nil }
+        let isOfFailureDomain = selector.matchLabels.keys.contains { $0.hasPrefix("topology-location-") }
+        guard app == "rook-ceph-osd" || isOfFailureDomain else { return nil }
         return Self(
             name: "Rook",
-            deed: "lets one node's pods go together, and the next ones once Ceph is whole again",
-            companions: LabelSelector(matchLabels: ["app": "rook-ceph-osd"]),
-            letsNodesGo: true
+            actionText: "lets one node's pods go together, and the next ones once Ceph is whole again",
+            requiredHealthyPods: LabelSelector(matchLabels: ["app": "rook-ceph-osd"]),
+            releasesWholeNodes: true
         )
     }
 
@@ -115,7 +116,7 @@ extension DisruptionBudget.ManagingOperator {
         guard selector.value(of: "operator.libopenstorage.org/node-name") != nil else { return nil }
         return Self(
             name: "Portworx",
-            deed: "lifts it once the node is cordoned and the other storage nodes can do without it"
+            actionText: "lifts it once the node is cordoned and the other storage nodes can do without it"
         )
     }
 
@@ -128,7 +129,7 @@ extension DisruptionBudget.ManagingOperator {
         else { return nil }
         return Self(
             name: "ECK",
-            deed: "lets one pod go at a time while Elasticsearch is green, and no role has one node only",
+            actionText: "lets one pod go at a time while Elasticsearch is green, and no role has one node only",
             condition: "Elasticsearch is green"
         )
     }
@@ -139,7 +140,7 @@ enum StrimziDrainCleaner {
     static let label = "strimzi.io/name"
 
     /// The part of the name by which it knows them; empty for other pods.
-    static func ending(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
+    static func suffix(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
 }
 
 extension LabelSelector {

@@ -12,22 +12,22 @@ enum OperatorPeerWorkloadGroups {
 
     /// Joins those that the default budget counts.
     static func join(in cluster: inout Cluster) {
-        var families: [GroupKey: Set<WorkloadID>] = [:]
-        for row in cluster.podRows {
+        var groups: [GroupKey: Set<WorkloadID>] = [:]
+        for row in cluster.templateRanges {
             let pod = cluster.pods[row.lowerBound]
             guard let id = pod.workload, let workload = cluster.workloads[id], let owner = workload.owner,
                 !deployers.contains(owner.kind), let role = role(of: pod, in: workload),
                 !pod.startsFirst, cluster.budgets(of: pod).isEmpty
             else { continue }
-            families[GroupKey(namespace: id.namespace, owner: owner, role: role), default: []].insert(id)
+            groups[GroupKey(namespace: id.namespace, owner: owner, role: role), default: []].insert(id)
         }
-        for family in families.values where family.count > 1 { join(family, in: &cluster) }
+        for group in groups.values where group.count > 1 { join(group, in: &cluster) }
     }
 
     /// Some have partners behind a Service already.
-    private static func join(_ family: Set<WorkloadID>, in cluster: inout Cluster) {
-        let all = family.union(family.flatMap { cluster.partners[$0] ?? [] }).sorted()
-        for workload in all { cluster.partners[workload] = all }
+    private static func join(_ group: Set<WorkloadID>, in cluster: inout Cluster) {
+        let all = group.union(group.flatMap { cluster.serviceGroups[$0] ?? [] }).sorted()
+        for workload in all { cluster.serviceGroups[workload] = all }
     }
 
     /// All StatefulSets of one object keep its data. Its Deployments do different things, unless their pods bear the same name.

@@ -4,7 +4,7 @@ import ClusterModel
 struct PeerWorkloadGroupFinder {
     private let cluster: Cluster
     private let services: ServiceIndex
-    private let singles: Set<WorkloadID>
+    private let singlePodWorkloads: Set<WorkloadID>
     /// The first pod of each row of twins.
     private let pods: [Int]
 
@@ -12,15 +12,17 @@ struct PeerWorkloadGroupFinder {
     ///
     /// - Parameter selectors: what each Service selects.
     static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
-        let singles = Set(cluster.workloads.values.filter(\.isSingle).map(\.id)).union(unreadSingles(in: cluster))
+        let singles = Set(cluster.workloads.values.filter(\.hasSinglePod).map(\.id)).union(
+            customSinglePodWorkloads(in: cluster)
+        )
         if singles.count < 2 || selectors.isEmpty { return [:] }
-        return PeerWorkloadGroupFinder(cluster, ServiceIndex(selectors), singles).all
+        return PeerWorkloadGroupFinder(cluster, ServiceIndex(selectors), singles).groups
     }
 
     /// Some operators have an object for each member, as TiDB's has. Nobody reads how many pods that wants.
-    private static func unreadSingles(in cluster: Cluster) -> Set<WorkloadID> {
+    private static func customSinglePodWorkloads(in cluster: Cluster) -> Set<WorkloadID> {
         var pods: [WorkloadID: Int] = [:]
-        for row in cluster.podRows {
+        for row in cluster.templateRanges {
             let pod = cluster.pods[row.lowerBound]
             guard let id = pod.workload, !id.keepsReplicas, pod.mayBeReplica else { continue }
             pods[id, default: 0] += row.count { !cluster.pods[$0].isFinished }
@@ -28,15 +30,15 @@ struct PeerWorkloadGroupFinder {
         return Set(pods.filter { $0.value == 1 }.keys)
     }
 
-    private init(_ cluster: Cluster, _ services: ServiceIndex, _ singles: Set<WorkloadID>) {
+    private init(_ cluster: Cluster, _ services: ServiceIndex, _ singlePodWorkloads: Set<WorkloadID>) {
         self.cluster = cluster
         self.services = services
-        self.singles = singles
-        pods = cluster.podRows.map(\.lowerBound)
+        self.singlePodWorkloads = singlePodWorkloads
+        pods = cluster.templateRanges.map(\.lowerBound)
     }
 
     /// Services may overlap: whoever shares one with a workload is also a partner of its partners.
-    private var all: [WorkloadID: [WorkloadID]] {
+    private var groups: [WorkloadID: [WorkloadID]] {
         let members = members
         let counted = countedPods(among: Set(members.values.joined()))
         var partners: [WorkloadID: [WorkloadID]] = [:]
@@ -53,13 +55,13 @@ struct PeerWorkloadGroupFinder {
     private var members: [PodID: [Int]] {
         var members: [PodID: [Int]] = [:]
         for pod in pods {
-            guard let workload = cluster.pods[pod].workload, singles.contains(workload) else { continue }
+            guard let workload = cluster.pods[pod].workload, singlePodWorkloads.contains(workload) else { continue }
             for service in services.selecting(cluster.pods[pod]) { members[service, default: []].append(pod) }
         }
         members = members.filter { $0.value.count > 1 && areMembers($0.value) }
         if members.isEmpty { return [:] }
         for pod in pods {
-            guard let workload = cluster.pods[pod].workload, !singles.contains(workload) else { continue }
+            guard let workload = cluster.pods[pod].workload, !singlePodWorkloads.contains(workload) else { continue }
             // What a Job does ends by itself.
             if cluster.pods[pod].owner?.kind == "Job" { continue }
             for service in services.selecting(cluster.pods[pod]) { members[service] = nil }
@@ -92,7 +94,7 @@ struct PeerWorkloadGroupFinder {
 }
 
 extension Workload {
-    fileprivate var isSingle: Bool {
+    fileprivate var hasSinglePod: Bool {
         ["StatefulSet", "Deployment"].contains(id.kind) && replicas.map { $0 < 2 } ?? false
     }
 }

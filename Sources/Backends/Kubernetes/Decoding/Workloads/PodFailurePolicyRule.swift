@@ -10,7 +10,7 @@ struct PodFailurePolicyRule: Hashable {
     private(set) var action = Action.count
     /// Nil where it asks for conditions of the pod.
     private var codes: ExitCodes?
-    private var isOfEvictions = false
+    private var matchesDisruptionTarget = false
 
     private struct ExitCodes: Hashable {
         var values: Set<Int> = []
@@ -25,9 +25,9 @@ struct PodFailurePolicyRule: Hashable {
     /// Whether it decides about an evicted pod whose containers end with this code.
     ///
     /// - Parameter template: tells which containers have ended before.
-    func fits(_ code: Int, _ template: PodTemplate?) -> Bool {
-        guard let codes else { return isOfEvictions }
-        if let container = codes.container, template?.preparesWork(in: container) == true { return false }
+    func matches(_ code: Int, _ template: PodTemplate?) -> Bool {
+        guard let codes else { return matchesDisruptionTarget }
+        if let container = codes.container, template?.isPlainInitContainer(in: container) == true { return false }
         return codes.values.contains(code) != codes.areExcluded
     }
 
@@ -49,7 +49,7 @@ extension PodFailurePolicyRule {
                 try cursor.array { cursor in
                     let pattern = try cursor.map()
                     let isOfEviction = pattern["type"] == "DisruptionTarget" && pattern["status"] ?? "True" == "True"
-                    isOfEvictions = isOfEvictions || isOfEviction
+                    matchesDisruptionTarget = matchesDisruptionTarget || isOfEviction
                 }
             default: try cursor.skip()
             }

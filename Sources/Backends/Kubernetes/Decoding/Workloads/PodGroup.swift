@@ -11,7 +11,7 @@ struct PodGroup: Hashable {
         try cursor.object { cursor, key in
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
-            case "spec": try cursor.object(at: "disruptionMode") { stopsTogether = try Self.isWhole(&$0) }
+            case "spec": try cursor.object(at: "disruptionMode") { stopsTogether = try Self.parseStopsTogether(&$0) }
             default: try cursor.skip()
             }
         }
@@ -19,13 +19,13 @@ struct PodGroup: Hashable {
     }
 
     /// A word before `v1beta1`, an object with one member since.
-    private static func isWhole(_ cursor: inout JSONCursor) throws -> Bool {
+    private static func parseStopsTogether(_ cursor: inout JSONCursor) throws -> Bool {
         guard try cursor.peek() == .object else { return try cursor.scalar() == "PodGroup" }
-        var isWhole = false
+        var stopsTogether = false
         try cursor.object { cursor, key in
-            if key.is("all") { isWhole = try cursor.peek() != .null }
+            if key.is("all") { stopsTogether = try cursor.peek() != .null }
             try cursor.skip()
         }
-        return isWhole
+        return stopsTogether
     }
 }

@@ -33,7 +33,7 @@ extension ServiceIndex {
     func daemonSets(in cluster: Cluster) -> Set<WorkloadID> {
         if selectors.isEmpty { return [] }
         var found: Set<WorkloadID> = []
-        for row in cluster.podRows {
+        for row in cluster.templateRanges {
             let pod = cluster.pods[row.lowerBound]
             guard pod.isDaemon, let workload = pod.workload, !found.contains(workload) else { continue }
             if !selecting(pod).isEmpty { found.insert(workload) }

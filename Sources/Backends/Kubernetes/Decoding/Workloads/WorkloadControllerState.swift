@@ -7,7 +7,7 @@ struct WorkloadControllerState {
     private(set) var minReadySeconds = 0
     private(set) var template: PodTemplate?
     /// See ``Workload/restingLabels``.
-    private(set) var restingLabels: Labels?
+    private(set) var scaledToZeroLabels: Labels?
     private(set) var revisions = StatefulSetRevisions()
     private(set) var isOrdered: Bool
     /// Why it cannot make pods; nil where its status does not say so.
@@ -27,11 +27,11 @@ struct WorkloadControllerState {
     var surges: Bool { kind == "Deployment" && hasSurge && !isRecreated && !isPaused }
 
     /// Why a pod of it that leaves now would not come back, or would come back to where it was.
-    var hindrance: EvictionRisk? {
-        failure.map { .failedCreation(kind, $0) } ?? job.hindrance(template) ?? template.flatMap(\.hindrance)
+    var evictionRisk: EvictionRisk? {
+        failure.map { .failedCreation(kind, $0) } ?? job.evictionRisk(template) ?? template.flatMap(\.evictionRisk)
     }
 
-    var limitOfIndex: JobIndexFailureLimit? { job.limitOfIndex(template) }
+    var indexFailureLimit: JobIndexFailureLimit? { job.indexFailureLimit(template) }
     var jobFailures: JobFailureCount? { kind == "Job" ? job.failures(of: template) : nil }
 
     mutating func readSpec(_ cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -39,12 +39,12 @@ struct WorkloadControllerState {
             switch key {
             case "replicas": replicas = try cursor.integer(in: 0...Int(Int32.max))
             case "minReadySeconds": minReadySeconds = try cursor.integer(in: 0...Int(Int32.max)) ?? 0
-            case "template" where Self.makers.contains(kind) && replicas != 0:
+            case "template" where Self.podCreatingKinds.contains(kind) && replicas != 0:
                 template = try PodTemplate(json: &cursor, shared)
             // Each Deployment keeps ten ReplicaSets without pods, of which nobody asks.
             case "template" where replicas == 0 && kind != "ReplicaSet":
                 try cursor.object(at: "metadata") { metadata in
-                    try metadata.object(at: "labels") { restingLabels = try $0.map() }
+                    try metadata.object(at: "labels") { scaledToZeroLabels = try $0.map() }
                 }
             case "strategy" where kind == "Deployment": try readStrategy(&cursor)
             case "paused" where kind == "Deployment": isPaused = try cursor.boolean()
@@ -66,7 +66,7 @@ struct WorkloadControllerState {
         }
     }
 
-    private static let makers: Set<String> = ["ReplicaSet", "ReplicationController", "StatefulSet", "Job"]
+    private static let podCreatingKinds: Set<String> = ["ReplicaSet", "ReplicationController", "StatefulSet", "Job"]
 
     private static func failure(_ cursor: inout JSONCursor) throws -> String? {
         var failure: String?
@@ -88,8 +88,8 @@ struct WorkloadControllerState {
                     case "maxSurge": hasSurge = try !["0", "0%"].contains(cursor.scalar() ?? "") && hasSurge
                     // The old pod goes at once where none has to be there.
                     case "maxUnavailable":
-                        let most = try cursor.scalar().flatMap { CountOrPercent($0) }
-                        hasSurge = hasSurge && most?.takesSinglePod != true
+                        let maxUnavailable = try cursor.scalar().flatMap { CountOrPercent($0) }
+                        hasSurge = hasSurge && maxUnavailable?.allowsOnlyPodUnavailable != true
                     default: try cursor.skip()
                     }
                 }
@@ -101,7 +101,7 @@ struct WorkloadControllerState {
 
 extension CountOrPercent {
     /// Whether a `maxUnavailable` lets the only pod be away; percentages round down.
-    fileprivate var takesSinglePod: Bool {
+    fileprivate var allowsOnlyPodUnavailable: Bool {
         switch self {
         case .count(let count): count > 0
         case .percent(let percent): percent >= 100

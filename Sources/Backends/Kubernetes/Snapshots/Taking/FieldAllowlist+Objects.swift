@@ -10,7 +10,7 @@ extension FieldAllowlist {
     }
 
     /// Of a kind that is not read: an example of who writes in an old version of its API.
-    static let example: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
+    static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [
         "name": .name, "namespace": .name, "generation": .plain, "annotations": .annotations,
@@ -39,7 +39,7 @@ extension FieldAllowlist {
     ]
 
     private static let idleController = controller.merging(
-        ["spec": .object(controllerSpec.merging(["template": restingTemplate]) { $1 })]
+        ["spec": .object(controllerSpec.merging(["template": labelsOnlyTemplate]) { $1 })]
     ) { $1 }
 
     private static let deployment = idleController.merging(
@@ -52,7 +52,7 @@ extension FieldAllowlist {
     )
 
     /// Tells which budgets are for a workload that has no pods at present.
-    private static let restingTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
+    private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
 
     private static let controllerSpec: [String: FieldAllowlist] = [
         "replicas": .plain, "minReadySeconds": .plain, "podManagementPolicy": .plain,
@@ -92,7 +92,7 @@ extension FieldAllowlist {
             "metadata": plainHead, "data": .object(["spec": .object(["template": template])]),
         ],
         "Namespace": ["metadata": labelledHead],
-        "Lease": ["metadata": labelledHead, "spec": .object(["holderIdentity": .holder])],
+        "Lease": ["metadata": labelledHead, "spec": .object(["holderIdentity": .leaseHolder])],
         "Endpoints": [
             "metadata": labelledHead,
             "subsets": .list(.object(["addresses": .list(.object(["ip": .name]))])),

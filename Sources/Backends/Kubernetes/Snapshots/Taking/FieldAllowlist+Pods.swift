@@ -36,8 +36,9 @@ extension FieldAllowlist {
 
     private static let container = FieldAllowlist.strict(
         [
-            "name": .name, "restartPolicy": .plain, "resources": resources, "command": .storeFlag, "args": .storeFlag,
-            "image": .unpulled(.name), "imagePullPolicy": .unpulled(.plain),
+            "name": .name, "restartPolicy": .plain, "resources": resources, "command": .etcdServersFlag,
+            "args": .etcdServersFlag,
+            "image": .ifNeverPulled(.name), "imagePullPolicy": .ifNeverPulled(.plain),
             "restartPolicyRules": .list(.object(["action": .plain])), "securityContext": securityContext,
             "ports": .list(
                 .object(["hostPort": .plain, "containerPort": .plain, "protocol": .plain, "hostIP": .name])
@@ -68,8 +69,8 @@ extension FieldAllowlist {
         ]
         for kind in ReleaseTable.kubernetes.volumeKinds { members[kind] = .presence }
         for (field, disk) in InTreeVolumes.fields { members[field] = .object([disk: .name]) }
-        for (kind, words) in NodeExclusiveInlineVolume.kinds {
-            let names = words.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.plain)]
+        for (kind, fields) in NodeExclusiveInlineVolume.kinds {
+            let names = fields.map { ($0, FieldAllowlist.name) } + [("readOnly", FieldAllowlist.plain)]
             members[kind] = .object(Dictionary(uniqueKeysWithValues: names))
         }
         return .strict(members, knowing: .volume)

@@ -15,13 +15,13 @@ indirect enum FieldAllowlist: Sendable {
     /// That there is something, whatever it holds.
     case presence
     /// The holder of a lease, `NODE_UUID`, without the last part.
-    case holder
+    case leaseHolder
     /// An expression in CEL: names stand in it between quotation marks.
     case expression
     /// Of a command only the flag that says where an API server keeps the cluster's state, and nothing of other commands.
-    case storeFlag
+    case etcdServersFlag
     /// The same, but only of a container that never pulls its image.
-    case unpulled(FieldAllowlist)
+    case ifNeverPulled(FieldAllowlist)
     /// The same, but not of a pod that keeps no data in such volumes: where its containers mount them is left out.
     case emptyDir(FieldAllowlist)
     case labels

@@ -8,7 +8,7 @@ struct FilteredJSONWriter {
     /// The key of the taint, the toleration or the requirement that is being copied.
     private var pairKey = ""
     /// The container that is being copied never pulls its image.
-    private var isUnpulled = false
+    private var isNeverPulled = false
     /// False for a pod that keeps no data in emptyDir volumes.
     var keepsEmptyDirs = true
 
@@ -43,40 +43,40 @@ struct FilteredJSONWriter {
 
     private mutating func put(_ text: String) { json += Array(text.utf8) }
 
-    private mutating func copy(_ shape: FieldAllowlist, _ cursor: inout JSONCursor) throws {
-        switch shape {
-        case .plain, .identity: try copyAsItIs(&cursor)
+    private mutating func copy(_ allowlist: FieldAllowlist, _ cursor: inout JSONCursor) throws {
+        switch allowlist {
+        case .plain, .identity: try copyUnchanged(&cursor)
         case .amounts:
             var ahead = cursor
             for name in try ahead.map().keys { aliases?.keepKey(ofResource: name) }
-            try copyAsItIs(&cursor)
-        case .unpulled(let shape), .emptyDir(let shape): try copy(shape, &cursor)
+            try copyUnchanged(&cursor)
+        case .ifNeverPulled(let allowlist), .emptyDir(let allowlist): try copy(allowlist, &cursor)
         case .presence:
             try cursor.skip()
             put("{}")
-        case .labels, .attributes, .annotations: try copyMap(shape, &cursor)
+        case .labels, .attributes, .annotations: try copyMap(allowlist, &cursor)
         case .list(let element): try copyList(element, &cursor)
         case .conditions: try copyConditions(&cursor)
         case .object(let members): try copyObject(members, knowing: nil, &cursor)
         case .strict(let members, let known): try copyObject(members, knowing: known, &cursor)
-        case .storeFlag:
-            let hosts = try Self.storeHosts(cursor).map { rename($0, .name) }
+        case .etcdServersFlag:
+            let hosts = try Self.etcdHosts(cursor).map { rename($0, .name) }
             try cursor.skip()
-            put("[\(quoted(APIServerPod.storeFlag(naming: hosts)))]")
-        case .name, .key, .value, .holder, .expression: put(quoted(rename(try cursor.text(), shape)))
+            put("[\(quoted(APIServerPod.etcdServersFlag(naming: hosts)))]")
+        case .name, .key, .value, .leaseHolder, .expression: put(quoted(rename(try cursor.text(), allowlist)))
         }
     }
 
-    private static func storeHosts(_ cursor: JSONCursor) throws -> [String] {
+    private static func etcdHosts(_ cursor: JSONCursor) throws -> [String] {
         var ahead = cursor
-        return APIServerPod.storeHosts(in: try ahead.strings())
+        return APIServerPod.etcdHosts(in: try ahead.strings())
     }
 
-    private func rename(_ text: String, _ shape: FieldAllowlist) -> String {
+    private func rename(_ text: String, _ allowlist: FieldAllowlist) -> String {
         var text = text
-        if case .holder = shape { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? "" }
+        if case .leaseHolder = allowlist { text = text.lastIndex(of: "_").map { String(text[...$0]) } ?? "" }
         guard let aliases else { return text }
-        return switch shape {
+        return switch allowlist {
         case .key: aliases.key(text)
         case .value: aliases.value(text, of: pairKey)
         case .expression: aliases.expression(text)
@@ -101,10 +101,10 @@ extension FilteredJSONWriter {
             pairKey = fields["key"] ?? ""
             if ["Gt", "Lt"].contains(fields["operator"]) { aliases?.keepNumbers(of: pairKey) }
         }
-        if case .unpulled? = members["image"] {
+        if case .ifNeverPulled? = members["image"] {
             var ahead = cursor
-            isUnpulled = false
-            try ahead.object(at: "imagePullPolicy") { isUnpulled = try $0.spanIfText()?.is("Never") ?? false }
+            isNeverPulled = false
+            try ahead.object(at: "imagePullPolicy") { isNeverPulled = try $0.spanIfText()?.is("Never") ?? false }
         }
         put("{")
         try copyMembers(members, knowing: known, &cursor, isFirst: true)
@@ -121,19 +121,19 @@ extension FilteredJSONWriter {
         var isFirst = isFirst
         try cursor.object { cursor, key in
             let name = key.text
-            let shape = members[name]
+            let allowlist = members[name]
             if try cursor.peek() == .null { return try cursor.skip() }
-            if case .storeFlag? = shape, try Self.storeHosts(cursor).isEmpty { return try cursor.skip() }
-            if case .unpulled? = shape, !isUnpulled { return try cursor.skip() }
-            if case .emptyDir? = shape, !keepsEmptyDirs { return try cursor.skip() }
-            if case .identity? = shape, aliases != nil { return try cursor.skip() }
-            if shape == nil {
+            if case .etcdServersFlag? = allowlist, try Self.etcdHosts(cursor).isEmpty { return try cursor.skip() }
+            if case .ifNeverPulled? = allowlist, !isNeverPulled { return try cursor.skip() }
+            if case .emptyDir? = allowlist, !keepsEmptyDirs { return try cursor.skip() }
+            if case .identity? = allowlist, aliases != nil { return try cursor.skip() }
+            if allowlist == nil {
                 guard let known else { return try cursor.skip() }
                 guard try cursor.skip(key, knowing: known) != nil else { return }
             }
             put("\(isFirst ? "" : ",")\(quoted(name)):")
             isFirst = false
-            if let shape { try copy(shape, &cursor) } else { put("true") }
+            if let allowlist { try copy(allowlist, &cursor) } else { put("true") }
         }
     }
 
@@ -149,15 +149,15 @@ extension FilteredJSONWriter {
     }
 
     /// Labels, annotations, and what drivers say of their devices.
-    private mutating func copyMap(_ shape: FieldAllowlist, _ cursor: inout JSONCursor) throws {
+    private mutating func copyMap(_ allowlist: FieldAllowlist, _ cursor: inout JSONCursor) throws {
         put("{")
         var isFirst = true
         try cursor.object { cursor, key in
             let name = key.text
-            if case .annotations = shape, !AnnotationAllowlist.contain(name) { return try cursor.skip() }
-            put("\(isFirst ? "" : ",")\(quoted(alias(name, in: shape))):")
+            if case .annotations = allowlist, !AnnotationAllowlist.contains(name) { return try cursor.skip() }
+            put("\(isFirst ? "" : ",")\(quoted(alias(name, in: allowlist))):")
             isFirst = false
-            switch shape {
+            switch allowlist {
             case .attributes(let value): try copy(value, &cursor)
             case .annotations: put(quoted(aliasedAnnotation(name, try cursor.text())))
             default:
@@ -168,9 +168,9 @@ extension FilteredJSONWriter {
         put("}")
     }
 
-    private func alias(_ name: String, in shape: FieldAllowlist) -> String {
+    private func alias(_ name: String, in allowlist: FieldAllowlist) -> String {
         guard let aliases else { return name }
-        return switch shape {
+        return switch allowlist {
         case .labels: aliases.key(name)
         case .attributes: aliases.attribute(name)
         default: name
@@ -198,7 +198,7 @@ extension FilteredJSONWriter {
         put("]")
     }
 
-    private static let conditions: Set<String> = JobFailureRules.lastConditions.union([
+    private static let conditions: Set<String> = JobFailureRules.terminalConditions.union([
         "Ready", "PodResizePending", "DisruptionAllowed", "ReplicaFailure", EtcdVoteProblem.condition,
     ])
     private static let condition: [String: FieldAllowlist] = [
@@ -206,7 +206,7 @@ extension FilteredJSONWriter {
         "lastHeartbeatTime": .plain,
     ]
 
-    private mutating func copyAsItIs(_ cursor: inout JSONCursor) throws {
+    private mutating func copyUnchanged(_ cursor: inout JSONCursor) throws {
         cursor.skipSpace()
         let start = cursor.offset
         try cursor.skip()

@@ -12,9 +12,9 @@ package struct KubernetesSnapshot: PortableSnapshot {
     /// By node; see ``Node/missingImages``.
     private var missingImages: [String: [String]]
     /// By node; see ``Cluster/serverBehaviours``. The pods are kept without their images.
-    private var servers: [String: Version]
+    private var serverVersions: [String: Version]
     /// By node; see ``Cluster/memberVersions``.
-    private var members: [String: Version]
+    private var etcdVersions: [String: Version]
     package var evidence: PreUpgradeClusterFacts
     package var namesReplacedAt: Instant?
     package let cluster: Cluster
@@ -29,37 +29,37 @@ package struct KubernetesSnapshot: PortableSnapshot {
         namesReplacedAt = collector.namesReplacedAt
         let cluster = collector.cluster()
         self.cluster = cluster
-        servers = cluster.serverBehaviours
-        members = cluster.memberVersions
+        serverVersions = cluster.effectiveServerVersions
+        etcdVersions = cluster.memberVersions
         missingImages = cluster.nodes.reduce(into: [:]) { missing, node in
             if !node.missingImages.isEmpty { missing[node.name] = node.missingImages.sorted() }
         }
     }
 
     /// - Returns: also each word of a name with what stands for it.
-    package func anonymous() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
+    package func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
         let aliases = NameAnonymizer()
         _ = try objects.renamed(aliases)
-        aliases.settle()
+        aliases.assignAliases()
         var snapshot = self
         snapshot.objects = try objects.renamed(aliases)
         snapshot.missingImages = missingImages.reduce(into: [:]) { missing, node in
             missing[aliases.name(node.key)] = node.value.map(aliases.name)
         }
-        snapshot.servers = servers.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
-        snapshot.members = members.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
+        snapshot.serverVersions = serverVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
+        snapshot.etcdVersions = etcdVersions.reduce(into: [:]) { $0[aliases.name($1.key)] = $1.value }
         snapshot.evidence = evidence.renamed(aliases)
         return (snapshot, aliases.all.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
     }
 
     /// A list of all objects, packed as gzip.
     package func file(serverVersion version: Version?) throws -> Data {
-        var json = Array(heading(version).utf8)
+        var json = Array(header(version).utf8)
         let lists = kinds.sorted().map { "{\"kind\":\"\($0)List\",\"items\":[]}" }
         json += Array((lists.joined(separator: ",\n") + (objects.json.isEmpty ? "" : ",\n")).utf8)
         json += objects.json
         json += Array("\n]}\n".utf8)
-        return Data(try Gzip.pack(json, level: 6))
+        return Data(try Gzip.compress(json, level: 6))
     }
 }
 
@@ -67,7 +67,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
 
 extension KubernetesSnapshot {
     /// The members of the list before its items; `ObjectCollector` reads them.
-    private func heading(_ version: Version?) -> String {
+    private func header(_ version: Version?) -> String {
         var members = ["\"kind\":\"List\"", "\"apiVersion\":\"v1\""]
         if let release = version ?? server?.release {
             var fields = ["\"gitVersion\":\(quoted("\(release)"))"]
@@ -85,7 +85,8 @@ extension KubernetesSnapshot {
             "\(quoted(node)):[\(images.map(quoted).joined(separator: ","))]"
         }
         if !images.isEmpty { members.append("\"missingImages\":{\(images.joined(separator: ","))}") }
-        for (key, versions) in [("apiServers", servers), ("etcdMembers", self.members)] where !versions.isEmpty {
+        for (key, versions) in [("apiServers", serverVersions), ("etcdMembers", self.etcdVersions)]
+        where !versions.isEmpty {
             let stated = versions.sorted { $0.key < $1.key }.map { "\(quoted($0.key)):\(quoted("\($0.value)"))" }
             members.append("\(quoted(key)):{\(stated.joined(separator: ","))}")
         }

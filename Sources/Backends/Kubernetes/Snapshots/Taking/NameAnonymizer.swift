@@ -28,7 +28,7 @@ final class NameAnonymizer {
     var all: [String: String] { words.merging(names.filter { $0.key != $0.value }) { $1 } }
 
     /// Gives each word that was seen its alias.
-    func settle() {
+    func assignAliases() {
         let sorted = unknownWords.sorted()
         var width = max(3, String(sorted.count).count)
         repeat {
@@ -41,13 +41,13 @@ final class NameAnonymizer {
 
     func name(_ text: String) -> String {
         if let known = names[text] { return known }
-        let alias = WellKnownNames.contain(text) ? text : translate(text)
+        let alias = WellKnownNames.contains(text) ? text : translate(text)
         names[text] = alias
         return alias
     }
 
     private func translate(_ text: String) -> String {
-        let start = WellKnownNames.beginning(of: text)
+        let start = WellKnownNames.keptPrefix(of: text)
         var alias = String(start)
         var rest = text[start.endIndex...]
         while let first = rest.first {
@@ -78,8 +78,8 @@ final class NameAnonymizer {
 extension NameAnonymizer {
     /// The key of a label, a taint or a topology; those that Kubernetes and widespread tools define stay.
     func key(_ key: String) -> String {
-        if WellKnownKeys.contain(key) || resources.contains(key) { return key }
-        guard let slash = key.firstIndex(of: "/"), WellKnownKeys.freeDomains.contains(String(key[..<slash])) else {
+        if WellKnownKeys.contains(key) || resources.contains(key) { return key }
+        guard let slash = key.firstIndex(of: "/"), WellKnownKeys.userNamedDomains.contains(String(key[..<slash])) else {
             return name(key)
         }
         return String(key[...slash]) + name(String(key[key.index(after: slash)...]))
@@ -88,7 +88,7 @@ extension NameAnonymizer {
     func value(_ text: String, of key: String) -> String {
         let isNumber = numberedKeys.contains(key) && Int(text) != nil
         if isNumber || WellKnownNames.keysOfPlainValues.contains(key) { return text }
-        let end = WellKnownNames.ending(of: text, labelled: key)
+        let end = WellKnownNames.keptSuffix(of: text, labelled: key)
         return end.isEmpty ? name(text) : name(String(text.dropLast(end.count))) + end
     }
 
@@ -97,7 +97,7 @@ extension NameAnonymizer {
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
         // Until when somebody holds a node is no name.
         let moment = key == MaintenanceHold.annotation ? String(text.prefix { $0 != " " }) : ""
-        return Instant(lastOf: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
+        return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
     }
 
     /// What a driver calls a quality of its devices, perhaps with a domain; expressions mention it outside of quotation marks.
@@ -113,7 +113,7 @@ extension NameAnonymizer {
             if rest.starts(with: "//".unicodeScalars) {
                 rest = rest.drop { $0 != "\n" && $0 != "\r" }
             } else if first == "'" || first == "\"" {
-                result += quotation(&rest, in: first, after: result)
+                result += stringLiteral(&rest, in: first, after: result)
             } else {
                 result.unicodeScalars.append(first)
                 rest = rest.dropFirst()
@@ -123,27 +123,27 @@ extension NameAnonymizer {
     }
 
     /// - Parameter code: what stands before it: whether a backslash has a meaning, and whether it is an amount.
-    private func quotation(
+    private func stringLiteral(
         _ rest: inout Substring.UnicodeScalarView,
-        in mark: Unicode.Scalar,
+        in quote: Unicode.Scalar,
         after code: String
     ) -> String {
-        let long = [mark, mark, mark]
-        let end = rest.starts(with: long) ? long : [mark]
+        let long = [quote, quote, quote]
+        let end = rest.starts(with: long) ? long : [quote]
         let isRaw = code.hasSuffix("r") || code.hasSuffix("R")
-        let isAmount = code.hasSuffix("quantity(")
-        var (result, words) = ("", "")
-        func translated() -> String { isAmount ? words : name(words) }
+        let isQuantity = code.hasSuffix("quantity(")
+        var (result, pending) = ("", "")
+        func translated() -> String { isQuantity ? pending : name(pending) }
         result.unicodeScalars += end
         rest = rest.dropFirst(end.count)
         while let first = rest.first, !rest.starts(with: end) {
             if first == "\\", !isRaw {
                 result += translated()
                 result.unicodeScalars += rest.prefix(2)
-                words = ""
+                pending = ""
                 rest = rest.dropFirst(2)
             } else {
-                words.unicodeScalars.append(first)
+                pending.unicodeScalars.append(first)
                 rest = rest.dropFirst()
             }
         }

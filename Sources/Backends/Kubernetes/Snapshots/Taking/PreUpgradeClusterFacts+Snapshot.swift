@@ -19,15 +19,15 @@ extension PreUpgradeClusterFacts {
             .map { "\(quoted($0.key)):\(list($0.value.sorted().map(quoted)))" }
         return """
             {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
-            "seenNodes":\(list(seenNodes.sorted().map(quoted))),"isOfKubeadm":\(isOfKubeadm)\(unread)}
+            "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\(unread)}
             """
     }
 
     private func list(_ elements: [String]) -> String { "[\(elements.joined(separator: ","))]" }
 
     private func object(_ members: [(String, String?)]) -> String {
-        let told = members.compactMap { key, value in value.map { "\(quoted(key)):\(quoted($0))" } }
-        return "{\(told.joined(separator: ","))}"
+        let fields = members.compactMap { key, value in value.map { "\(quoted(key)):\(quoted($0))" } }
+        return "{\(fields.joined(separator: ","))}"
     }
 
     init(json cursor: inout JSONCursor) throws {
@@ -53,8 +53,8 @@ extension PreUpgradeClusterFacts {
                 let reasons = try cursor.map()
                 for part in SeparatelyFetchedData.allCases { unreadParts[part] = reasons[part.rawValue] }
             case "uses": try cursor.object { uses[$1.text] = Set(try $0.strings()) }
-            case "seenNodes": seenNodes = Set(try cursor.strings())
-            case "isOfKubeadm": isOfKubeadm = try cursor.boolean()
+            case "seenNodes": inspectedNodes = Set(try cursor.strings())
+            case "isOfKubeadm": isKubeadm = try cursor.boolean()
             default: try cursor.skip()
             }
         }
@@ -70,7 +70,7 @@ extension PreUpgradeClusterFacts {
         var other = self
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.uses = uses.mapValues { Set($0.map(rename)) }
-        other.seenNodes = Set(seenNodes.map(aliases.name))
+        other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // A reason names the server and the user.
         other.unreadParts = unreadParts.mapValues { _ in "it could not be read when the snapshot was taken" }
         return other

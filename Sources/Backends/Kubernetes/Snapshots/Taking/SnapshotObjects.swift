@@ -21,17 +21,17 @@ struct SnapshotObjects: Sendable {
         var writer = FilteredJSONWriter()
         let old = version.flatMap { Self.mayBeRemoved($0) ? $0 : nil }
         if type.isKnown {
-            guard try Self.matters(type, cursor) else { return }
-            let isIdle = try ObjectType.controllers.contains(type.kind) && Self.isIdle(cursor)
+            guard try Self.isRelevant(type, cursor) else { return }
+            let isIdle = try ObjectType.controllers.contains(type.kind) && Self.isScaledToZero(cursor)
             let other = old == type.apiVersion ? nil : old
             let members = FieldAllowlist.members(of: type.kind, isIdle: isIdle)
-            let (duties, folder) = (pod?.duties?.text, pod?.hostFolder)
+            let (duties, folder) = (pod?.components?.text, pod?.hostFolder)
             writer.keepsEmptyDirs = pod?.hasEmptyDir ?? true
             try writer.write(type, writtenAs: other, duties: duties, hostFolder: folder, members, &cursor)
         } else {
             guard let old else { return }
             let type = ObjectType(kind: type.kind, apiVersion: old)
-            try writer.write(type, writtenAs: nil, FieldAllowlist.example, &cursor)
+            try writer.write(type, writtenAs: nil, FieldAllowlist.nameOnly, &cursor)
         }
         append(writer.json)
     }
@@ -44,7 +44,7 @@ struct SnapshotObjects: Sendable {
     }
 
     /// Of some kinds a cluster has thousands, and few of them tell anything.
-    private static func matters(_ type: ObjectType, _ cursor: JSONCursor) throws -> Bool {
+    private static func isRelevant(_ type: ObjectType, _ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         switch type.kind {
         case "Lease":
@@ -60,7 +60,7 @@ struct SnapshotObjects: Sendable {
         }
     }
 
-    private static func isIdle(_ cursor: JSONCursor) throws -> Bool {
+    private static func isScaledToZero(_ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         var replicas: String?
         try ahead.object(at: "spec") { replicas = try $0.map()["replicas"] }
@@ -100,7 +100,7 @@ extension SnapshotObjects {
             try pod.object(at: "metadata") { try head.read(&$0, annotations: .none) }
             if head.owner?.kind == "StatefulSet" { aliases.keepNumber(ofPod: head.name) }
         }
-        let members = type.isKnown ? FieldAllowlist.members(of: type.kind) : FieldAllowlist.example
+        let members = type.isKnown ? FieldAllowlist.members(of: type.kind) : FieldAllowlist.nameOnly
         let (version, duties) = (fields[FilteredJSONWriter.writtenAs], fields[FilteredJSONWriter.duties])
         let folder = fields[FilteredJSONWriter.hostFolder]
         try writer.write(type, writtenAs: version, duties: duties, hostFolder: folder, members, &cursor)

@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Names that mean something to Kubernetes or to a rule, and that every cluster may have: they stay as they are.
 enum WellKnownNames {
-    static func contain(_ name: String) -> Bool { all.contains(name) || name.hasPrefix("kubernetes.io/") }
+    static func contains(_ name: String) -> Bool { all.contains(name) || name.hasPrefix("kubernetes.io/") }
 
     private static let all: Set<String> = Set(
         [
@@ -10,31 +10,31 @@ enum WellKnownNames {
             "pods/*", "*/binding", "*/eviction", "rook-ceph-osd", "rook-ceph-mon",
             "rook-ceph-crashcollector", "rook-ceph-exporter", "instance-manager", "hotplug-disk",
             "0.0.0.0", "127.0.0.1", "nodes", "guard", "fargate", "virtual-kubelet", Volume.longhorn,
-            Workload.startFirst, EvictionRisk.schedulerOfGKE,
+            Workload.startFirst, EvictionRisk.gkeScheduler,
         ] + InTreeVolumes.drivers
-    ).union(ExternalMaintenance.statedWords).union(StorageObjects.mountingDrivers)
+    ).union(ExternalMaintenance.knownValues).union(StorageObjects.mountingDrivers)
 
     /// Words that stay wherever they stand: `kube-system`, `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…`, the service
     /// `default/kubernetes`, domains of drivers, and what annotations answer.
-    static let words = WorkloadID.helpers.union([
+    static let words = WorkloadID.backgroundKeywords.union([
         "apiserver", "csi", "default", "etcd", "false", "kube", "kubernetes", "leader", "master", "openshift",
         "primary", "scheduler", "system", "true",
     ])
 
     /// The part of the name that stays because a rule goes by it.
-    static func beginning(of name: String) -> Substring {
-        beginnings.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
+    static func keptPrefix(of name: String) -> Substring {
+        keptPrefixes.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
     }
 
-    private static let beginnings = [
+    private static let keptPrefixes = [
         "etcd-manager-main-", "etcd-server-", "rook-ceph-", "topology-location-",
-        PersistentVolumeClaim.firmwareBeginning,
+        PersistentVolumeClaim.firmwareClaimPrefix,
     ]
 
     /// The end of a label's value that stays because a rule goes by it.
-    static func ending(of value: String, labelled key: String) -> String {
+    static func keptSuffix(of value: String, labelled key: String) -> String {
         if key == VaultServer.label, VaultServer.programs[value] != nil { return value }
-        return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.ending(of: value) : ""
+        return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.suffix(of: value) : ""
     }
 
     /// Labels whose values Kubernetes defines.
@@ -50,18 +50,18 @@ enum AliasGenerator {
     /// - Parameter words: sorted.
     static func aliases(of words: [String], width: Int) -> [String: String] {
         var aliases: [String: String] = [:]
-        var place = 0
+        var index = 0
         for (number, word) in words.enumerated() {
-            while place + 1 < landmarks.count, landmarks[place + 1].word <= word { place += 1 }
+            while index + 1 < aliasPrefixes.count, aliasPrefixes[index + 1].word <= word { index += 1 }
             let digits = String(number + 1)
             let zeros = String(repeating: "0", count: max(0, width - digits.count))
-            aliases[word] = "\(landmarks[place].next)\(zeros)\(digits)"
+            aliases[word] = "\(aliasPrefixes[index].next)\(zeros)\(digits)"
         }
         return aliases
     }
 
     /// Words that stay, sorted, and how the alias of a word begins that comes after one and before the next.
-    private static let landmarks: [(word: String, next: String)] = [
+    private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),
         ("rook", "s"), ("system", "t"), ("true", "u"),

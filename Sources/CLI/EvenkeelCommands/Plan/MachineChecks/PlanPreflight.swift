@@ -39,16 +39,16 @@ struct PlanPreflight: Sendable {
             sudoPassword: sudoPassword
         )
         let shell = machines.shell()
-        let refusals = try await machines.refusals(through: shell)
+        let loginFailures = try await machines.loginFailures(through: shell)
         var results = try await machines.preflight(
-            of: Set(everything.nodes).subtracting(refusals.keys),
+            of: Set(everything.nodes).subtracting(loginFailures.keys),
             in: everything.waves,
             through: shell,
             asksNeeded: asksNeeded,
             keepsUploads: false
         )
         await shell.close()
-        for (node, reason) in refusals {
+        for (node, reason) in loginFailures {
             let fix = "correct the login, then plan again; `evenkeel doctor --ssh` tests it"
             results[node] = PlaybookPreflightResult(
                 .init(.unknown, code: "ssh", "the machine was not checked: \(reason)", fix: fix)
@@ -62,12 +62,12 @@ struct PlanPreflight: Sendable {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
         let hops =
-            UpgradePath(of: draft.campaign, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
-            ?? [(nil, cluster.nodes.filter(draft.campaign.includes).map(\.name))]
+            UpgradePath(of: draft.request, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
+            ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
             // A node that is not Ready is an obstacle already, or it is replaced because its machine is dead.
             let nodes = hop.1.filter {
-                cluster.node($0)?.ready == true || rank[$0] != nil && draft.campaign.returnsNodes
+                cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }
             let ordered = nodes.sorted { (rank[$0] ?? planned.count, $0) < (rank[$1] ?? planned.count, $1) }
             return Wave(number: index + 1, rounds: 0, nodes: ordered, moves: [], version: hop.0)

@@ -6,7 +6,7 @@ import Support
 
 extension PlannedNodeSSHAccess {
     /// This many machines are checked at the same time. Each needs one connection.
-    private static let checksAtOnce = 128
+    private static let maxConcurrentChecks = 128
 
     /// Runs the playbook's preflight on the machines, side by side.
     ///
@@ -26,18 +26,18 @@ extension PlannedNodeSSHAccess {
         for wave in waves {
             for node in wave.nodes { versions[node, default: []] += wave.version.map { [$0] } ?? [] }
         }
-        let work = jobs.atWork.filter { nodes.contains($0.target.node) }.map { job in
+        let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
             NodePreflightJob(
                 target: job.target,
                 requires: requires,
                 needed: asksNeeded ? job.needed : nil,
                 checks: job.preflight,
                 steps: job.preparations + job.steps,
-                rounds: Self.rounds(of: job, through: versions[job.target.node, default: []]),
+                variablesPerHop: Self.rounds(of: job, through: versions[job.target.node, default: []]),
                 keepsUploads: keepsUploads
             )
         }
-        return try await ProgressNotice.ofTerminal(MonotonicWallClock()).during(
+        return try await ProgressNotice.forTerminal(MonotonicWallClock()).during(
             "checking \(work.count.counted("machine"))"
         ) {
             try await Self.check(work, through: shell, closesConnections: !keepsUploads)
@@ -61,11 +61,11 @@ extension PlannedNodeSSHAccess {
                 guard let job = waiting.popFirst() else { return }
                 group.addTask {
                     let result = try await shell.preflight(job)
-                    if closesConnections { await shell.drop(job.target) }
+                    if closesConnections { await shell.closeConnection(job.target) }
                     return (job.target.node, result)
                 }
             }
-            for _ in 0..<checksAtOnce { add() }
+            for _ in 0..<maxConcurrentChecks { add() }
             var results: [String: PlaybookPreflightResult] = [:]
             while let (node, result) = try await group.next() {
                 results[node] = result

@@ -4,16 +4,16 @@ import Planning
 
 /// Holds the `requires` of playbooks against what the cluster shows. It needs no SSH.
 struct PlaybookRequirementCheck {
-    private let campaign: PlanRequest
+    private let request: PlanRequest
     private let nodes: [Node]
     private let distributionName: String
     /// Nil for plain Kubernetes that shows no sign of its installer.
     private let distribution: PlaybookRequirements.KubernetesDistributionName?
 
-    init(_ campaign: PlanRequest, in cluster: Cluster) {
-        self.campaign = campaign
-        nodes = cluster.nodes.filter(campaign.includes)
-        distributionName = cluster.upgradeWay.name
+    init(_ request: PlanRequest, in cluster: Cluster) {
+        self.request = request
+        nodes = cluster.nodes.filter(request.includes)
+        distributionName = cluster.skewPolicy.name
         distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
     }
 
@@ -46,12 +46,12 @@ struct PlaybookRequirementCheck {
             }
         return try names.first { name in
             guard let playbook = try PlaybookCatalog.playbook(named: name) else { return false }
-            return nodes.allSatisfy { !$0.isOfTalos && unmetRequirements(of: playbook, on: $0).isEmpty }
+            return nodes.allSatisfy { !$0.isTalos && unmetRequirements(of: playbook, on: $0).isEmpty }
         }
     }
 
     private var purpose: PlaybookRequirements.SupportedPlanKind {
-        campaign.installedVersion != nil ? .upgrade : campaign.returnsNodes ? .maintenance : .replace
+        request.installedVersion != nil ? .upgrade : request.returnsNodes ? .maintenance : .replace
     }
 
     private func unmetRequirements(of playbook: Playbook, on node: Node) -> [(key: String, problem: LocalizableMessage)]

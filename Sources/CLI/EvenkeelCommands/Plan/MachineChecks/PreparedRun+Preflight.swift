@@ -18,10 +18,10 @@ extension PreparedRun {
         isQuiet: Bool
     ) async throws -> [String: String] {
         let plan = choice.plan
-        let nodes = Set(plan.nodes).subtracting(begun).subtracting(prepared).subtracting(unreached)
-        let hasChecks = machines.jobs.atWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
+        let nodes = Set(plan.nodes).subtracting(startedNodes).subtracting(prepared).subtracting(unreached)
+        let hasChecks = machines.jobs.jobsWithWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
         if hasChecks, !isQuiet {
-            Console.note("evenkeel: checking \(nodes.count.counted("machine")), before any is cordoned")
+            Console.printNote("evenkeel: checking \(nodes.count.counted("machine")), before any is cordoned")
         }
         let results = try await machines.preflight(
             of: nodes,
@@ -34,16 +34,16 @@ extension PreparedRun {
         let findings = MachinePreflightFindings(results, of: playbook, in: cluster).findings.filter {
             !plan.policy.waives(machineFinding: $0, at: now)
         }
-        if !findings.isEmpty { Console.note(MachineFindingsRenderer(findings).text) }
+        if !findings.isEmpty { Console.printNote(MachineFindingsRenderer(findings).text) }
         let obstacles = Dictionary(grouping: findings.filter { $0.severity == .obstacle }) { $0.node ?? "" }
         if obstacles.isEmpty { return [:] }
-        let isAnyLeft = results.contains { !$0.value.isIdle && obstacles[$0.key] == nil }
-        if choice.isNew, plan.campaign.installedVersion != nil || !isAnyLeft { throw Self.refusal(obstacles) }
+        let isAnyLeft = results.contains { !$0.value.needsNoMaintenance && obstacles[$0.key] == nil }
+        if choice.isNew, plan.request.installedVersion != nil || !isAnyLeft { throw Self.preflightFailure(obstacles) }
         return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
     }
 
     /// Its one line has the first cause, because a hook or a log may get only this line.
-    private static func refusal(_ obstacles: [String: [Finding]]) -> CommandError {
+    private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
         return CommandError(
             "the run has not begun, as \(obstacles.count.counted("machine")) did not pass the checks (\(first)): "

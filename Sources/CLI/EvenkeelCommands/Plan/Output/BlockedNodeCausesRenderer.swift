@@ -10,11 +10,11 @@ struct BlockedNodeCausesRenderer {
     private let awaited: Set<String>
 
     /// More causes than these are folded.
-    private static let most = 12
+    private static let maxCauses = 12
     /// Lines for the names of one cause.
-    private static let nameLines = 4
+    private static let maxNameLines = 4
     /// So many reasons are told of one cause.
-    private static let mostReasons = 3
+    private static let maxReasons = 3
 
     /// - Parameter terms: what the readers call things.
     init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
@@ -23,16 +23,16 @@ struct BlockedNodeCausesRenderer {
             FindingGroup.GroupingKey(
                 rule: finding.rule,
                 severity: finding.severity,
-                fix: finding.likeFix,
+                fix: finding.genericFix,
                 subject: Self.subject(of: finding)
             )
         }
         awaited = Set(findings.flatMap(\.waitsFor))
         let reasons = Self.reasons(in: groups)
-        let all = groups.enumerated().map { place, cause in
-            let blocked = reasons.filter { $0.value.contains(place) }
+        let all = groups.enumerated().map { index, cause in
+            let blocked = reasons.filter { $0.value.contains(index) }
             let freed = blocked.filter { $0.value.count == 1 }.keys.sorted()
-            return BlockingCause(group: cause, blocked: cause.nodes.union(blocked.keys), freed: freed, place: place)
+            return BlockingCause(group: cause, blocked: cause.nodes.union(blocked.keys), freed: freed, index: index)
         }
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
@@ -40,9 +40,9 @@ struct BlockedNodeCausesRenderer {
     /// Maps each node to the indices of the groups that block it. A node that waits for another node gets that node's groups.
     private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
-        for (place, group) in groups.enumerated() {
+        for (index, group) in groups.enumerated() {
             for finding in group.findings where finding.waitsFor.isEmpty {
-                if let node = finding.node { own[node, default: []].insert(place) }
+                if let node = finding.node { own[node, default: []].insert(index) }
             }
         }
         var all = own
@@ -59,16 +59,16 @@ struct BlockedNodeCausesRenderer {
         /// Its own nodes, and those that wait for them.
         var blocked: Set<String>
         var freed: [String]
-        var place: Int
+        var index: Int
 
         /// What frees most nodes comes first. Nodes that only wait for others need no work of their own.
         var rank: [Int] {
-            [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, place]
+            [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
         }
     }
 
     /// The one fix that gains most, and the nodes that it frees; nothing where nothing is to be mended.
-    func best(_ style: TextLayoutOptions) -> [String] {
+    func bestFixLines(_ style: TextLayoutOptions) -> [String] {
         guard let cause = causes.first else { return [] }
         let group = cause.group
         let subject = group.subjects.count == 1 ? group.subjects[0] : "\(group.headline(in: terms))"
@@ -80,19 +80,19 @@ struct BlockedNodeCausesRenderer {
         let start =
             cause.freed.isEmpty
             ? "It blocks, together with other causes: " : "That frees \(nodes.count.counted("node")): "
-        return fix + TextWrapper.list(nodes, width: style.width, indent: start, most: 1)
+        return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
     /// How many nodes a budget blocks is worth knowing of each. What is wrong with nodes themselves is one cause where it is
     /// the same in words, and findings about no node stand for themselves.
     private static func subject(of finding: Finding) -> LocalizableMessage {
-        if Finding.Rule.ofMachines.contains(finding.rule) { return finding.problem }
+        if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
         if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
-        return finding.node == nil || finding.name == finding.node ? finding.likeMessage : ""
+        return finding.node == nil || finding.name == finding.node ? finding.genericMessage : ""
     }
 
     /// A default budget stands in no object.
-    private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .spentBudget, .unhealthyPods]
+    private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .exhaustedBudget, .unhealthyPods]
 
     func lines(_ style: TextLayoutOptions) -> [String] {
         if causes.isEmpty { return [] }
@@ -100,9 +100,10 @@ struct BlockedNodeCausesRenderer {
         let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  FREES NODES" : ""
         let width = style.textWidth - columns.count
         // No defect of a machine is folded, so that people can correct all of them in one go.
-        let shown = causes.enumerated().filter { style.isVerbose || $0 < Self.most || $1.group.isOfMachines }.map(
-            \.element
-        )
+        let shown = causes.enumerated().filter { style.isVerbose || $0 < Self.maxCauses || $1.group.isAboutMachines }
+            .map(
+                \.element
+            )
         var lines = [padded("FIX THIS, what frees most nodes first", to: width, columns)]
         for cause in shown {
             let (cause, blocks, freed) = (cause.group, cause.blocked, cause.freed.count)
@@ -111,7 +112,7 @@ struct BlockedNodeCausesRenderer {
                 width: width,
                 rest: "    "
             )
-            let numbers = columns.isEmpty ? "" : right(blocks.count, 8) + right(freed, 13)
+            let numbers = columns.isEmpty ? "" : rightAligned(blocks.count, 8) + rightAligned(freed, 13)
             let head = TextStyle.bold.apply(to: heads[0], color: style.usesColor)
             lines.append(head + padded(heads[0], to: width, numbers).dropFirst(heads[0].count))
             lines += heads.dropFirst()
@@ -120,27 +121,27 @@ struct BlockedNodeCausesRenderer {
         if causes.count > shown.count {
             lines.append("and \(causes.count - shown.count) more causes: see them with --verbose")
         }
-        return lines + waiver(style)
+        return lines + waiverHint(style)
     }
 
     private func details(of cause: FindingGroup, blocking blocked: Set<String>, _ style: TextLayoutOptions) -> [String]
     {
         let indent = "    "
-        if cause.isOfMachines { return cause.machineDetails(style) }
+        if cause.isAboutMachines { return cause.machineDetails(style) }
         if cause.hasReasons {
             return reasons(of: cause, style) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
         }
         let isOne = cause.subjects.count == 1
         let nodes = blocked.sorted()
         // The headline names a single one already.
-        let isTold = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
-        let names = isOne ? (isTold ? [] : nodes) : cause.places(namingEachNode: style.isVerbose)
-        let most = style.isVerbose ? nil : isOne ? 1 : Self.nameLines
+        let isMentioned = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
+        let names = isOne ? (isMentioned ? [] : nodes) : cause.subjectsWithNodes(namingEachNode: style.isVerbose)
+        let maxLines = style.isVerbose ? nil : isOne ? 1 : Self.maxNameLines
         let list = TextWrapper.list(
             names,
             width: style.textWidth,
             indent: indent + (isOne ? "blocks " : ""),
-            most: most
+            maxLines: maxLines
         ) {
             "and \($0) more (--verbose)"
         }
@@ -150,26 +151,26 @@ struct BlockedNodeCausesRenderer {
     /// What is wrong with each, as the fix may speak of its numbers and names.
     private func reasons(of cause: FindingGroup, _ style: TextLayoutOptions) -> [String] {
         let groups = cause.byReason
-        let told = style.isVerbose ? groups.count : Self.mostReasons
+        let shownCount = style.isVerbose ? groups.count : Self.maxReasons
         func list(_ names: [String], _ indent: String) -> [String] {
-            let most = style.isVerbose ? nil : Self.nameLines
-            return TextWrapper.list(names, width: style.textWidth, indent: indent, most: most) {
+            let maxLines = style.isVerbose ? nil : Self.maxNameLines
+            return TextWrapper.list(names, width: style.textWidth, indent: indent, maxLines: maxLines) {
                 "and \($0) more (--verbose)"
             }
         }
         var lines: [String] = []
-        for group in groups.prefix(told) {
+        for group in groups.prefix(shownCount) {
             lines += TextWrapper.lines(group.first.message, width: style.textWidth, first: "    ", rest: "        ")
-            let others = group.others.places(namingEachNode: style.isVerbose)
+            let others = group.others.subjectsWithNodes(namingEachNode: style.isVerbose)
             if !others.isEmpty { lines += list(others, "        the same is true for ") }
         }
-        let rest = groups.dropFirst(told).flatMap { $0.places(namingEachNode: false) }
+        let rest = groups.dropFirst(shownCount).flatMap { $0.subjectsWithNodes(namingEachNode: false) }
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
     /// How to go on in spite of one of them. The control plane gets all of its waivers at once, because one alone would lead to an
     /// upgrade of a part of it.
-    private func waiver(_ style: TextLayoutOptions) -> [String] {
+    private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }
         let ofControlPlane = waivable.filter { $0.node.map(awaited.contains) ?? false }
@@ -177,11 +178,11 @@ struct BlockedNodeCausesRenderer {
         let options = (ofControlPlane.isEmpty ? [first] : ofControlPlane)
             .map { "    --waive \"\($0.rule.rawValue) \($0.subject ?? "") until YYYY-MM-DD: REASON\"" }
             .filter { seen.insert($0).inserted }
-        let words =
+        let intro =
             options.count == 1
             ? "To accept one of these instead, plan again with a waiver:"
             : "To accept what blocks the control plane instead, plan again with all of these waivers:"
-        return [words] + options
+        return [intro] + options
     }
 
     private func padded(_ text: String, to width: Int, _ rest: String) -> String {
@@ -189,7 +190,7 @@ struct BlockedNodeCausesRenderer {
         return text + String(repeating: " ", count: max(0, width - TerminalText.width(text))) + rest
     }
 
-    private func right(_ number: Int, _ width: Int) -> String {
+    private func rightAligned(_ number: Int, _ width: Int) -> String {
         String(repeating: " ", count: max(0, width - "\(number)".count)) + "\(number)"
     }
 }

@@ -25,14 +25,14 @@ struct ChangeRequestDocument {
 
     private var terms: OrchestratorWording { notes.terms ?? OrchestratorWording() }
     private var title: String {
-        let (purpose, count) = (language.tell(plan.campaign.title), plan.nodes.count)
+        let (purpose, count) = (language.translate(plan.request.title), plan.nodes.count)
         return language.text(count == 1 ? "\(purpose) of 1 node" : "\(purpose) of \(count) nodes")
     }
 
     private var parts: [ContentBlock] {
         var style = TextLayoutOptions(width: 100)
         style.language = language
-        let answer = PlanSummaryRenderer(plan, notes).lines(style).joinedWords
+        let answer = PlanSummaryRenderer(plan, notes).lines(style).unwrapped
         let effects = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: false, terms).paragraphs(style)
         var parts: [ContentBlock] = [.text(answer)]
         if !plan.obstacles.isEmpty {
@@ -51,7 +51,7 @@ struct ChangeRequestDocument {
         parts += [.heading("Who notices")]
         parts.append(
             effects.isEmpty
-                ? .text(language.text("No workload, as far as the plan can tell.")) : .list(effects.map(\.joinedWords))
+                ? .text(language.text("No workload, as far as the plan can tell.")) : .list(effects.map(\.unwrapped))
         )
         if !plan.policy.waivers.isEmpty {
             parts += [.heading("Accepted risks"), .list(plan.policy.waivers.map(\.text))]
@@ -70,7 +70,7 @@ struct ChangeRequestDocument {
             .heading("Carrying it out"),
             .table(
                 ["Step", "Command"],
-                commands.map { [language.say($0.step), $0.command] }
+                commands.map { [language.localize($0.step), $0.command] }
             ),
             .text(
                 language.text(
@@ -97,7 +97,7 @@ struct ChangeRequestDocument {
         func cell(_ text: String) -> String { text.replacing("|", with: "\\|").replacing("\n", with: " ") }
         let blocks = parts.map { part -> String in
             switch part {
-            case .heading(let text): return "## \(language.say(text))"
+            case .heading(let text): return "## \(language.localize(text))"
             case .text(let text): return text
             case .list(let items): return items.map { "- \($0)" }.joined(separator: "\n")
             case .code(let lines):
@@ -106,7 +106,7 @@ struct ChangeRequestDocument {
                 let fence = String(repeating: "`", count: max(3, longest + 1))
                 return ([fence] + lines + [fence]).joined(separator: "\n")
             case .table(let heads, let rows):
-                let lines = [heads.map(language.say), heads.map { _ in "---" }] + rows.map { $0.map(cell) }
+                let lines = [heads.map(language.localize), heads.map { _ in "---" }] + rows.map { $0.map(cell) }
                 return lines.map { "| \($0.joined(separator: " | ")) |" }.joined(separator: "\n")
             }
         }
@@ -118,7 +118,7 @@ struct ChangeRequestDocument {
         let page = HTMLPageContext(language)
         let blocks = parts.map { part -> HTMLMarkup in
             switch part {
-            case .heading(let text): return "<h2>\(page.say(text))</h2>\n"
+            case .heading(let text): return "<h2>\(page.localize(text))</h2>\n"
             case .text(let text): return "<p>\(text)</p>\n"
             case .list(let items): return "<ul>\(items.map { "<li>\($0)</li>" as HTMLMarkup }.joined)</ul>\n"
             case .code(let lines):
@@ -135,16 +135,16 @@ struct ChangeRequestDocument {
         return page.document(
             title: title,
             heading: "\(title)",
-            header: "<p class=\"soft\">\(page.say("Planned … (UTC)", page.time("\(plan.createdAt)")))</p>",
+            header: "<p class=\"soft\">\(page.localize("Planned … (UTC)", page.time("\(plan.createdAt)")))</p>",
             main: blocks.joined,
-            footer: "\(page.say("Made by Evenkeel. Nothing has been changed yet."))"
+            footer: "\(page.localize("Made by Evenkeel. Nothing has been changed yet."))"
         )
     }
 }
 
 extension [String] {
     /// Lines of a screen as one sentence.
-    fileprivate var joinedWords: String {
+    fileprivate var unwrapped: String {
         joined(separator: " ").split(separator: " ").joined(separator: " ")
     }
 }

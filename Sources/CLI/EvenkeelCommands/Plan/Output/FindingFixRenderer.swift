@@ -3,20 +3,20 @@ import Reporting
 
 /// What to do about a finding. A command at its end stands on a line of its own, unbroken, so that it can be copied.
 struct FindingFixRenderer {
-    private let whole: String
+    private let fullText: String
     let command: String?
 
     init(_ fix: LocalizableMessage, _ style: TextLayoutOptions) {
-        let text = style.say(fix)
-        whole = text
+        let text = style.localize(fix)
+        fullText = text
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
     /// One line behind the first beginning that leaves room for it. A longer fix is wrapped, and never cut.
     ///
     /// - Parameter mayOmitWords: the command is safe to type without the words before it.
-    func summary(_ starts: [String], _ style: TextLayoutOptions, mayOmitWords: Bool) -> [String] {
-        if let line = starts.map({ $0 + whole }).first(where: { TerminalText.width($0) <= style.width }) {
+    func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitWords: Bool) -> [String] {
+        if let line = prefixes.map({ $0 + fullText }).first(where: { TerminalText.width($0) <= style.width }) {
             return [line]
         }
         if let command, mayOmitWords { return ["Fix: \(command)"] }
@@ -24,11 +24,11 @@ struct FindingFixRenderer {
     }
 
     func lines(_ style: TextLayoutOptions, indent: String) -> [String] {
-        lines(style, first: "\(indent)\(style.say("fix")): ", rest: "\(indent)     ")
+        lines(style, first: "\(indent)\(style.localize("fix")): ", rest: "\(indent)     ")
     }
 
     private func lines(_ style: TextLayoutOptions, first: String, rest: String) -> [String] {
-        let words = String(whole.dropLast(command.map { $0.count + 1 } ?? 0))
+        let words = String(fullText.dropLast(command.map { $0.count + 1 } ?? 0))
         let text = TextWrapper.lines(words, width: style.textWidth, first: first, rest: rest)
         guard let command else { return text }
         if text.count == 1, TerminalText.width("\(text[0]) \(command)") <= style.textWidth {

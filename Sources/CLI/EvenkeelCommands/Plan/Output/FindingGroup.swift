@@ -9,14 +9,14 @@ struct FindingGroup {
 
     /// In the order in which they are told.
     static func all(_ findings: [Finding], by cause: (Finding) -> GroupingKey) -> [FindingGroup] {
-        var places: [GroupingKey: Int] = [:]
+        var indexByKey: [GroupingKey: Int] = [:]
         var groups: [FindingGroup] = []
         for finding in findings {
             let cause = cause(finding)
-            if let place = places[cause] {
-                groups[place].findings.append(finding)
+            if let index = indexByKey[cause] {
+                groups[index].findings.append(finding)
             } else {
-                places[cause] = groups.count
+                indexByKey[cause] = groups.count
                 groups.append(FindingGroup(findings: [finding]))
             }
         }
@@ -42,25 +42,25 @@ struct FindingGroup {
     func timedSubjects(_ style: TextLayoutOptions) -> [String] {
         var seen: Set<String> = []
         return zip(findings, names).filter { seen.insert($1).inserted }.map { finding, name in
-            finding.outage.map { "\(name) \(style.say($0))" } ?? name
+            finding.outage.map { "\(name) \(style.localize($0))" } ?? name
         }
     }
 
     /// What each finding is about. Where all name the same workload, its pods are told apart.
     private var names: [String] {
         let own = findings.map(\.name)
-        guard let name = own.first, common.countsPods, own.allSatisfy({ $0 == name }) else { return own }
-        let pods = findings.compactMap(\.toldPod)
+        guard let name = own.first, commonHeadline.countsPods, own.allSatisfy({ $0 == name }) else { return own }
+        let pods = findings.compactMap(\.mentionedPod)
         return pods.count == own.count ? pods : own
     }
 
-    private var common: FindingHeadline {
+    private var commonHeadline: FindingHeadline {
         if first.outage != nil { return .outage }
-        return first.leavesData ? .leftData : FindingHeadline.of(first.rule, first.severity)
+        return first.leavesData ? .dataLeftBehind : FindingHeadline.of(first.rule, first.severity)
     }
 
     /// Every subject with the nodes that it concerns: `shop/debug-ben on w-2`, `shop/web on 190 nodes`.
-    func places(namingEachNode: Bool) -> [String] {
+    func subjectsWithNodes(namingEachNode: Bool) -> [String] {
         var nodes: [String: Set<String>] = [:]
         for (finding, name) in zip(findings, names) {
             guard let node = finding.node, node != name else { continue }
@@ -78,15 +78,15 @@ struct FindingGroup {
         let count = subjects.count
         let others = count - 1
         if others == 0 { return first.problem }
-        if isToldByFirst {
+        if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
         // A name may be that of a workload, which a waiver would name.
-        return common.text(common.countsPods ? max(count, podCount) : count, in: terms)
+        return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
 
     /// Versions can be wrong in many ways, which one headline cannot tell.
-    var isToldByFirst: Bool {
+    var usesFirstMessage: Bool {
         first.rule == .versionSkew || first.rule == .versionNote && first.severity == .warning
     }
 
@@ -105,14 +105,14 @@ struct FindingGroup {
 
     /// Whether the headline leaves open what is wrong with each of them, and what a fix is about.
     var hasReasons: Bool {
-        subjects.count > 1 && !isToldByFirst && !FindingHeadline.complete.contains(first.rule)
+        subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
     }
 
     /// The findings after the first.
     var others: FindingGroup { FindingGroup(findings: Array(findings.dropFirst())) }
 
     /// What mends all of them.
-    var fix: LocalizableMessage { subjects.count == 1 ? first.advice : first.likeFix }
+    var fix: LocalizableMessage { subjects.count == 1 ? first.advice : first.genericFix }
 }
 
 extension Finding {
@@ -126,18 +126,18 @@ extension Finding {
     }
 
     /// The pod, where the message names it.
-    fileprivate var toldPod: String? {
+    fileprivate var mentionedPod: String? {
         guard let pod = pod.map({ "\($0)" }), problem.mentions(pod) else { return nil }
         return pod
     }
 
     /// What is wrong, and what mends it, in words that are the same for every node to which it applies.
-    var likeMessage: LocalizableMessage { node.map { problem.replacing($0, with: "NODE") } ?? problem }
-    var likeFix: LocalizableMessage { node.map { advice.replacing($0, with: "NODE") } ?? advice }
+    var genericMessage: LocalizableMessage { node.map { problem.replacing($0, with: "NODE") } ?? problem }
+    var genericFix: LocalizableMessage { node.map { advice.replacing($0, with: "NODE") } ?? advice }
 
     /// What is wrong, without whom it is about.
     fileprivate var reason: LocalizableMessage {
-        pod.map { likeMessage.replacing("\($0)", with: "NODE") } ?? likeMessage
+        pod.map { genericMessage.replacing("\($0)", with: "NODE") } ?? genericMessage
     }
 
     /// Somebody has answered for what would keep its node in service.

@@ -9,7 +9,7 @@ struct MachineFindingsRenderer {
     init(_ findings: [Finding]) { self.findings = findings }
 
     var text: String {
-        let style = TextLayoutOptions.ofTerminal()
+        let style = TextLayoutOptions.forTerminal()
         let groups = FindingGroup.all(findings) {
             FindingGroup.GroupingKey(rule: $0.rule, severity: $0.severity, fix: $0.advice, subject: $0.problem)
         }
@@ -23,28 +23,28 @@ struct MachineFindingsRenderer {
 
 extension FindingGroup {
     /// Whether it is about the playbook's work on machines. All its findings then have the same words.
-    var isOfMachines: Bool { Finding.Rule.ofMachines.contains(first.rule) }
+    var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
     /// The rule, and the code that a waiver names: `machine-check dpkg-interrupted`.
     var tag: String {
-        [first.rule.rawValue, isOfMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
+        [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }
 
     /// What was found, on which nodes, and the fix.
     func machineLines(_ style: TextLayoutOptions, label: String = "") -> [String] {
-        TextWrapper.lines("\(label)\(style.say(first.problem)) [\(tag)]", width: style.textWidth, rest: "    ")
+        TextWrapper.lines("\(label)\(style.localize(first.problem)) [\(tag)]", width: style.textWidth, rest: "    ")
             + machineDetails(style)
     }
 
     func machineDetails(_ style: TextLayoutOptions) -> [String] {
-        let most = style.isVerbose ? nil : 2
+        let maxLines = style.isVerbose ? nil : 2
         let names = TextWrapper.list(
             nodes.sorted(),
             width: style.textWidth,
-            indent: "    \(style.say("on nodes")): ",
-            most: most
+            indent: "    \(style.localize("on nodes")): ",
+            maxLines: maxLines
         ) {
-            style.say("and \($0) more (--verbose)")
+            style.localize("and \($0) more (--verbose)")
         }
         return names + FindingFixRenderer(first.advice, style).lines(style, indent: "    ")
     }

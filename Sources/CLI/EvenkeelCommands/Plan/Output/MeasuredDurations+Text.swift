@@ -7,13 +7,14 @@ extension MeasuredDurations {
     var assumptions: String {
         let steps = estimates()
         let source =
-            switch services {
+            switch maintenanceCount {
             case 0: ""
-            case 1..<Self.enough: "; earlier runs measured \(services.counted("node")), and \(Self.enough) are needed"
-            default: "; measured on \(services) nodes in earlier runs"
+            case 1..<Self.minSamples:
+                "; earlier runs measured \(maintenanceCount.counted("node")), and \(Self.minSamples) are needed"
+            default: "; measured on \(maintenanceCount) nodes in earlier runs"
             }
         return
-            "Time: \(steps.round.text) for each round of evictions, \(steps.service.text) for the playbook on a node, "
+            "Time: \(steps.round.text) for each round of evictions, \(steps.maintenance.text) for the playbook on a node, "
             + "\(steps.recovery.text) until the workloads have recovered after a wave\(source)."
     }
 }

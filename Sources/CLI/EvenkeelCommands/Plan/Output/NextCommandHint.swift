@@ -15,12 +15,12 @@ enum NextCommandHint {
         case .run(let file, let options): lines = run(file, options, plan, playbook)
         case .save(let arguments): lines = save(arguments, plan, playbook)
         }
-        return lines + more(plan, notes.terms ?? OrchestratorWording(), style)
+        return lines + optionHints(plan, notes.terms ?? OrchestratorWording(), style)
     }
 
     private func run(_ file: String, _ options: [String], _ plan: Plan, _ playbook: String) -> [String] {
         if plan.waves.isEmpty { return ["Saved to \(file)."] }
-        if plan.lacksSteps {
+        if plan.lacksPlaybook {
             return [
                 "Saved to \(file). It cannot run yet: plan again with --playbook \(playbook), the steps for your nodes."
             ]
@@ -28,13 +28,13 @@ enum NextCommandHint {
         if let server = plan.missingServer {
             return ["Saved to \(file). It cannot run yet: it needs the whole control plane, and \(server) is skipped."]
         }
-        if plan.namesReplacedAt != nil {
+        if plan.anonymizedAt != nil {
             let arguments = ["verify", file, "--names", "names.tsv", "--save", "site-plan.json"]
             let order = ["order", "make", file, "--reports", "FOLDER", "--file", "plan.order"]
             return command("Saved to \(file). If an agent sent the snapshot, it restores the real names:", order)
                 + command("If not, restore them at the site, with the file of `snapshot --names`:", arguments)
         }
-        if let node = plan.silentNode {
+        if let node = plan.notReadyNode {
             let arguments = ["run", file] + options + ["--powered-off", node]
             return command("Saved to \(file). \(node) is not Ready. If its machine is off, start with:", arguments)
         }
@@ -43,17 +43,18 @@ enum NextCommandHint {
 
     private func save(_ arguments: [String]?, _ plan: Plan, _ playbook: String) -> [String] {
         if plan.waves.isEmpty { return [] }
-        let options = (plan.lacksSteps ? ["--playbook", playbook] : []) + ["--save", "plan.json"]
-        let why = plan.lacksSteps ? "To run it, plan again with the steps for your nodes" : "To run it, save it first"
+        let options = (plan.lacksPlaybook ? ["--playbook", playbook] : []) + ["--save", "plan.json"]
+        let why =
+            plan.lacksPlaybook ? "To run it, plan again with the steps for your nodes" : "To run it, save it first"
         guard let arguments else { return ["\(why): add \(options.joined(separator: " "))"] }
         return command("\(why):", arguments + options)
     }
 
-    private func command(_ words: String, _ arguments: [String]) -> [String] {
-        [words, "    " + ShellCommandText.command(arguments)]
+    private func command(_ intro: String, _ arguments: [String]) -> [String] {
+        [intro, "    " + ShellCommandText.command(arguments)]
     }
 
-    private func more(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) -> [String] {
+    private func optionHints(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) -> [String] {
         if plan.waves.isEmpty { return [] }
         var hints = style.isVerbose ? [] : ["--verbose (everything)"]
         hints.append("--moves (where each \(terms.pod) goes)")
@@ -66,10 +67,10 @@ enum NextCommandHint {
 
 extension Plan {
     /// Without a playbook there is nothing to do on nodes that come back.
-    fileprivate var lacksSteps: Bool { playbook == nil && campaign.returnsNodes }
+    fileprivate var lacksPlaybook: Bool { playbook == nil && request.returnsNodes }
 
     /// The node of a replacement whose pods end only if somebody says that its machine is off.
-    fileprivate var silentNode: String? {
-        campaign.returnsNodes ? nil : findings.first { $0.rule == .nodeNotReady }?.node
+    fileprivate var notReadyNode: String? {
+        request.returnsNodes ? nil : findings.first { $0.rule == .nodeNotReady }?.node
     }
 }

@@ -12,22 +12,22 @@ struct NodeExplanationRenderer {
         let obstacles = [BlockedNodeCausesRenderer(explanation.findings).lines(style)]
         let effects = PlanWarningsRenderer(explanation.findings, isVerbose: true).paragraphs(style)
         let findings = (obstacles + effects).filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }
-        if explanation.places.isEmpty { return ([leftOut] + findings).joined(separator: "\n\n") }
-        return (explanation.places.map(text) + findings)
+        if explanation.assignments.isEmpty { return ([notPlannedText] + findings).joined(separator: "\n\n") }
+        return (explanation.assignments.map(text) + findings)
             .joined(separator: "\n\n")
     }
 
-    private var leftOut: String {
-        if let why = explanation.passedOver { return "\(explanation.node) stays in service: \(why)." }
+    private var notPlannedText: String {
+        if let why = explanation.skipReason { return "\(explanation.node) stays in service: \(why)." }
         let isBlocked = explanation.findings.contains { $0.severity == .obstacle }
         return "\(explanation.node) \(isBlocked ? "cannot leave service:" : "is in no wave.")"
     }
 
-    private func text(_ place: NodeExplanation.AssignedWave) -> String {
-        let goal = place.version.map { " to go to \($0)" } ?? ""
-        let headline = "\(explanation.node) leaves in wave \(place.wave)\(goal): \(place.reason)"
-        if place.earlier.isEmpty { return headline + "\n  It cannot be in an earlier wave." }
-        return ([headline, "Not earlier:"] + grouped(place.earlier)).joined(separator: "\n")
+    private func text(_ assignment: NodeExplanation.AssignedWave) -> String {
+        let goal = assignment.version.map { " to go to \($0)" } ?? ""
+        let headline = "\(explanation.node) leaves in wave \(assignment.wave)\(goal): \(assignment.reason)"
+        if assignment.earlier.isEmpty { return headline + "\n  It cannot be in an earlier wave." }
+        return ([headline, "Not earlier:"] + grouped(assignment.earlier)).joined(separator: "\n")
     }
 
     /// Neighbouring waves with one verdict share a line.
@@ -49,7 +49,7 @@ struct NodeExplanationRenderer {
 
     private func text(_ verdict: NodeExplanation.Verdict) -> String {
         switch verdict {
-        case .forbidden(let ground, let why): "\(why) [\(ground.rawValue)]"
+        case .forbidden(let rule, let why): "\(why) [\(rule.rawValue)]"
         case .possible(nil): "could have left then"
         case .possible(let cost?): "could have left then; the whole plan would take \(text(cost))"
         }

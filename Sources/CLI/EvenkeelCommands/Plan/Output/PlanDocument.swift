@@ -51,20 +51,21 @@ extension PlanDocument {
             let lines = try Console.json(DocumentWithoutMoves(document: self)).utf8
                 .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
             // Each key stands in a line of its own, as no value has a line break in it.
-            let places = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
+            let movesLineIndices = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
             // Names that nothing has to be escaped in, as Kubernetes' are.
             let arePlain = plan.waves.lazy.flatMap(\.moves).allSatisfy { move in
-                move.pod.namespace.isPlain && move.pod.name.isPlain && move.from.isPlain && move.to.isPlain
+                move.pod.namespace.needsNoJSONEscaping && move.pod.name.needsNoJSONEscaping
+                    && move.from.needsNoJSONEscaping && move.to.needsNoJSONEscaping
             }
-            guard arePlain, places.count == plan.waves.count else { return try Console.json(self) }
+            guard arePlain, movesLineIndices.count == plan.waves.count else { return try Console.json(self) }
             var text = ""
             text.reserveCapacity(plan.waves.reduce(0) { $0 + $1.moves.count } * Self.lengthOfMove)
             var next = 0
-            for (place, wave) in zip(places, plan.waves) {
-                for line in lines[next...place] { text += "\(Substring(line))\n" }
+            for (index, wave) in zip(movesLineIndices, plan.waves) {
+                for line in lines[next...index] { text += "\(Substring(line))\n" }
                 if wave.moves.isEmpty { text += "\n" } else { Self.add(wave.moves, to: &text) }
                 // An empty line stands between the brackets.
-                next = place + 2
+                next = index + 2
             }
             text += lines[next...].map { String(Substring($0)) }.joined(separator: "\n")
             return text
@@ -91,7 +92,7 @@ extension PlanDocument {
 }
 
 extension String {
-    fileprivate var isPlain: Bool {
+    fileprivate var needsNoJSONEscaping: Bool {
         func isPlain(_ byte: UInt8) -> Bool {
             byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
         }
@@ -124,10 +125,16 @@ struct PlanNotes: Codable {
     /// The nodes on which the playbook's `needed` has found nothing to do.
     var upToDate: [String]?
     /// What the waves were when they were proven; see ``Planning/Plan/fingerprint``.
-    private var proven: String?
+    private var provenFingerprint: String?
 
     /// Of a plan about which nothing is known.
     init() {}
+
+    private enum CodingKeys: String, CodingKey {
+        case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
+            suggestedPlaybook, upToDate
+        case provenFingerprint = "proven"
+    }
 }
 
 /// A maintenance window that a run needs.
@@ -155,19 +162,19 @@ extension PlanNotes {
         let objectives = ErrorBudgetForecast.of(plan, settings, on: cluster, measured)
         self.objectives = objectives.isEmpty ? nil : objectives
         windows = try PlannedWindow.all(plan, settings, on: cluster, estimates)
-        if case .replace(let name, let heir?) = plan.campaign.purpose, !plan.waves.isEmpty {
+        if case .replace(let name, let replacementNode?) = plan.request.purpose, !plan.waves.isEmpty {
             inherited = cluster.node(name).flatMap { node in
-                cluster.node(heir).map { cluster.inheritance(of: node).missing(on: $0).lines }
+                cluster.node(replacementNode).map { cluster.metadataToCopy(of: node).missing(on: $0).lines }
             }
         }
         if plan.policy.rebalance, !plan.waves.isEmpty { rebalance = RebalanceSummary(after: plan, in: cluster) }
-        terms = cluster.terms == OrchestratorWording() ? nil : cluster.terms
+        terms = cluster.wording == OrchestratorWording() ? nil : cluster.wording
         self.runOptions = runOptions.isEmpty ? nil : runOptions
-        proven = plan.fingerprint
+        provenFingerprint = plan.fingerprint
     }
 
     /// Whether somebody has changed the waves since they were proven. Nobody knows it of a plan that does not say what they were.
-    func isOutdated(by plan: Plan) -> Bool { proven.map { $0 != plan.fingerprint } ?? false }
+    func isOutdated(by plan: Plan) -> Bool { provenFingerprint.map { $0 != plan.fingerprint } ?? false }
 }
 
 extension Plan {

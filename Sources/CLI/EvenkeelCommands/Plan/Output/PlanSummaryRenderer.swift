@@ -22,38 +22,43 @@ struct PlanSummaryRenderer {
 
     /// The verdict in one line, for the end of a long screen.
     func line(_ style: TextLayoutOptions) -> String {
-        let (word, look) = verdict
-        return look.apply(to: word, color: style.usesColor)
-            + TerminalText.cut("  \(style.say(sentences))", to: max(0, style.width - word.count))
+        let (word, textStyle) = verdict
+        return textStyle.apply(to: word, color: style.usesColor)
+            + TerminalText.truncated("  \(style.localize(sentences))", to: max(0, style.width - word.count))
     }
 
     func lines(_ style: TextLayoutOptions) -> [String] {
-        let (word, look) = verdict
+        let (word, textStyle) = verdict
         let indent = String(repeating: " ", count: word.count + 2)
-        let head = TextWrapper.lines(style.say(sentences), width: style.textWidth, first: word + "  ", rest: indent)
-        let rest = TextWrapper.lines(style.say(facts), width: style.textWidth, first: indent, rest: indent)
-        let checks = machines.map {
-            TextWrapper.lines(style.say($0), width: style.textWidth, first: indent, rest: indent)
+        let head = TextWrapper.lines(
+            style.localize(sentences),
+            width: style.textWidth,
+            first: word + "  ",
+            rest: indent
+        )
+        let rest = TextWrapper.lines(style.localize(statistics), width: style.textWidth, first: indent, rest: indent)
+        let checks = machineCheckMessage.map {
+            TextWrapper.lines(style.localize($0), width: style.textWidth, first: indent, rest: indent)
         }
-        let first = look.apply(to: word, color: style.usesColor) + (head.first ?? "").dropFirst(word.count)
-        return [first] + head.dropFirst() + (facts.isEmpty ? [] : rest) + (checks ?? [])
+        let first = textStyle.apply(to: word, color: style.usesColor) + (head.first ?? "").dropFirst(word.count)
+        return [first] + head.dropFirst() + (statistics.isEmpty ? [] : rest) + (checks ?? [])
     }
 
     /// A snapshot of some namespaces cannot tell that a node may leave.
-    private var isPartSeen: Bool {
+    private var isSnapshotPartial: Bool {
         plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
     }
 
     /// Whether a check could not be made, and no waiver accepts that.
-    private var hasUnknown: Bool {
+    private var hasIncompleteChecks: Bool {
         plan.findings.contains {
             $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
         }
     }
 
     /// How far the answer holds for the work on the machines; nil where the plan has no such work.
-    private var machines: LocalizableMessage? {
-        guard !plan.waves.isEmpty, plan.playbook != nil || plan.campaign.returnsNodes else { return nil }
+    private var machineCheckMessage: LocalizableMessage? {
+        guard !plan.waves.isEmpty, plan.playbook != nil || plan.request.returnsNodes else { return nil }
         switch (areMachinesChecked, plan.playbook != nil) {
         case (true, true): return "The machines were checked over SSH."
         case (true, false): return "The machines were reached, but not checked: that needs a playbook."
@@ -64,29 +69,33 @@ struct PlanSummaryRenderer {
 
     private var verdict: (String, TextStyle) {
         if isChanged { return ("UNKNOWN", .warning) }
-        if isPartSeen || hasUnknown, plan.obstacles.isEmpty, !plan.waves.isEmpty { return ("UNKNOWN", .warning) }
+        if isSnapshotPartial || hasIncompleteChecks, plan.obstacles.isEmpty, !plan.waves.isEmpty {
+            return ("UNKNOWN", .warning)
+        }
         if plan.waves.isEmpty { return plan.obstacles.isEmpty ? ("OK", .good) : ("NO", .bad) }
         return plan.obstacles.isEmpty ? ("OK", .good) : ("PARTLY", .warning)
     }
 
     private var sentences: LocalizableMessage {
         if isChanged { return "The waves have been changed since they were proven: check them with `evenkeel verify`." }
-        if plan.waves.isEmpty { return nothing }
-        if blocked > 0 { return "\(planned) of \(planned + blocked) nodes can be \(deed). \(blocked) \(verb) blocked." }
-        if isPartSeen {
-            return
-                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(everyNode(isFirst: false)) can be \(deed)."
+        if plan.waves.isEmpty { return emptyPlanMessage }
+        if blocked > 0 {
+            return "\(planned) of \(planned + blocked) nodes can be \(actionText). \(blocked) \(verb) blocked."
         }
-        if hasUnknown {
+        if isSnapshotPartial {
             return
-                "Some checks could not be made: see below. Judging by the others, \(everyNode(isFirst: false)) can be \(deed)."
+                "Only a part of the cluster's pods is in the snapshot: take it with -A. Judging by these pods, \(everyNode(isFirst: false)) can be \(actionText)."
+        }
+        if hasIncompleteChecks {
+            return
+                "Some checks could not be made: see below. Judging by the others, \(everyNode(isFirst: false)) can be \(actionText)."
         }
         return
-            "\(everyNode(isFirst: true)) can be \(deed).\(plan.totals.evictions > 0 && overridden.isEmpty ? promise : LocalizableMessage())"
+            "\(everyNode(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && overridden.isEmpty ? budgetGuarantee : LocalizableMessage())"
     }
 
     /// Only Kubernetes has PodDisruptionBudgets; services of other orchestrators have a limit of their own.
-    private var promise: LocalizableMessage {
+    private var budgetGuarantee: LocalizableMessage {
         // A big plan has too many budgets to take each name apart.
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
@@ -101,39 +110,41 @@ struct PlanSummaryRenderer {
     /// - Parameter isFirst: it begins a sentence.
     private func everyNode(isFirst: Bool) -> LocalizableMessage {
         if planned == 1 { return "\(plan.nodes[0])" }
-        let campaign = plan.campaign
-        let isPart = !campaign.selector.isEmpty || campaign.nodeNames != nil || !campaign.skippedNodes.isEmpty
+        let request = plan.request
+        let isPart = !request.selector.isEmpty || request.nodeNames != nil || !request.skippedNodes.isEmpty
         if isPart { return isFirst ? "All \(planned) selected nodes" : "all \(planned) selected nodes" }
         return isFirst ? "All \(planned) nodes" : "all \(planned) nodes"
     }
 
-    private var deed: LocalizableMessage {
-        switch plan.campaign.purpose {
+    private var actionText: LocalizableMessage {
+        switch plan.request.purpose {
         case .upgrade(let version): "upgraded to \(version)"
-        case .service: "maintained"
-        case .replace(_, let heir?): "drained and replaced by \(heir)"
+        case .maintenance: "maintained"
+        case .replace(_, let replacementNode?): "drained and replaced by \(replacementNode)"
         case .replace(_, nil): "drained for good"
         }
     }
 
-    private var nothing: LocalizableMessage {
+    private var emptyPlanMessage: LocalizableMessage {
         if plan.obstacles.isEmpty {
             let why = plan.findings.first { $0.rule == .nothingToDo }?.problem
             return "Nothing to do: \(why ?? "no node is left")."
         }
         let names = Set(plan.obstacles.compactMap(\.node)).sorted()
         return names.count == 1 && blocked == 1
-            ? "\(names[0]) cannot be \(deed) now."
-            : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(deed) now."
+            ? "\(names[0]) cannot be \(actionText) now."
+            : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(actionText) now."
     }
 
     /// Budgets that a waiver lets the run go past.
     private var overridden: [Finding] {
-        let rules: Set<Finding.Rule> = [.impossibleBudget, .spentBudget, .twoBudgets, .unhealthyPods, .uncountedBudget]
+        let rules: Set<Finding.Rule> = [
+            .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
+        ]
         return plan.findings.filter { $0.severity == .warning && rules.contains($0.rule) }
     }
 
-    private var facts: LocalizableMessage {
+    private var statistics: LocalizableMessage {
         if plan.waves.isEmpty { return "Nothing has been changed." }
         let totals = plan.totals
         let most = plan.waves.map(\.nodes.count).max() ?? 1

@@ -34,13 +34,13 @@ struct PlanTextRenderer {
         let effects = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: style.isVerbose, terms)
         var parts = [answer.lines(style), obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.paragraphs(style)
-        parts += [waivers, inheritance, WaveTableRenderer(plan, terms, style).lines]
+        parts += [waivers, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
         if listsMoves { parts += plan.waves.map { WaveMovesRenderer($0, of: plan, terms).lines } }
-        parts += [rebalance, windows, objectives, reckoning, ways, next.lines(plan, notes, style)]
+        parts += [rebalance, windows, objectives, boundsAndAssumptions, trialHints, next.lines(plan, notes, style)]
         parts.removeAll(where: \.isEmpty)
         // What a person wants to know most is still to be seen when the rest has scrolled away.
         if parts.reduce(parts.count - 1, { $0 + $1.count }) > style.height - 1 {
-            let fix = plan.obstacles.isEmpty ? effects.worst(style) : obstacles.best(style)
+            let fix = plan.obstacles.isEmpty ? effects.worstImpactLines(style) : obstacles.bestFixLines(style)
             parts.append([answer.line(style)] + fix)
         }
         return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
@@ -56,14 +56,15 @@ struct PlanTextRenderer {
     }
 
     /// What a replacement changes on the node that stays.
-    private var inheritance: [String] {
-        guard let inherited = notes.inherited, case .replace(let name, let heir?) = plan.campaign.purpose else {
+    private var copiedMetadata: [String] {
+        guard let inherited = notes.inherited, case .replace(let name, let replacementNode?) = plan.request.purpose
+        else {
             return []
         }
         let text =
             inherited.isEmpty
-            ? "\(heir) has the labels and taints of \(name) already."
-            : "\(heir) first gets from \(name): \(inherited.joined(separator: ", "))"
+            ? "\(replacementNode) has the labels and taints of \(name) already."
+            : "\(replacementNode) first gets from \(name): \(inherited.joined(separator: ", "))"
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
@@ -73,7 +74,7 @@ struct PlanTextRenderer {
             sum.pods == 0
             ? "After the last node, no pod will be worth a move to an emptier node."
             : "After the last node, about \(sum.pods.counted("pod")) \(sum.pods == 1 ? "moves" : "move") to emptier nodes. "
-                + "Requested CPU or memory: \(sum.change)."
+                + "Requested CPU or memory: \(sum.changeText)."
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
@@ -85,7 +86,7 @@ struct PlanTextRenderer {
             guard let opens = Instant(text: window.opens), let first = window.waves.first, let last = window.waves.last
             else { continue }
             lines.append(
-                "    \(style.clock.day(opens)): \(first == last ? "wave \(first)" : "waves \(first) to \(last)")"
+                "    \(style.clock.dateAndTime(opens)): \(first == last ? "wave \(first)" : "waves \(first) to \(last)")"
             )
         }
         let placed = Set(windows.flatMap(\.waves))
@@ -103,8 +104,8 @@ struct PlanTextRenderer {
     }
 
     /// What an upgrade on trial leaves open, and what ends it.
-    private var ways: [String] {
-        guard let step = plan.campaign.step, !plan.waves.isEmpty else { return [] }
+    private var trialHints: [String] {
+        guard let step = plan.request.trialPhase, !plan.waves.isEmpty else { return [] }
         switch step.kind {
         case .trial:
             return [
@@ -118,7 +119,7 @@ struct PlanTextRenderer {
     }
 
     /// How good the plan is, and what its time rests on.
-    private var reckoning: [String] {
+    private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)
         let size =
@@ -126,7 +127,7 @@ struct PlanTextRenderer {
             + "\(totals.rounds.counted("round")) (\(bounds.rounds)), \(totals.evictions.counted("eviction")) "
             + "(\(bounds.evictions))."
         return [size, assumptions].compactMap(\.self).flatMap {
-            TextWrapper.lines(terms.own($0), width: style.textWidth)
+            TextWrapper.lines(terms.translate($0), width: style.textWidth)
         }
     }
 }

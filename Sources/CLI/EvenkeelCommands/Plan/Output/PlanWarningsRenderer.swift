@@ -15,13 +15,13 @@ struct PlanWarningsRenderer {
     }
 
     /// So many are told in their own words.
-    private static let told = 2
+    private static let maxDetailedFindings = 2
     /// Lines for the names of a paragraph.
-    private static let namingLines = 2
+    private static let maxNameLines = 2
     /// People must find their workload among those that are down as long as a node.
-    private static let outageLines = 20
+    private static let maxOutageLines = 20
     /// What helps one pod names what it lacks.
-    private static let ownFixes: LocalizableMessage =
+    private static let individualFixesHint: LocalizableMessage =
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks"
 
     /// - Parameters:
@@ -47,9 +47,9 @@ struct PlanWarningsRenderer {
         }
         let all = FindingGroup.all(findings) { finding in
             // Pods that wait for their nodes do so for many reasons, and people notice the same.
-            let rule = finding.isWait ? .pinnedPod : finding.rule
+            let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
-                finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ownWords
+                finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ungroupedMessage
             // Each version asks for something else.
             let fix = rule == .versionNote ? finding.advice : ""
             return FindingGroup.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
@@ -81,38 +81,38 @@ struct PlanWarningsRenderer {
     /// What users feel comes first.
     private static func rank(_ finding: Finding) -> Int {
         if finding.outage != nil || finding.leavesData { return 0 }
-        if finding.isWait { return 3 }
+        if finding.isWaitingForNode { return 3 }
         switch finding.rule {
         case .singleReplica, .wideBudget: return 1
-        case .loneWebhook, .sealedVault, .controlPlaneQuorum, .preemption: return 2
+        case .singleWebhookPod, .sealedVault, .controlPlaneQuorum, .preemption: return 2
         case .jobRunning, .emptyDirectory, .barePod: return 4
         default: return finding.severity == .warning ? 5 : 6
         }
     }
 
     /// What users feel most and the command that avoids it, in two lines; nothing where there is no such command.
-    func worst(_ style: TextLayoutOptions) -> [String] {
+    func worstImpactLines(_ style: TextLayoutOptions) -> [String] {
         guard let group = groups.first(where: { Self.rank($0.first) <= 1 && $0.subjects.count == 1 }) else { return [] }
         let start = "Down meanwhile [\(group.first.rule.rawValue)]: "
         return FindingFixRenderer(group.fix, style).command.map {
-            [TerminalText.cut(start + group.subjects[0], to: style.width), "To avoid that: \($0)"]
+            [TerminalText.truncated(start + group.subjects[0], to: style.width), "To avoid that: \($0)"]
         } ?? []
     }
 
     func paragraphs(_ style: TextLayoutOptions) -> [[String]] { groups.map { lines($0, style) } }
 
     private func lines(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
-        if group.isOfMachines { return group.machineLines(style) }
+        if group.isAboutMachines { return group.machineLines(style) }
         let findings = group.findings
-        let told = group.isToldByFirst ? 1 : Self.told
-        if findings.count > told, !style.isVerbose { return folded(group, style) }
+        let shown = group.usesFirstMessage ? 1 : Self.maxDetailedFindings
+        if findings.count > shown, !style.isVerbose { return folded(group, style) }
         // Nothing is said of one thing twice.
         let isOne = group.subjects.count == 1
         let head = isOne ? [] : TextWrapper.lines(headline(of: group, style), width: style.textWidth, rest: "    ")
         return head
             + findings.flatMap { finding in
                 let text = TextWrapper.lines(
-                    style.say(finding.problem) + remarks(on: finding, style)
+                    style.localize(finding.problem) + remarks(on: finding, style)
                         + (isOne ? " [\(finding.rule.rawValue)]" : ""),
                     width: style.textWidth,
                     first: isOne ? "" : "    ",
@@ -128,31 +128,38 @@ struct PlanWarningsRenderer {
             finding.message.contains("\($0)") ? nil : "down \($0)"
         }
         let wave: LocalizableMessage? = wave(of: finding).map { "wave \($0)" }
-        let remarks = [outage, wave].compactMap(\.self).map(style.say)
+        let remarks = [outage, wave].compactMap(\.self).map(style.localize)
         return remarks.isEmpty ? "" : " (\(remarks.joined(separator: ", ")))"
     }
 
     /// With the names by which `docs/findings.md` explains its findings.
     private func headline(of group: FindingGroup, _ style: TextLayoutOptions) -> String {
         let rules = Set(group.findings.map(\.rule.rawValue)).sorted()
-        return "\(style.say(group.headline(in: terms))) [\(rules.joined(separator: ", "))]"
+        return "\(style.localize(group.headline(in: terms))) [\(rules.joined(separator: ", "))]"
     }
 
     private func folded(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
-        let most = group.first.outage == nil ? Self.namingLines : Self.outageLines
+        let maxLines = group.first.outage == nil ? Self.maxNameLines : Self.maxOutageLines
         // Who has accepted it must see what it is.
         let isWaived = group.first.isWaived
-        let told = isWaived ? group.others.timedSubjects(style) : group.timedSubjects(style)
-        let indent = isWaived ? "        \(style.say("likewise")) " : "    "
-        let names = TextWrapper.list(told, width: style.textWidth, indent: indent, most: most) {
-            style.say("and \($0) more (--verbose)")
+        let shown = isWaived ? group.others.timedSubjects(style) : group.timedSubjects(style)
+        let indent = isWaived ? "        \(style.localize("likewise")) " : "    "
+        let names = TextWrapper.list(shown, width: style.textWidth, indent: indent, maxLines: maxLines) {
+            style.localize("and \($0) more (--verbose)")
         }
-        let fixes = Set(group.findings.map(\.likeFix))
-        let fix = group.first.isWait && group.hasReasons ? Self.ownFixes : fixes.count == 1 ? group.fix : nil
+        let fixes = Set(group.findings.map(\.genericFix))
+        let fix =
+            group.first.isWaitingForNode && group.hasReasons
+            ? Self.individualFixesHint : fixes.count == 1 ? group.fix : nil
         let head = TextWrapper.lines(headline(of: group, style), width: style.textWidth, rest: "    ")
         let first =
             isWaived
-            ? TextWrapper.lines(style.say(group.first.problem), width: style.textWidth, first: "    ", rest: "        ")
+            ? TextWrapper.lines(
+                style.localize(group.first.problem),
+                width: style.textWidth,
+                first: "    ",
+                rest: "        "
+            )
             : []
         return head + first + names + (fix.map { FindingFixRenderer($0, style).lines(style, indent: "    ") } ?? [])
     }
@@ -160,14 +167,14 @@ struct PlanWarningsRenderer {
 
 extension Finding {
     /// What each says of the source has nothing in common with the others; empty for findings that have a headline together.
-    fileprivate var ownWords: LocalizableMessage {
-        [.oddObject, .notChecked].contains(rule) || Rule.ofMachines.contains(rule) ? problem : ""
+    fileprivate var ungroupedMessage: LocalizableMessage {
+        [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
     }
 
     /// A pod that can go nowhere else and is down until its node is back.
-    fileprivate var isWait: Bool {
+    fileprivate var isWaitingForNode: Bool {
         let rules: Set<Rule> = [
-            .noRoom, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
+            .noCapacity, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
         ]
         return severity == .warning && rules.contains(rule)
     }

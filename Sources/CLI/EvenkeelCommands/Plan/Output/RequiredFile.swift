@@ -46,9 +46,9 @@ extension [RequiredFile] {
         for file in self {
             if file.group != group { lines.append("  \(file.group)") }
             group = file.group
-            let place = file.missingOn.count == 1 ? file.missingOn[0] : file.missingOn.count.counted("node")
+            let location = file.missingOn.count == 1 ? file.missingOn[0] : file.missingOn.count.counted("node")
             lines.append(
-                file.missingOn.isEmpty ? "    present  \(file.name)" : "    MISSING  \(file.name) (on \(place))"
+                file.missingOn.isEmpty ? "    present  \(file.name)" : "    MISSING  \(file.name) (on \(location))"
             )
         }
         return lines

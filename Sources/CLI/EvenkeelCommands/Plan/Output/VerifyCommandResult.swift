@@ -16,24 +16,24 @@ struct VerifyCommandResult: Encodable {
     let kind = "Verdict"
     let holds: Bool
     let brokenClaims: [ViolationEntry]
-    private let claims: [PlanViolation]
+    private let violations: [PlanViolation]
     private let totals: PlanTotals
     private let name: String
 
     /// - Parameter name: of the plan's file.
-    init(_ claims: [PlanViolation], of plan: Plan, named name: String) {
-        (self.claims, self.name, totals, holds) = (claims, name, plan.totals, claims.isEmpty)
-        brokenClaims = claims.map { ViolationEntry(wave: $0.waveNumber, message: $0.fault) }
+    init(_ violations: [PlanViolation], of plan: Plan, named name: String) {
+        (self.violations, self.name, totals, holds) = (violations, name, plan.totals, violations.isEmpty)
+        brokenClaims = violations.map { ViolationEntry(wave: $0.waveNumber, message: $0.text) }
     }
 
     /// For people: one line, or one for each claim that does not hold.
     func text(isVerbose: Bool) -> String {
-        guard let first = claims.first else {
+        guard let first = violations.first else {
             let (waves, nodes) = (totals.waves.counted("wave"), totals.nodes.counted("node"))
             return "\(name) holds: \(waves), \(nodes), \(totals.evictions.counted("eviction"))"
         }
         let headline = "\(name) does not hold: \(first)"
-        if isVerbose { return ([headline] + claims.dropFirst().map { "  \($0)" }).joined(separator: "\n") }
-        return claims.count == 1 ? headline : "\(headline) (and \(claims.count - 1) more: --verbose lists them)"
+        if isVerbose { return ([headline] + violations.dropFirst().map { "  \($0)" }).joined(separator: "\n") }
+        return violations.count == 1 ? headline : "\(headline) (and \(violations.count - 1) more: --verbose lists them)"
     }
 }

@@ -9,7 +9,7 @@ struct WaveTableRenderer {
     private let style: TextLayoutOptions
 
     /// A longer table is folded to its first and its last rows.
-    private static let most = 16
+    private static let maxRows = 16
     private static let (first, last) = (7, 4)
 
     /// - Parameter terms: what the readers call things.
@@ -29,20 +29,20 @@ struct WaveTableRenderer {
             .left("TIGHTEST \(terms.limit.uppercased())", mayShrink: true),
         ]
         var table = TextTable(columns)
-        let rows = runs
-        let isFolded = !style.isVerbose && rows.count > Self.most
-        let room = max(24, style.width - 56 - (showsVersion ? 9 : 0))
-        for (place, run) in rows.enumerated() {
-            if isFolded, place == Self.first {
+        let rows = waveGroups
+        let isFolded = !style.isVerbose && rows.count > Self.maxRows
+        let width = max(24, style.width - 56 - (showsVersion ? 9 : 0))
+        for (index, run) in rows.enumerated() {
+            if isFolded, index == Self.first {
                 table.add(fold(rows[Self.first..<(rows.count - Self.last)], showsVersion))
             }
-            if isFolded, (Self.first..<(rows.count - Self.last)).contains(place) { continue }
-            for (line, nodes) in names(run, room).enumerated() {
+            if isFolded, (Self.first..<(rows.count - Self.last)).contains(index) { continue }
+            for (line, nodes) in names(run, width).enumerated() {
                 let wave = run[0]
                 var cells = [line > 0 ? "" : numbers(run)]
                 if showsVersion { cells.append(line > 0 ? "" : wave.version.map { "\($0)" } ?? "") }
                 let pods = run.reduce(0) { $0 + $1.moves.count }
-                cells += [nodes, line > 0 ? "" : "\(pods)", line > 0 ? "" : limit(of: wave)]
+                cells += [nodes, line > 0 ? "" : "\(pods)", line > 0 ? "" : tightestLimit(of: wave)]
                 table.add(cells.map { TextTable.Cell($0) })
             }
         }
@@ -50,7 +50,7 @@ struct WaveTableRenderer {
     }
 
     /// Single nodes that go one after another for the same reason share a row.
-    private var runs: [[Wave]] {
+    private var waveGroups: [[Wave]] {
         var runs: [[Wave]] = []
         for wave in plan.waves {
             if let last = runs.last?.last, isAlike(last, wave) {
@@ -72,15 +72,15 @@ struct WaveTableRenderer {
     }
 
     /// The nodes in lines of `room` columns: all, or as many as fit in one.
-    private func names(_ run: [Wave], _ room: Int) -> [String] {
+    private func names(_ run: [Wave], _ width: Int) -> [String] {
         let nodes = run.flatMap(\.nodes)
-        let all = TextWrapper.list(nodes, width: room, indent: "")
+        let all = TextWrapper.list(nodes, width: width, indent: "")
         if all.count == 1 || style.isVerbose || nodes.count <= 3 { return all }
         let count = "\(nodes.count): "
-        return TextWrapper.list(nodes, width: room, indent: count, most: 1) { _ in "…" }
+        return TextWrapper.list(nodes, width: width, indent: count, maxLines: 1) { _ in "…" }
     }
 
-    private func limit(of wave: Wave) -> String {
+    private func tightestLimit(of wave: Wave) -> String {
         let soak = plan.policy.canary.map { DurationFormatter.text($0.soak) } ?? ""
         let canary = wave.isCanary ? "canary, watched for \(soak)" : nil
         let tightest = wave.budgets.min { ($0.headroom(in: wave), $0.budget) < ($1.headroom(in: wave), $1.budget) }

@@ -16,7 +16,7 @@ struct HookDelivery: Sendable {
     func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.values) ?? message
         guard let json = tryOrLog({ try Console.json(body) }) else { return false }
-        var trouble = ""
+        var problem = ""
         for attempt in 0...hook.retries {
             if attempt > 0 {
                 let delay = Duration.seconds(1 << min(attempt - 1, 4))
@@ -30,11 +30,11 @@ struct HookDelivery: Sendable {
                 guard (try? await time.sleep(until: time.now + delay)) != nil else { return false }
             }
             guard let failure = await failure(of: hook, json) else { return true }
-            trouble = failure
+            problem = failure
         }
         // It is named with what else is left.
         if Task.isCancelled { return false }
-        note("evenkeel: a hook could not be notified of \(message.event): \(trouble)")
+        note("evenkeel: a hook could not be notified of \(message.event): \(problem)")
         return false
     }
 
@@ -49,22 +49,23 @@ struct HookDelivery: Sendable {
                     url,
                     headers: [("Content-Type", "application/json")],
                     body: Array(json.utf8),
-                    limit: hook.timeout,
+                    timeout: hook.timeout,
                     logLabel: HTTPLogLabel("hook")
                 )
                 let proxy = URL(string: url).flatMap {
-                    HTTPProxyResolver.named(for: $0, in: ProcessInfo.processInfo.environment)
+                    HTTPProxyResolver.proxyURL(for: $0, in: ProcessInfo.processInfo.environment)
                 }
-                let client = HTTPClient(.asking(trusting: authorities, by: proxy))
+                let client = HTTPClient(.forQueries(trusting: authorities, proxy: proxy))
                 let answer = try await client.exchange(request)
-                return answer.status < 300 ? nil : "\(url.urlOfServer) answers \(answer.status)"
+                return answer.status < 300 ? nil : "\(url.urlWithoutPath) answers \(answer.status)"
             }
         } catch {
-            guard case .webhook(let url) = hook.target, let trouble = ConnectionErrorMessage(error, to: url.urlOfServer)
+            guard case .webhook(let url) = hook.target,
+                let problem = ConnectionErrorMessage(error, to: url.urlWithoutPath)
             else {
                 return "\(error)"
             }
-            return "\(trouble)"
+            return "\(problem)"
         }
     }
 }

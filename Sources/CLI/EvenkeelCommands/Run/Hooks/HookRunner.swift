@@ -60,12 +60,12 @@ struct HookRunner: Sendable {
     }
 
     /// How long the last messages may take once the run is over. A receiver that hangs for a minute still gets them.
-    private static let limit: Duration = .seconds(120)
+    private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunRecord
     private let waves: PlannedWaveTracker
     private let time: any WallClock
-    private let patience: (@Sendable () async -> Void)?
+    private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
     /// One for each hook, so that a receiver that hangs does not hold up the others.
     private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
@@ -83,14 +83,14 @@ struct HookRunner: Sendable {
         authorities: String? = nil,
         ending: @escaping @Sendable (_ isOver: Bool) async -> RunResult? = { _ in nil },
         note: @escaping @Sendable (String) -> Void,
-        patience: (@Sendable () async -> Void)? = nil
+        waitForStop: (@Sendable () async -> Void)? = nil
     ) {
-        (self.run, self.time, self.patience, self.note) = (run, time, patience, note)
+        (self.run, self.time, self.waitForStop, self.note) = (run, time, waitForStop, note)
         self.waves = waves
         let delivery = HookDelivery(time: time, authorities: authorities, note: note)
         outboxes = hooks.map { hook in
             (
-                moments: hook.moments,
+                moments: hook.triggers,
                 box: MessageOutbox(time: time) { message in
                     var message = message
                     if let isOver = message.endsRun, let end = await ending(isOver) { message.add(end) }
@@ -101,13 +101,13 @@ struct HookRunner: Sendable {
     }
 
     /// Takes news from anywhere and returns at once.
-    func tell(_ news: RunUpdate) {
-        guard !outboxes.isEmpty, case .event(let event, let instant) = news else { return }
-        for event in waves.news(of: event) { tell(of: event, at: instant) }
+    func handle(_ update: RunUpdate) {
+        guard !outboxes.isEmpty, case .event(let event, let instant) = update else { return }
+        for event in waves.translate(event) { enqueue(event, at: instant) }
     }
 
-    private func tell(of event: RunEvent, at instant: Instant) {
-        guard let moment = event.moment else { return }
+    private func enqueue(_ event: RunEvent, at instant: Instant) {
+        guard let moment = event.hookEvent else { return }
         var message = Message(
             event: moment.rawValue,
             run: run.id,
@@ -127,17 +127,17 @@ struct HookRunner: Sendable {
     /// Delivers while `body` runs, and for a while afterwards what is still to be told.
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
-        defer { for (_, box) in outboxes { nameLost(box.left) } }
+        defer { for (_, box) in outboxes { reportUndelivered(box.undelivered) } }
         return try await MessageOutbox.during(
             outboxes.map { $0.box },
             time: time,
-            limit: Self.limit,
-            patience: patience,
+            limit: Self.finalDeliveryTimeout,
+            waitForStop: waitForStop,
             body
         )
     }
 
-    private func nameLost(_ messages: [Message]) {
+    private func reportUndelivered(_ messages: [Message]) {
         if messages.isEmpty { return }
         let names = messages.map { message in message.node.map { "\(message.event) (\($0))" } ?? message.event }
         let others = names.count > 10 ? "\(names.count - 10) earlier events, " : ""
@@ -158,7 +158,7 @@ extension HookRunner.Message {
 
 extension RunEvent {
     /// What a hook may ask to be told of.
-    fileprivate var moment: HookSettings.Trigger? {
+    fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
         case .takenUp: .started
         case .waveAdmitted: .waveStarted

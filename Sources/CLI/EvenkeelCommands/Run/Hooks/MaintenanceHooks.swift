@@ -26,7 +26,7 @@ struct MaintenanceHooks: Sendable {
 
     /// The keys of the hooks that listen for this event.
     func keys(for event: String) -> [String] {
-        hooks.filter { $0.settings.moments.contains { $0.rawValue == event } }.map(\.key)
+        hooks.filter { $0.settings.triggers.contains { $0.rawValue == event } }.map(\.key)
     }
 
     /// - Returns: whether the hook has taken the notice.

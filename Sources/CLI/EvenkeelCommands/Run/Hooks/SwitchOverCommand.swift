@@ -6,10 +6,10 @@ import Monitoring
 extension DatabaseSwitchoverSettings {
     /// Runs the site's command for a pod that leads.
     var switchOver: PrimarySwitchover {
-        { leader, successor in
+        { primary, newPrimary in
             let variables = [
-                "NAMESPACE": leader.id.namespace, "POD": leader.id.name, "WORKLOAD": leader.workload?.name ?? "",
-                "NODE": leader.node ?? "", "REPLICA": successor?.id.name ?? "",
+                "NAMESPACE": primary.id.namespace, "POD": primary.id.name, "WORKLOAD": primary.workload?.name ?? "",
+                "NODE": primary.node ?? "", "REPLICA": newPrimary?.id.name ?? "",
             ]
             return try await LocalCommand.failure(of: command, variables: variables, timeout: timeout)
         }

@@ -15,13 +15,13 @@ struct RemainingTimeEstimator: Hashable, Sendable {
     }
 
     /// Fewer nodes say nothing about the others.
-    private static let enough = 3
+    private static let minNodesDone = 3
 
     /// `12 min left` or `5 min to 40 min left`; nil where nothing is known, or nothing is left.
     func text(at now: Instant, done: Int, of total: Int) -> String? {
         let left = total - done
         guard left > 0, total > 0 else { return nil }
-        if let start, done - start.done >= Self.enough {
+        if let start, done - start.done >= Self.minNodesDone {
             let seconds = now.since(start.at).seconds / Double(done - start.done) * Double(left)
             return "about \(Self.round(seconds)) left"
         }

@@ -32,14 +32,14 @@ struct RunLogFormatter {
         case nodesInTable
     }
 
-    func lines(for news: RunUpdate) -> [String] {
-        switch news {
+    func lines(for update: RunUpdate) -> [String] {
+        switch update {
         case .event(let event, _) where !isVerbose && isDetail(event): return []
-        case .event(let event, let instant): return texts(for: event).map { stamped($0, instant) }
+        case .event(let event, let instant): return texts(for: event).map { timestamped($0, instant) }
         case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
-        case .waiting(let wait, let instant): return [stamped(line(for: wait, at: instant), instant)]
-        case .notice(let text): return [TerminalText.plain(text)]
-        case .standing, .leaving, .signs: return []
+        case .waiting(let wait, let instant): return [timestamped(line(for: wait, at: instant), instant)]
+        case .notice(let text): return [TerminalText.sanitized(text)]
+        case .status, .leaving, .conditions: return []
         }
     }
 
@@ -65,8 +65,8 @@ struct RunLogFormatter {
 
     private func named(_ outcome: String) -> String { kind.map { "\($0) \(outcome)" } ?? outcome }
 
-    private func stamped(_ text: String, _ instant: Instant) -> String {
-        "\(clock.time(instant))  \(TerminalText.plain(text))"
+    private func timestamped(_ text: String, _ instant: Instant) -> String {
+        "\(clock.time(instant))  \(TerminalText.sanitized(text))"
     }
 
     private func line(for event: RunEvent) -> String? {
@@ -96,49 +96,49 @@ struct RunLogFormatter {
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): left service for good, and stays cordoned"
         case .deleted(let node): "\(node): left service for good, and its Node object is deleted"
-        case .inherited(let node, let heir, let gained):
-            "\(node): \(heir) has its labels, taints and annotations"
+        case .inherited(let node, let replacementNode, let gained):
+            "\(node): \(replacementNode) has its labels, taints and annotations"
                 + (gained.isEmpty ? " already" : " now: \(gained.joined(separator: ", "))")
         case .declaredOff(let node, let proof): "\(node): its machine is off, \(proof)"
         case .memberRemoved(let node, let member): "\(node): its member of etcd is removed: \(member)"
         case .evacuated(let node): "\(node): its pods are removed without its machine"
         case .waveFinished(let wave): "wave \(wave): done, all workloads are healthy"
-        case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.words): \(reason)"
+        case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.text): \(reason)"
         case .nodeNotReady(let node, let message, inMaintenance: true):
             "\(node): NotReady during its maintenance: \(message ?? "no reason is given")"
         case .nodeNotReady(let node, let message, inMaintenance: false):
             "\(node): turned NotReady: \(message ?? "no reason is given")"
         case .nodeReadyAgain(let node): "\(node): Ready again"
-        case .skipWanted(let node, let who): "\(node): \(who) wants the run to continue without it"
+        case .skipWanted(let node, let user): "\(node): \(user) wants the run to continue without it"
         case .stopRequested(.service, _): "its service asks the run to stop"
-        case .stopRequested(_, let who?): "\(who) pauses the run"
+        case .stopRequested(_, let user?): "\(user) pauses the run"
         case .interrupted: "interrupted: nothing new starts"
         case .halted(let reason, _): named("halted: \(reason)")
         case .resumed: "resumed"
         case .finished: named("finished")
-        case .steered(let nodes, let trouble):
-            trouble.map {
+        case .steered(let nodes, let problem):
+            problem.map {
                 "the scheduler is asked to avoid \(nodes.count.counted("node")) that still wait for maintenance, but \($0)"
             }
-        case .takenUp(let hand): "started by \(hand.who) (process \(hand.process))"
+        case .takenUp(let session): "started by \(session.user) (process \(session.process))"
         case .hurried: "interrupted again: each node stops after its present step"
-        case .aborting(let who): "aborted by \(who): nodes return to service if that is safe"
+        case .aborting(let user): "aborted by \(user): nodes return to service if that is safe"
         case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "taken back")"
         case .left(let node, let reason): "\(node): stays cordoned: \(reason)"
         case .aborted: "aborted: the run is over"
         case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
         case .drifted(let reason): reason
-        case .gateOpened(let gate, let place): "gate \u{201C}\(gate)\u{201D} is open \(Self.words(place))"
-        case .gateClosed(let gate, let place, let reason):
-            "gate \u{201C}\(gate)\u{201D} stays closed \(Self.words(place)): \(reason)"
+        case .gateOpened(let gate, let position): "gate \u{201C}\(gate)\u{201D} is open \(Self.gateText(position))"
+        case .gateClosed(let gate, let position, let reason):
+            "gate \u{201C}\(gate)\u{201D} stays closed \(Self.gateText(position)): \(reason)"
         case .relocating(let relocation, _): "\(relocation.node): \(relocation.pod) moves to an emptier node"
-        case .rebalanced(let sum): sum.words
+        case .rebalanced(let sum): sum.text
         default: nil
         }
     }
 
-    private static func words(_ place: GatePointInRun) -> String {
-        switch place {
+    private static func gateText(_ position: GatePointInRun) -> String {
+        switch position {
         case .campaign: "before the campaign"
         case .wave(let number): "before wave \(number)"
         case .node(let node): "for \(node)"
@@ -171,7 +171,7 @@ struct RunLogFormatter {
     func line(for wait: RunWaitReason, at instant: Instant) -> String {
         switch wait {
         case .unproven(let wave, let reason, let deadline, let fix):
-            return "wave \(wave): cannot start yet: \(reason)\(limit(deadline, at: instant))"
+            return "wave \(wave): cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
                 + (fix.map { "; fix: \($0)" } ?? "")
         case .gate(let name, let reason, let deadline):
             let left = DurationFormatter.text(deadline.since(instant))
@@ -179,14 +179,14 @@ struct RunLogFormatter {
         case .unreadable(let reason):
             return "cannot reach the API: \(reason); no new node starts until it answers"
         case .window(let reason): return reason
-        case .run(let reason, let deadline): return "waits: \(reason)\(limit(deadline, at: instant))"
+        case .run(let reason, let deadline): return "waits: \(reason)\(deadlineText(deadline, at: instant))"
         case .node(let node, let reason, _): return "\(node): waits: \(reason)"
-        case .taken(let holder): return "another run is active: \(holder); this one continues when it ends"
+        case .leaseHeld(let holder): return "another run is active: \(holder); this one continues when it ends"
         case .step(let node, let reason): return "\(node): the next step waits: \(reason)"
         }
     }
 
-    private func limit(_ deadline: Instant?, at instant: Instant) -> String {
+    private func deadlineText(_ deadline: Instant?, at instant: Instant) -> String {
         guard let deadline, deadline > instant else { return "" }
         let left = DurationFormatter.text(deadline.since(instant))
         return "; waits until \(clock.time(deadline)) (another \(left)), then halts safely"

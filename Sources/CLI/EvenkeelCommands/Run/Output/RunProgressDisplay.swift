@@ -8,19 +8,19 @@ import Support
 /// Shows how a run goes on standard error: nothing, lines, or on a terminal lines above a living table.
 actor RunProgressDisplay {
     enum DisplayEvent: Sendable {
-        case news(RunUpdate)
+        case update(RunUpdate)
         case note(String)
         case tick
     }
 
     private let verbosity: Verbosity
-    private let lines: RunLogFormatter
+    private let formatter: RunLogFormatter
     private let terminal: (@Sendable () -> TerminalSize?)?
     private let time: any WallClock
     private let write: @Sendable (String) -> Void
     private var screen = LiveTableScreen()
-    private var board: RunProgressTable?
-    private var watch = RunProgressTracker()
+    private var progressTable: RunProgressTable?
+    private var tracker = RunProgressTracker()
     /// Nil for the drain of one node.
     private let plan: Plan?
     /// Why each pod had to wait when it was last asked to leave, by the pod's uid.
@@ -43,16 +43,16 @@ actor RunProgressDisplay {
         self.time = time
         self.write = write
         self.plan = plan
-        lines = RunLogFormatter(
+        formatter = RunLogFormatter(
             isVerbose: verbosity == .verbose,
             scope: plan == nil ? .node : terminal == nil ? .nodes : .nodesInTable,
             clock: clock,
-            kind: plan?.campaign.trialOrRollback
+            kind: plan?.request.trialOrRollback
         )
     }
 
     /// Takes news from anywhere, in the order of the calls; shown by `during(_:)`.
-    nonisolated func tell(_ news: RunUpdate) { items.continuation.yield(.news(news)) }
+    nonisolated func report(_ update: RunUpdate) { items.continuation.yield(.update(update)) }
 
     /// Shows a line between the news.
     nonisolated func note(_ text: String) { items.continuation.yield(.note(text)) }
@@ -80,7 +80,7 @@ actor RunProgressDisplay {
     }
 
     private func show() async {
-        for await item in items.stream { take(item) }
+        for await item in items.stream { handle(item) }
         if let size = terminal?() { write(screen.frame(history: [], table: [], in: size)) }
     }
 
@@ -88,37 +88,37 @@ actor RunProgressDisplay {
         while (try? await time.sleep(until: time.now + .seconds(1))) != nil { items.continuation.yield(.tick) }
     }
 
-    private func take(_ item: DisplayEvent) {
+    private func handle(_ item: DisplayEvent) {
         switch item {
         case .note(let text): draw([text])
         case .tick: draw([])
-        case .news(let news):
-            remember(news)
-            draw(verbosity == .quiet || repeatsItself(news) ? [] : words(of: news))
+        case .update(let update):
+            remember(update)
+            draw(verbosity == .quiet || repeatsItself(update) ? [] : logLines(of: update))
         }
     }
 
-    private func remember(_ news: RunUpdate) {
-        switch news {
-        case .event(let event, let instant): watch.take(event, at: instant)
-        case .waiting(let wait, let instant): watch.take(wait, lines.line(for: wait, at: instant), at: instant)
-        case .standing(let standing):
-            watch.take(standing)
-            board = RunProgressTable(standing: standing, title: plan?.campaign.title, estimate: plan?.estimate)
-        case .notice, .leaving, .signs: break
+    private func remember(_ update: RunUpdate) {
+        switch update {
+        case .event(let event, let instant): tracker.record(event, at: instant)
+        case .waiting(let wait, let instant): tracker.record(wait, formatter.line(for: wait, at: instant), at: instant)
+        case .status(let status):
+            tracker.record(status)
+            progressTable = RunProgressTable(status: status, title: plan?.request.title, estimate: plan?.estimate)
+        case .notice, .leaving, .conditions: break
         }
-        board?.watch = watch
+        progressTable?.tracker = tracker
     }
 
-    private func words(of news: RunUpdate) -> [String] {
-        guard plan != nil, verbosity != .verbose, case .event(.uncordoned(let node), let instant) = news,
-            let absence = watch.absence(of: node, until: instant)
-        else { return lines.lines(for: news) }
-        return lines.lines(for: news).map { "\($0) after \(DurationFormatter.text(absence))" }
+    private func logLines(of update: RunUpdate) -> [String] {
+        guard plan != nil, verbosity != .verbose, case .event(.uncordoned(let node), let instant) = update,
+            let outOfServiceTime = tracker.outOfServiceTime(of: node, until: instant)
+        else { return formatter.lines(for: update) }
+        return formatter.lines(for: update).map { "\($0) after \(DurationFormatter.text(outOfServiceTime))" }
     }
 
-    private func repeatsItself(_ news: RunUpdate) -> Bool {
-        guard case .event(let event, _) = news else { return false }
+    private func repeatsItself(_ update: RunUpdate) -> Bool {
+        guard case .event(let event, _) = update else { return false }
         return verbosity != .verbose && refusals.repeats(event)
     }
 
@@ -127,7 +127,7 @@ actor RunProgressDisplay {
             if !history.isEmpty { write(history.map { $0 + "\n" }.joined()) }
             return
         }
-        let table = board?.lines(at: time.now, in: size) ?? []
+        let table = progressTable?.lines(at: time.now, in: size) ?? []
         let frame = screen.frame(history: history, table: table, in: size)
         if !frame.isEmpty { write(frame) }
     }

@@ -9,42 +9,46 @@ struct RunProgressTracker: Hashable, Sendable {
         var reason: String
         var since: Instant
         /// When it was told last.
-        var told: Instant
+        var lastReportedAt: Instant
     }
 
-    private var held: Wait?
+    private var currentWait: Wait?
     /// What the whole run waits for, whatever the reason by now.
-    private var object = ""
+    private var awaitedObject = ""
     /// The most pods that each node was seen to have left.
-    private(set) var pods: [String: Int] = [:]
+    private(set) var maxPodsByNode: [String: Int] = [:]
     /// When each node left service.
     private var cordoned: [String: Instant] = [:]
 
     /// A run repeats every minute what it waits for.
-    private static let lapse: Duration = .seconds(90)
+    private static let waitExpiry: Duration = .seconds(90)
 
     /// Why the whole run waits.
-    func wait(at now: Instant) -> Wait? { held.flatMap { now.since($0.told) < Self.lapse ? $0 : nil } }
+    func wait(at now: Instant) -> Wait? {
+        currentWait.flatMap { now.since($0.lastReportedAt) < Self.waitExpiry ? $0 : nil }
+    }
 
     /// How long the node was out of service, once it is back.
-    func absence(of node: String, until now: Instant) -> Duration? { cordoned[node].map { now.since($0) } }
+    func outOfServiceTime(of node: String, until now: Instant) -> Duration? { cordoned[node].map { now.since($0) } }
 
-    mutating func take(_ standing: RunStatus) {
-        for node in standing.nodes { if let left = node.podsLeft { pods[node.node] = max(pods[node.node] ?? 0, left) } }
+    mutating func record(_ status: RunStatus) {
+        for node in status.nodes {
+            if let left = node.podsLeft { maxPodsByNode[node.node] = max(maxPodsByNode[node.node] ?? 0, left) }
+        }
     }
 
-    mutating func take(_ wait: RunWaitReason, _ words: String, at instant: Instant) {
+    mutating func record(_ wait: RunWaitReason, _ text: String, at instant: Instant) {
         // The table has a row for the node.
         if wait.isOfOneNode { return }
-        let present = wait.object == object ? self.wait(at: instant) : nil
-        object = wait.object
-        held = Wait(reason: words, since: present?.since ?? instant, told: instant)
+        let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
+        awaitedObject = wait.key
+        currentWait = Wait(reason: text, since: present?.since ?? instant, lastReportedAt: instant)
     }
 
-    mutating func take(_ event: RunEvent, at instant: Instant) {
+    mutating func record(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .cordoned(let node): cordoned[node] = instant
-        case .waveAdmitted, .joined, .gateOpened: held = nil
+        case .waveAdmitted, .joined, .gateOpened: currentWait = nil
         default: break
         }
     }

@@ -5,7 +5,7 @@ extension RunReportBuilder {
     /// Prints it as the command's result.
     func show(as format: OutputFormat) throws {
         switch format {
-        case .json: Console.result(try Console.json(facts))
+        case .json: Console.printResult(try Console.json(jsonReport))
         case .text: period(in: .current).show()
         }
     }
@@ -14,7 +14,7 @@ extension RunReportBuilder {
 extension PeriodReport {
     /// Prints it for people: as much as a terminal shows at once, or everything into a file.
     func show() {
-        Console.screen(
+        Console.printStyled(
             String(
                 PeriodTextRenderer.render(
                     self,

@@ -26,56 +26,61 @@ final class PlaybookIncludeResolver {
     }
 
     /// - Returns: nil after a complaint.
-    func content(_ place: LocatedYAML) -> Content? {
-        guard let name = place.line("the file") else { return nil }
+    func content(_ node: LocatedYAML) -> Content? {
+        guard let name = node.singleLine("the file") else { return nil }
         count += 1
         guard count <= Self.maxCount else {
-            return place.complain("more than \(Self.maxCount) files are included", fix: "join some of them")
+            return node.reportProblem("more than \(Self.maxCount) files are included", fix: "join some of them")
         }
         let relative = String(name.trimmingPrefix("./"))
         let path = name.hasPrefix("/") ? name : Self.folder(of: stack.last?.path ?? "") + relative
         guard !stack.contains(where: { $0.path == path }) else {
-            return place.complain("`\(name)` includes itself", fix: "remove this entry")
+            return node.reportProblem("`\(name)` includes itself", fix: "remove this entry")
         }
-        guard let (text, isBuiltIn) = find(path, builtIn: relative, place) else { return nil }
-        if path.hasSuffix(".sh") { return functions(text, path, place).map(Content.functions) }
+        guard let (text, isBuiltIn) = find(path, builtIn: relative, node) else { return nil }
+        if path.hasSuffix(".sh") { return functions(text, path, node).map(Content.functions) }
         stack.append((path, isBuiltIn))
         defer { stack.removeLast() }
         do {
             let file = isBuiltIn || path.hasPrefix("/") ? path : folder + path
             return .playbook(try PlaybookReader(file: file, includes: self, isIncluded: true).read(text))
         } catch {
-            place.report.add(error.diagnostics)
+            node.report.add(error.diagnostics)
             return nil
         }
     }
 
     /// A file beside the playbook comes before a built-in one. A built-in playbook includes only built-in files.
-    private func find(_ path: String, builtIn name: String, _ place: LocatedYAML) -> (String, isBuiltIn: Bool)? {
+    private func find(_ path: String, builtIn name: String, _ node: LocatedYAML) -> (String, isBuiltIn: Bool)? {
         let builtIn = BuiltInPlaybooks.text(of: name)
         if let known = resolved.included.first(where: { $0.path == path }) {
             return (known.text, known.text == builtIn)
         }
-        let own: String?
-        do { own = stack.last?.isBuiltIn == true ? nil : try read(path) } catch { return place.complain("\(error)") }
-        guard let text = own ?? builtIn else {
+        let localText: String?
+        do { localText = stack.last?.isBuiltIn == true ? nil : try read(path) } catch {
+            return node.reportProblem("\(error)")
+        }
+        guard let text = localText ?? builtIn else {
             let nearest = SpellingSuggestion.nearest(to: name, in: BuiltInPlaybooks.paths + BuiltInPlaybooks.names)
-            return place.complain(
+            return node.reportProblem(
                 "there is no file `\(name)` beside the playbook, and no built-in one",
                 fix: nearest.map { "did you mean `\($0)`?" } ?? "`evenkeel playbook list` shows the built-in files"
             )
         }
         guard ResolvedPlaybookText(text).included.isEmpty else {
-            return place.complain("`\(name)` is the copy of a playbook from a plan", fix: "include the original file")
+            return node.reportProblem(
+                "`\(name)` is the copy of a playbook from a plan",
+                fix: "include the original file"
+            )
         }
         resolved.included.append(.init(path: path, text: text))
-        return (text, own == nil)
+        return (text, localText == nil)
     }
 
-    private func functions(_ text: String, _ path: String, _ place: LocatedYAML) -> PlaybookFunctions? {
-        guard text.utf8.count <= RemoteScriptRenderer.longestText, !text.utf8.contains(0) else {
-            return place.complain(
-                "`\(path)` is no shell text of at most \(RemoteScriptRenderer.longestText) bytes",
+    private func functions(_ text: String, _ path: String, _ node: LocatedYAML) -> PlaybookFunctions? {
+        guard text.utf8.count <= RemoteScriptRenderer.maxTextBytes, !text.utf8.contains(0) else {
+            return node.reportProblem(
+                "`\(path)` is no shell text of at most \(RemoteScriptRenderer.maxTextBytes) bytes",
                 fix: "check the file, or split it"
             )
         }

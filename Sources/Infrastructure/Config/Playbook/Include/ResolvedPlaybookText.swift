@@ -7,7 +7,7 @@ package struct ResolvedPlaybookText: Hashable, Sendable {
         package var text: String
     }
 
-    package var own: String
+    package var mainText: String
     package var included: [File]
 
     /// This begins the line before each included file.
@@ -15,7 +15,7 @@ package struct ResolvedPlaybookText: Hashable, Sendable {
 
     package init(_ text: String) {
         let parts = text.utf8.split(separator: Self.separator.utf8, omittingEmptySubsequences: false)
-        own = String(decoding: parts[0], as: UTF8.self)
+        mainText = String(decoding: parts[0], as: UTF8.self)
         included = parts.dropFirst().map { part in
             let path = part.prefix { $0 != UInt8(ascii: "\n") }
             return File(
@@ -25,5 +25,5 @@ package struct ResolvedPlaybookText: Hashable, Sendable {
         }
     }
 
-    package var text: String { own + included.map { "\(Self.separator)\($0.path)\n\($0.text)" }.joined() }
+    package var text: String { mainText + included.map { "\(Self.separator)\($0.path)\n\($0.text)" }.joined() }
 }

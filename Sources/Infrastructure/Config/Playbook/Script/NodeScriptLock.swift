@@ -19,7 +19,7 @@ package struct NodeScriptLock: Hashable, Sendable {
     }
 
     /// Sets `_evenkeel_lock` to the file; to nothing where none can be written.
-    var find: [String] {
+    var findFileLines: [String] {
         [
             "_evenkeel_lock=",
             "for _evenkeel_folder in \"${HOME:-/run}/.evenkeel-locks\" /run/evenkeel-locks; do",
@@ -34,7 +34,7 @@ package struct NodeScriptLock: Hashable, Sendable {
 
     /// Takes the lock for the subshell that this is part of, which keeps it on its descriptor 9; where it is taken,
     /// `_evenkeel_refusal` says so.
-    static let take =
+    static let acquireLines =
         [
             "_evenkeel_refusal=",
             "if [ -z \"$_evenkeel_lock\" ]; then :",
@@ -42,11 +42,11 @@ package struct NodeScriptLock: Hashable, Sendable {
             "exec 9>>\"$_evenkeel_lock\"",
             "flock -n 9 || _evenkeel_refusal=\(ScriptFencingToken.RejectionReason.busy)",
             "else",
-        ] + takeLink + ["fi"]
+        ] + acquireByLinkLines + ["fi"]
 
     /// The link with the highest number says who holds the lock. Whoever finds that holder gone makes the next number, which
     /// only one can. The last links stay, so that a starter that is slow to make its own meets the one before.
-    private static let takeLink = [
+    private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
         "_evenkeel_boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)",
         "_evenkeel_mine=$_evenkeel_lock~$$~new",
@@ -78,11 +78,11 @@ package struct NodeScriptLock: Hashable, Sendable {
     ]
 
     /// Runs the command in `$@` and writes down its process id beside the lock. `timeout` makes a process group of that number.
-    static let named =
+    static let runRecordingPID =
         #"sh -c '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"' "${_evenkeel_lock:+$_evenkeel_lock.process}" "$@""#
 
     /// Prints the process id of whatever has kept this subshell from the lock, and ends the shell with 0.
-    static func tell(isToEnd: Bool) -> [String] {
+    static func reportHolderLines(terminate: Bool) -> [String] {
         let kill =
             #"kill -s TERM -- "-$_evenkeel_process" 2>/dev/null || kill -s TERM "$_evenkeel_process" 2>/dev/null"#
         return [
@@ -91,13 +91,13 @@ package struct NodeScriptLock: Hashable, Sendable {
             #"{ read -r _evenkeel_process <"$_evenkeel_lock.process"; } 2>/dev/null || :"#,
             #"case $_evenkeel_process in '' | *[!0-9]*) exit 0 ;; esac"#,
             #"echo "$_evenkeel_process""#,
-            isToEnd ? kill : ":",
+            terminate ? kill : ":",
             "exit 0",
             "fi",
-            giveBack,
+            releaseLine,
         ]
     }
 
     /// Gives back what the kernel does not: the link stays, and names nobody.
-    static let giveBack = #"[ -z "${_evenkeel_held-}" ] || printf '' >"$_evenkeel_held""#
+    static let releaseLine = #"[ -z "${_evenkeel_held-}" ] || printf '' >"$_evenkeel_held""#
 }

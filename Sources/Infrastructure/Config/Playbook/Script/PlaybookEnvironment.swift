@@ -28,11 +28,11 @@ package struct PlaybookEnvironment: Hashable, Sendable {
     ///
     /// - Parameter inputs: The playbook's resolved inputs; they never replace a variable of Evenkeel's own.
     package func variables(inputs: [String: String] = [:]) -> [String: String] {
-        let own = [
+        let builtIn = [
             "NODE": node, "ROLE": role.rawValue, Self.fromVersionName: fromVersion,
             Self.targetVersionName: targetVersion, "RUN_ID": runID, "UPGRADE_STEP": upgradeStep,
         ]
-        return own.merging(inputs) { own, _ in own }
+        return builtIn.merging(inputs) { builtIn, _ in builtIn }
     }
 
     /// The names that Evenkeel sets, in the order of the documentation.
@@ -42,7 +42,7 @@ package struct PlaybookEnvironment: Hashable, Sendable {
     package static let targetVersionName = "TARGET_VERSION"
 
     /// Names that the shell or the loader gives a meaning to: as an input they would change how scripts run.
-    private static let ofTheShell: Set<String> = [
+    private static let reservedNames: Set<String> = [
         "BASHOPTS", "BASH_ENV", "CDPATH", "ENV", "EUID", "HOME", "IFS", "LINENO", "OLDPWD", "OPTARG", "OPTIND",
         "PATH", "PPID", "PS1", "PS2", "PS4", "PWD", "SHELL", "SHELLOPTS", "UID", "_",
     ]
@@ -55,7 +55,7 @@ package struct PlaybookEnvironment: Hashable, Sendable {
     }
 
     /// Whether an input of this name would change how the shell or the loader works.
-    static func isTheShells(_ name: String) -> Bool {
-        ofTheShell.contains(name) || ["LD_", "BASH_FUNC_", "_evenkeel_"].contains { name.hasPrefix($0) }
+    static func isReserved(_ name: String) -> Bool {
+        reservedNames.contains(name) || ["LD_", "BASH_FUNC_", "_evenkeel_"].contains { name.hasPrefix($0) }
     }
 }

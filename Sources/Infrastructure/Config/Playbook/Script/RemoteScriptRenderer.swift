@@ -2,7 +2,7 @@
 package enum RemoteScriptRenderer {
     /// The longest script or value, in bytes: Linux refuses a single argument or variable of 128 KiB or more
     /// (`MAX_ARG_STRLEN`), which the name and a margin share.
-    package static let longestText = 96 * 1024
+    package static let maxTextBytes = 96 * 1024
 
     /// How long a script that ignores SIGTERM goes on after its time is up.
     package static let killDelay: Duration = .seconds(10)
@@ -29,13 +29,13 @@ package enum RemoteScriptRenderer {
         case .sudoWithPassword(let password):
             (
                 "sudo -S -p '' sh -c 'while IFS= read -r line; do"
-                    + " if [ \"$line\" = \"\(mark)\" ]; then unset line; exec sh -s; fi; done; exit 1'",
-                "\(password)\n\(mark)\n"
+                    + " if [ \"$line\" = \"\(scriptStartMarker)\" ]; then unset line; exec sh -s; fi; done; exit 1'",
+                "\(password)\n\(scriptStartMarker)\n"
             )
         }
     }
 
-    private static let mark = "# the script begins"
+    private static let scriptStartMarker = "# the script begins"
 
     /// The text for the standard input of `sh -s`.
     ///
@@ -57,30 +57,30 @@ package enum RemoteScriptRenderer {
         timeout: Duration,
         lock: NodeScriptLock? = nil,
         ticket: ScriptFencingToken? = nil,
-        isQuestion: Bool = false
+        isYesNoScript: Bool = false
     ) throws(PlaybookScriptError) -> String {
         var lines = ["{"]
         for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
             guard PlaybookEnvironment.isIdentifier(name) else { throw .badName(name) }
-            guard value.utf8.count <= longestText else { throw .tooLong("variable \(name)", bytes: value.utf8.count) }
+            guard value.utf8.count <= maxTextBytes else { throw .tooLong("variable \(name)", bytes: value.utf8.count) }
             guard !value.utf8.contains(0) else { throw .containsNUL("variable \(name)") }
             lines.append("export \(name)=\(quoted(value))")
         }
-        guard script.utf8.count <= longestText else { throw .tooLong("script", bytes: script.utf8.count) }
+        guard script.utf8.count <= maxTextBytes else { throw .tooLong("script", bytes: script.utf8.count) }
         guard !script.utf8.contains(0) else { throw .containsNUL("script") }
         let interpreter = ScriptInterpreter(of: script)
         let loading = interpreter.isShell ? loadFunctions(in: environment) : ""
         lines.append("set -- \(interpreter.command(running: loading + script))")
-        if isQuestion { lines.append(markAnswer) }
-        return (lines + limit(timeout) + launch(lock, ticket)).joined(separator: "\n") + "\n"
+        if isYesNoScript { lines.append(mapAnswerExitCode) }
+        return (lines + timeoutLines(timeout) + launchLines(lock, ticket)).joined(separator: "\n") + "\n"
     }
 
     /// sudo ends with 1 when it refuses, so exit code 1 alone does not show that a script has run and said no.
-    package static let answerNo = 81
+    package static let answerNoExitCode = 81
 
     /// Turns the script's exit code 1 into ``answerNo``. A script that itself ends with that code has failed.
-    private static let markAnswer =
-        #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNo) ;; \#(answerNo)) exit 2 ;; esac; exit $code' sh "$@""#
+    private static let mapAnswerExitCode =
+        #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
     /// These commands stand in the script's first line, so its line numbers stay right.
     private static func loadFunctions(in environment: [String: String]) -> String {
@@ -90,7 +90,7 @@ package enum RemoteScriptRenderer {
 
     /// Puts `timeout` before the command in `$@`. A non-login shell often lacks the administrator's folders. `timeout` is
     /// tried before use: that of old busybox releases takes other options, or no `-k`.
-    private static func limit(_ timeout: Duration) -> [String] {
+    private static func timeoutLines(_ timeout: Duration) -> [String] {
         let limit = wholeSeconds(timeout)
         let delay = wholeSeconds(killDelay)
         return [
@@ -105,19 +105,19 @@ package enum RemoteScriptRenderer {
 
     /// Runs the command in `$@` under the lock and ends with its exit code. The command has neither the lock nor the way
     /// of its exit code, or what it leaves running would keep both.
-    private static func launch(_ lock: NodeScriptLock?, _ ticket: ScriptFencingToken?) -> [String] {
+    private static func launchLines(_ lock: NodeScriptLock?, _ ticket: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =
             lock == nil
             ? ["\"$@\" \(streams)", "echo $? >&3"]
-            : NodeScriptLock.take + present(ticket) + refusals + [
-                "\(NodeScriptLock.named) \(streams)", "_evenkeel_code=$?",
+            : NodeScriptLock.acquireLines + ticketCheckLines(ticket) + rejectionLines + [
+                "\(NodeScriptLock.runRecordingPID) \(streams)", "_evenkeel_code=$?",
             ]
-                + (ticket?.end ?? []) + [
-                    NodeScriptLock.giveBack, "echo $_evenkeel_code >&3", "fi",
+                + (ticket?.recordExitLines ?? []) + [
+                    NodeScriptLock.releaseLine, "echo $_evenkeel_code >&3", "fi",
                 ]
         let relay = "{ cat >&4; cat >/dev/null; } 3>&- 2>/dev/null"
-        return (lock?.find ?? []) + ["exec 4>&1", "_evenkeel_end=$( { {"] + guarded
+        return (lock?.findFileLines ?? []) + ["exec 4>&1", "_evenkeel_end=$( { {"] + guarded
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
     }
 
@@ -128,25 +128,26 @@ package enum RemoteScriptRenderer {
     ///
     /// - Parameter isToEnd: the script and all that it has started get a SIGTERM. Where the node has the `timeout` command, a
     ///   SIGKILL follows after ``killDelay``.
-    package static func find(under lock: NodeScriptLock, isToEnd: Bool) -> String {
-        (["{"] + lock.find + NodeScriptLock.take + NodeScriptLock.tell(isToEnd: isToEnd) + ["exit \(noScript)", "}"])
+    package static func findRunningScript(under lock: NodeScriptLock, terminate: Bool) -> String {
+        (["{"] + lock.findFileLines + NodeScriptLock.acquireLines
+            + NodeScriptLock.reportHolderLines(terminate: terminate) + ["exit \(noScriptExitCode)", "}"])
             .joined(separator: "\n") + "\n"
     }
 
     /// No shell and no sudo ends with it.
-    package static let noScript = 78
+    package static let noScriptExitCode = 78
 
     /// Whoever has the lock shows the ticket.
-    private static func present(_ ticket: ScriptFencingToken?) -> [String] {
+    private static func ticketCheckLines(_ ticket: ScriptFencingToken?) -> [String] {
         guard let ticket else { return [] }
-        return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + ticket.present + ["fi"]
+        return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + ticket.checkLines + ["fi"]
     }
 
     /// Opens the branch in which the script runs.
-    private static let refusals =
-        [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.giveBack); }"#, "case $_evenkeel_refusal in"]
+    private static let rejectionLines =
+        [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { refusal in
-            "\(refusal)) printf '%s\\n' '\(refusal.mark)' >&2; echo \(refusal.code) >&3 ;;"
+            "\(refusal)) printf '%s\\n' '\(refusal.marker)' >&2; echo \(refusal.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]
 
     /// A word that the shell reads back as exactly this text.
@@ -172,7 +173,7 @@ package enum PlaybookScriptError: Error, Hashable, Sendable, CustomStringConvert
         case .badName(let name): "\(name) is no name for an environment variable: use letters, digits and underscores"
         case .containsNUL(let what): "the \(what) contains a NUL character: take it out, a shell cannot hold one"
         case .tooLong(let what, let bytes):
-            "the \(what) has \(bytes) bytes, more than \(RemoteScriptRenderer.longestText): put the bulk in a file on the node"
+            "the \(what) has \(bytes) bytes, more than \(RemoteScriptRenderer.maxTextBytes): put the bulk in a file on the node"
         }
     }
 }

@@ -10,10 +10,10 @@ package struct ShellScriptLinter: Sendable {
     }
 
     /// The variables that every script of the playbook has.
-    private let given: Set<String>
+    private let predefinedVariables: Set<String>
 
     /// The variables that a shell, a login or sudo sets.
-    private static let usual: Set<String> = [
+    private static let standardVariables: Set<String> = [
         "HOME", "IFS", "LANG", "LINENO", "LOGNAME", "OLDPWD", "OPTARG", "OPTIND", "PATH", "PPID", "PWD", "SHELL",
         "SUDO_USER", "USER", "_", "EVENKEEL_UPLOADS",
     ]
@@ -38,7 +38,9 @@ package struct ShellScriptLinter: Sendable {
 
     package init(of playbook: Playbook) {
         let ofFunctions = playbook.functions.flatMap { Self.assignedNames(in: $0.text) }
-        given = Self.usual.union(PlaybookEnvironment.names + playbook.inputs.map(\.name) + ofFunctions)
+        predefinedVariables = Self.standardVariables.union(
+            PlaybookEnvironment.names + playbook.inputs.map(\.name) + ofFunctions
+        )
     }
 
     package func warnings(in script: String) -> [Warning] {
@@ -70,7 +72,7 @@ package struct ShellScriptLinter: Sendable {
     {
         // A file that the script loads may set any variable.
         let loadsFile = lines.contains { $0.contains(/(?:^|[;&|(]|then|do)\s*(?:\.|source|eval)\s/) }
-        var known = given.union(Self.assignedNames(in: script))
+        var known = predefinedVariables.union(Self.assignedNames(in: script))
         var warnings: [Warning] = []
         for (index, line) in lines.enumerated() {
             // A use with a default, such as ${NAME:-x}, expects that the variable may be missing.
@@ -81,7 +83,7 @@ package struct ShellScriptLinter: Sendable {
                 if Self.bashVariables.contains(name) {
                     if interpreter.isPOSIXShell { warnings.append(Self.bashWarning("$\(name)", line: index + 1)) }
                 } else if !loadsFile {
-                    let nearest = SpellingSuggestion.nearest(to: name, in: given.sorted()).map {
+                    let nearest = SpellingSuggestion.nearest(to: name, in: predefinedVariables.sorted()).map {
                         "did you mean `$\($0)`?"
                     }
                     let fix = nearest ?? "declare it under `inputs`; no variable lasts from one script to the next"

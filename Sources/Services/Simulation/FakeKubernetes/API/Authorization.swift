@@ -1,22 +1,26 @@
 /// Who may do what: with a token everybody asks as its administrator, or as somebody who may do nothing. A server that has just
 /// started knows no roles, and lets nobody do anything.
 extension FakeKubernetes {
-    func admit(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
+    func authorize(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
         if let token = options.bearerToken {
             switch request.header("Authorization") {
             case "Bearer \(token)": break
-            case "Bearer \(FakeKubernetesOptions.powerlessToken)": try refuse("practice-powerless", request, route)
+            case "Bearer \(FakeKubernetesOptions.unprivilegedToken)":
+                try throwForbidden("practice-powerless", request, route)
             default: throw .unauthorized
             }
         }
         if faults.forbidsPodCreation, request.method == "POST", case .collection(.pod, _) = route {
-            try refuse("practice", request, route)
+            try throwForbidden("practice", request, route)
         }
-        if let start = faults.rolesKnownFrom, now < start { try refuse("practice", request, route) }
+        if let start = faults.rolesKnownFrom, now < start { try throwForbidden("practice", request, route) }
     }
 
-    private func refuse(_ user: String, _ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError)
-    {
+    private func throwForbidden(
+        _ user: String,
+        _ request: FakeAPIRequest,
+        _ route: FakeAPIEndpoint
+    ) throws(FakeAPIStatusError) {
         switch route {
         case .collection(let kind, let namespace):
             let verb = request.method == "POST" ? "create" : request.flag("watch") ? "watch" : "list"
@@ -43,14 +47,14 @@ extension FakeAPIStatusError {
     ) -> FakeAPIStatusError {
         let resource = kind.plural + (subresource.map { "/\($0)" } ?? "")
         let subject = name.map { "\(kind.qualifiedPlural) \"\($0)\"" } ?? kind.qualifiedPlural
-        let place = namespace.map { "in the namespace \"\($0)\"" } ?? "at the cluster scope"
+        let scope = namespace.map { "in the namespace \"\($0)\"" } ?? "at the cluster scope"
         var details: FakeAPIJSONValue = name.map { Self.details(kind, $0) } ?? ["kind": .string(kind.plural)]
         if name == nil, !kind.group.isEmpty { details["group"] = .string(kind.group) }
         return FakeAPIStatusError(
             403,
             "Forbidden",
             "\(subject) is forbidden: User \"\(user)\" cannot \(verb) resource \"\(resource)\" "
-                + "in API group \"\(kind.group)\" \(place)",
+                + "in API group \"\(kind.group)\" \(scope)",
             details: details
         )
     }

@@ -5,19 +5,19 @@ extension FakeKubernetes {
         _ namespace: String?,
         _ request: FakeAPIRequest
     ) throws(FakeAPIStatusError) -> FakeAPIResponse {
-        let (key, object) = try placed(kind, namespace, try Self.body(request))
+        let (key, object) = try normalizedForCreate(kind, namespace, try Self.body(request))
         try refuseInTerminatingNamespace(key, kind)
-        guard store[kind, key] == nil else { throw .exists(kind, key.name) }
+        guard store[kind, key] == nil else { throw .alreadyExists(kind, key.name) }
         try Self.validate(kind, key, object)
         var complete = defaulted(kind, object)
-        noteWriter(request, of: kind, old: [:], &complete)
+        updateManagedFields(request, of: kind, old: [:], &complete)
         let isDryRun = Self.isDryRun([:], request)
         let created = isDryRun ? prepared(kind, complete).object : insert(kind, complete)
-        return .json(Self.wire(kind, apiVersion(of: kind, request), created), status: 201)
+        return .json(Self.withTypeMeta(kind, apiVersion(of: kind, request), created), status: 201)
     }
 
     /// The object with its namespace and name, without what only the server may set.
-    private mutating func placed(
+    private mutating func normalizedForCreate(
         _ kind: ResourceKind,
         _ namespace: String?,
         _ object: FakeAPIJSONValue
@@ -25,7 +25,7 @@ extension FakeKubernetes {
         var object = object
         if kind.isNamespaced {
             let own = object["metadata", "namespace"]?.string ?? namespace ?? "default"
-            guard namespace == nil || own == namespace else { throw .otherNamespace }
+            guard namespace == nil || own == namespace else { throw .namespaceMismatch }
             object["metadata", "namespace"] = .string(own)
             guard store[.namespace, ObjectKey(name: own)] != nil else { throw .notFound(.namespace, own) }
         }

@@ -9,20 +9,20 @@ extension FakeKubernetes {
     {
         let options = request.body.isEmpty ? [:] : try Self.body(request)
         guard var object = store[kind, key] else { throw .notFound(kind, key.name) }
-        try check(options["preconditions"], kind, key, object)
+        try checkPreconditions(options["preconditions"], kind, key, object)
         let version = apiVersion(of: kind, request)
         if kind == .pod {
             let grace =
                 options["gracePeriodSeconds"]?.integer ?? request.parameter("gracePeriodSeconds").flatMap { Int($0) }
             if !Self.isDryRun(options, request) { deletePod(key, grace: grace) }
-            return .json(Self.wire(kind, version, store[kind, key] ?? object))
+            return .json(Self.withTypeMeta(kind, version, store[kind, key] ?? object))
         }
         let waits = kind == .namespace || !(object["metadata", "finalizers"]?.array ?? []).isEmpty
         if waits {
             object["metadata", "deletionTimestamp"] = .string(now.rfc3339)
             if kind == .namespace { object["status", "phase"] = "Terminating" }
             if !Self.isDryRun(options, request) { object = write(kind, key, object) }
-            return .json(Self.wire(kind, version, object))
+            return .json(Self.withTypeMeta(kind, version, object))
         }
         if !Self.isDryRun(options, request) { erase(kind, key) }
         var details = FakeAPIStatusError.details(kind, key.name)
@@ -31,7 +31,7 @@ extension FakeKubernetes {
     }
 
     /// The preconditions of a deletion: the UID and the resourceVersion that the caller means.
-    func check(
+    func checkPreconditions(
         _ preconditions: FakeAPIJSONValue?,
         _ kind: ResourceKind,
         _ key: ObjectKey,

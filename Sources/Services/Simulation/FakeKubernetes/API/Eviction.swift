@@ -8,19 +8,19 @@ extension FakeKubernetes {
             throw .badRequest("no kind \"Eviction\" is registered for version \"policy/v1\" in this server")
         }
         if let namespace = body["metadata", "namespace"]?.string, !namespace.isEmpty, namespace != key.namespace {
-            throw .otherNamespace
+            throw .namespaceMismatch
         }
         guard body["metadata", "name"]?.string == key.name else {
             throw .badRequest("name in URL does not match name in Eviction object")
         }
         try refuseInTerminatingNamespace(key, .pod)
         guard let pod = store[.pod, key], let facts = pods[key] else { throw .notFound(.pod, key.name) }
-        if let veto = faults.vetoes.first(where: { key.name.hasPrefix($0.key) })?.value {
-            let words = "admission webhook \"guard.example\" denied the request: \(veto.message)"
-            throw FakeAPIStatusError(veto.code, nil, words)
+        if let veto = faults.evictionDenials.first(where: { key.name.hasPrefix($0.key) })?.value {
+            let message = "admission webhook \"guard.example\" denied the request: \(veto.message)"
+            throw FakeAPIStatusError(veto.code, nil, message)
         }
         let deletion = body["deleteOptions"] ?? [:]
-        try check(deletion["preconditions"], .pod, key, pod)
+        try checkPreconditions(deletion["preconditions"], .pod, key, pod)
         let isDryRun = Self.isDryRun(deletion, request)
         let ignoresBudgets = facts.isFinished || facts.phase == .pending || facts.isTerminating
         if !ignoresBudgets { try spendBudget(facts, dryRun: isDryRun) }
@@ -59,20 +59,20 @@ extension FakeKubernetes {
             )
         }
         guard let key = found.first, let budget = store[.budget, key] else { return }
-        if !pod.isReady, Self.letsUnhealthyGo(budget) { return }
-        try Self.judge(budget)
+        if !pod.isReady, Self.allowsUnhealthyEviction(budget) { return }
+        try Self.requireDisruptionAllowed(budget)
         if !dryRun { decrement(key, for: pod.key.name) }
     }
 
     /// A pod that is not ready may go where the budget says always, or where it is met without the pod.
-    private static func letsUnhealthyGo(_ budget: FakeAPIJSONValue) -> Bool {
+    private static func allowsUnhealthyEviction(_ budget: FakeAPIJSONValue) -> Bool {
         if budget["spec", "unhealthyPodEvictionPolicy"]?.string == "AlwaysAllow" { return true }
         let healthy = budget["status", "currentHealthy"]?.integer ?? 0
         let desired = budget["status", "desiredHealthy"]?.integer ?? 0
         return healthy >= desired && desired > 0
     }
 
-    private static func judge(_ budget: FakeAPIJSONValue) throws(FakeAPIStatusError) {
+    private static func requireDisruptionAllowed(_ budget: FakeAPIJSONValue) throws(FakeAPIStatusError) {
         let name = budget["metadata", "name"]?.string ?? ""
         let observed = budget["status", "observedGeneration"]?.integer ?? 0
         guard observed >= budget["metadata", "generation"]?.integer ?? 1 else {

@@ -53,7 +53,7 @@ extension FakeAPIStatusError {
         "the server could not find the requested resource",
         details: [:]
     )
-    static let otherNamespace = badRequest(
+    static let namespaceMismatch = badRequest(
         "the namespace of the provided object does not match the namespace sent on the request"
     )
     static let methodNotAllowed = FakeAPIStatusError(
@@ -78,7 +78,7 @@ extension FakeAPIStatusError {
 
     static func badRequest(_ message: String) -> FakeAPIStatusError { FakeAPIStatusError(400, "BadRequest", message) }
 
-    static func exists(_ kind: ResourceKind, _ name: String) -> FakeAPIStatusError {
+    static func alreadyExists(_ kind: ResourceKind, _ name: String) -> FakeAPIStatusError {
         FakeAPIStatusError(
             409,
             "AlreadyExists",
@@ -87,7 +87,7 @@ extension FakeAPIStatusError {
         )
     }
 
-    static func stale(_ kind: ResourceKind, _ name: String) -> FakeAPIStatusError {
+    static func staleResourceVersion(_ kind: ResourceKind, _ name: String) -> FakeAPIStatusError {
         let message =
             "Operation cannot be fulfilled on \(kind.qualifiedPlural) \"\(name)\": the object has been modified; "
             + "please apply your changes to the latest version and try again"

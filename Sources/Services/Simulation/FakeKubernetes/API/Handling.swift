@@ -7,7 +7,7 @@ extension FakeKubernetes {
         requestCount += 1
         var response: FakeAPIResponse
         do throws(FakeAPIStatusError) {
-            response = try answer(request)
+            response = try dispatch(request)
         } catch {
             response = error.response
         }
@@ -33,14 +33,14 @@ extension FakeKubernetes {
         if auditLog.count > options.auditLimit { auditLog.removeFirst() }
     }
 
-    private mutating func answer(_ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse {
+    private mutating func dispatch(_ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let route = FakeAPIEndpoint(request.path, policyVersions: options.policyVersions)
-        try admit(request, route)
-        if let overloaded = overload(route) { return overloaded }
+        try authorize(request, route)
+        if let overloaded = overloadResponse(route) { return overloaded }
         if let discovery = try discovery(route, request) { return discovery }
         guard accepts(request) else { throw notAcceptable }
         let writes = !["GET", "HEAD"].contains(request.method)
-        if writes, let message = faults.writesFail { throw FakeAPIStatusError(500, "InternalError", message) }
+        if writes, let message = faults.writeFailureMessage { throw FakeAPIStatusError(500, "InternalError", message) }
         switch (route, request.method) {
         case (.collection(let kind, let namespace), "GET"):
             return request.flag("watch")
@@ -59,7 +59,7 @@ extension FakeKubernetes {
     }
 
     /// The plain-text 429 of an overloaded server; `/version` and the health checks are exempt.
-    private mutating func overload(_ route: FakeAPIEndpoint) -> FakeAPIResponse? {
+    private mutating func overloadResponse(_ route: FakeAPIEndpoint) -> FakeAPIResponse? {
         guard let seconds = faults.overloadRetryAfter, faults.overloadedRequests != 0 else { return nil }
         switch route {
         case .version, .health: return nil
@@ -94,7 +94,8 @@ extension FakeKubernetes {
     }
 
     /// An object as it goes over the wire by itself.
-    static func wire(_ kind: ResourceKind, _ apiVersion: String, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue {
+    static func withTypeMeta(_ kind: ResourceKind, _ apiVersion: String, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue
+    {
         let head: [(String, FakeAPIJSONValue)] = [
             ("kind", .string(kind.rawValue)), ("apiVersion", .string(apiVersion)),
         ]
@@ -114,6 +115,6 @@ extension FakeKubernetes {
                 table(kind, [object], metadata: ["resourceVersion": object["metadata", "resourceVersion"] ?? ""])
             )
         }
-        return .json(Self.wire(kind, apiVersion(of: kind, request), object))
+        return .json(Self.withTypeMeta(kind, apiVersion(of: kind, request), object))
     }
 }

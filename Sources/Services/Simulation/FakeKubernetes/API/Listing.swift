@@ -15,8 +15,8 @@ extension FakeKubernetes {
             if let token { throw .expiredContinue(fresh: ContinueToken(revision: -1, last: token.last).text) }
             throw .expiredList
         }
-        let matching = objects.filter { place in
-            filter.matches(place.key, place.object) && token.map { $0.last < place.key } ?? true
+        let matching = objects.filter { entry in
+            filter.matches(entry.key, entry.object) && token.map { $0.last < entry.key } ?? true
         }
         return respond(kind, matching, revision, filter, request)
     }

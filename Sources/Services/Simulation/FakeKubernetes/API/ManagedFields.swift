@@ -4,7 +4,7 @@ import ClusterModel
 extension FakeKubernetes {
     /// Writes down who changes them by this request, as the server does for updates: a field that gets another value has a new
     /// writer, and one that goes has none.
-    func noteWriter(
+    func updateManagedFields(
         _ request: FakeAPIRequest,
         of kind: ResourceKind,
         old: FakeAPIJSONValue,

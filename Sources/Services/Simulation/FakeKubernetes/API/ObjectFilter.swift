@@ -27,8 +27,8 @@ struct ObjectFilter: Sendable {
         guard !text.isEmpty else { return nil }
         let selector = LabelSelector(text: text)
         // A value with an equals sign in it is a third operand.
-        let isSound = selector?.matchExpressions.allSatisfy { $0.values.allSatisfy { !$0.contains("=") } } ?? false
-        guard let selector, isSound else {
+        let isValid = selector?.matchExpressions.allSatisfy { $0.values.allSatisfy { !$0.contains("=") } } ?? false
+        guard let selector, isValid else {
             throw .badRequest("unable to parse requirement: found '\(text.prefix(1))', expected: identifier")
         }
         return selector

@@ -2,7 +2,7 @@ extension FakeKubernetes {
     mutating func patch(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ part: String?,
+        _ subresource: String?,
         _ request: FakeAPIRequest
     )
         throws(FakeAPIStatusError) -> FakeAPIResponse
@@ -23,8 +23,10 @@ extension FakeKubernetes {
             )
         }
         let revision = new["metadata", "resourceVersion"]
-        guard revision == nil || revision == old["metadata", "resourceVersion"] else { throw .stale(kind, key.name) }
-        return try finish(kind, key, part, old: old, new: new, request)
+        guard revision == nil || revision == old["metadata", "resourceVersion"] else {
+            throw .staleResourceVersion(kind, key.name)
+        }
+        return try finish(kind, key, subresource, old: old, new: new, request)
     }
 }
 

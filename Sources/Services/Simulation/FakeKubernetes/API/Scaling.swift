@@ -6,20 +6,22 @@ extension FakeKubernetes {
         _ request: FakeAPIRequest
     ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         guard let object = store[kind, key] else { throw .notFound(kind, key.name) }
-        let present = Self.scale(of: object)
-        if request.method == "GET" { return .json(present) }
-        let wanted = try wantedScale(present, request)
+        let current = Self.scale(of: object)
+        if request.method == "GET" { return .json(current) }
+        let wanted = try wantedScale(current, request)
         guard let replicas = wanted["spec", "replicas"]?.integer, replicas >= 0 else {
             throw .invalid(kind, key.name, field: "spec.replicas", "Invalid value: must be greater than or equal to 0")
         }
         let revision = wanted["metadata", "resourceVersion"]
-        guard revision == nil || revision == object["metadata", "resourceVersion"] else { throw .stale(kind, key.name) }
+        guard revision == nil || revision == object["metadata", "resourceVersion"] else {
+            throw .staleResourceVersion(kind, key.name)
+        }
         if !Self.isDryRun([:], request) { update(kind, key) { $0["spec", "replicas"] = FakeAPIJSONValue(replicas) } }
         return .json(Self.scale(of: store[kind, key] ?? object))
     }
 
     private func wantedScale(
-        _ present: FakeAPIJSONValue,
+        _ current: FakeAPIJSONValue,
         _ request: FakeAPIRequest
     ) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         switch request.method {
@@ -27,7 +29,7 @@ extension FakeKubernetes {
         case "PATCH":
             let type = (request.header("Content-Type") ?? "").split(separator: ";").first.map(String.init) ?? ""
             guard let format = PatchFormat(rawValue: type) else { throw .unsupportedMediaType }
-            return try format.apply(try Self.body(request), to: present)
+            return try format.apply(try Self.body(request), to: current)
         default: throw .methodNotAllowed
         }
     }

@@ -11,7 +11,7 @@ extension FakeKubernetes {
     mutating func replace(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ part: String?,
+        _ subresource: String?,
         _ request: FakeAPIRequest
     ) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let object = try Self.body(request)
@@ -21,12 +21,12 @@ extension FakeKubernetes {
         }
         guard let old = store[kind, key] else { throw .notFound(kind, key.name) }
         try Self.validateTimes(kind, object)
-        try Self.refuseStale(kind, key, old: old, new: object)
-        return try finish(kind, key, part, old: old, new: object, request)
+        try Self.requireCurrentVersion(kind, key, old: old, new: object)
+        return try finish(kind, key, subresource, old: old, new: object, request)
     }
 
     /// The revision and the UID that a replacement names must be the present ones; only leases must name a revision.
-    private static func refuseStale(
+    private static func requireCurrentVersion(
         _ kind: ResourceKind,
         _ key: ObjectKey,
         old: FakeAPIJSONValue,
@@ -38,7 +38,7 @@ extension FakeKubernetes {
             throw .invalid(kind, key.name, field: "metadata.resourceVersion", text, plural: true)
         }
         guard revision.isEmpty || revision == old["metadata", "resourceVersion"]?.string else {
-            throw .stale(kind, key.name)
+            throw .staleResourceVersion(kind, key.name)
         }
         guard let uid = new["metadata", "uid"]?.string, let real = old["metadata", "uid"]?.string, uid != real else {
             return
@@ -51,13 +51,13 @@ extension FakeKubernetes {
     mutating func finish(
         _ kind: ResourceKind,
         _ key: ObjectKey,
-        _ part: String?,
+        _ subresource: String?,
         old: FakeAPIJSONValue,
         new: FakeAPIJSONValue,
         _ request: FakeAPIRequest
     ) throws(FakeAPIStatusError) -> FakeAPIResponse {
-        var object = Self.merged(kind, part, old: old, new: new)
-        noteWriter(request, of: kind, old: old, &object)
+        var object = Self.merged(kind, subresource, old: old, new: new)
+        updateManagedFields(request, of: kind, old: old, &object)
         let warnings = try Self.dropUnknownFields(kind, &object, request)
         do throws(FakeAPIStatusError) {
             try Self.validate(kind, key, object)
@@ -67,19 +67,19 @@ extension FakeKubernetes {
             throw refusal
         }
         var response = FakeAPIResponse.json(
-            Self.wire(
+            Self.withTypeMeta(
                 kind,
                 apiVersion(of: kind, request),
                 Self.isDryRun([:], request) ? object : write(kind, key, object)
             )
         )
         for warning in warnings { response.headers.append(("Warning", warning)) }
-        finishFinalized(kind, key)
+        removeIfFinalized(kind, key)
         return response
     }
 
     /// An object that was only waiting for its finalizers goes with the last of them.
-    private mutating func finishFinalized(_ kind: ResourceKind, _ key: ObjectKey) {
+    private mutating func removeIfFinalized(_ kind: ResourceKind, _ key: ObjectKey) {
         guard let object = store[kind, key], object["metadata", "deletionTimestamp"] != nil, kind != .namespace,
             (object["metadata", "finalizers"]?.array ?? []).isEmpty
         else { return }
@@ -88,14 +88,14 @@ extension FakeKubernetes {
 
     private static func merged(
         _ kind: ResourceKind,
-        _ part: String?,
+        _ subresource: String?,
         old: FakeAPIJSONValue,
         new: FakeAPIJSONValue
     ) -> FakeAPIJSONValue {
         var object = new
         object["kind"] = nil
         object["apiVersion"] = nil
-        if part == "status" {
+        if subresource == "status" {
             object = old
             object["status"] = new["status"]
         } else if kind.hasStatus {

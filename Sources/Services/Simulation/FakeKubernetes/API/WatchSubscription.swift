@@ -15,11 +15,13 @@ package struct WatchSubscription: Sendable {
     package internal(set) var revision: Int
     var nextBookmark: Instant?
     var deadline: Instant?
-    var warnedOfEnd = false
+    var sentFinalBookmark = false
 
     /// When something is due even without a write, in the cluster's time.
     package var nextDue: Instant? {
-        let end = deadline.map { warnedOfEnd || !wantsBookmarks ? $0 : Instant(milliseconds: $0.milliseconds - 1) }
+        let end = deadline.map {
+            sentFinalBookmark || !wantsBookmarks ? $0 : Instant(milliseconds: $0.milliseconds - 1)
+        }
         return [nextBookmark, end].compactMap { $0 }.min()
     }
 }

@@ -56,7 +56,7 @@ extension FakeKubernetes {
         watch.needsInitialState = false
         watch.revision = store.revision
         for (key, object) in store.all(watch.filter.kind) where watch.filter.matches(key, object) {
-            poll.add("ADDED", shown(object, watch))
+            poll.add("ADDED", watchObject(object, watch))
         }
         if watch.endsInitialState {
             poll.add("BOOKMARK", bookmark(watch, ["k8s.io/initial-events-end": "true"]))
@@ -67,7 +67,7 @@ extension FakeKubernetes {
     private func report(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch) {
         let matched = change.previous.map { watch.filter.matches(change.key, $0) } ?? false
         let matches = change.verb != .deleted && watch.filter.matches(change.key, change.object)
-        let object = shown(change.object, watch)
+        let object = watchObject(change.object, watch)
         switch (matched, matches) {
         case (false, true): poll.add("ADDED", object)
         case (true, true): poll.add("MODIFIED", object)
@@ -80,8 +80,8 @@ extension FakeKubernetes {
         guard watch.wantsBookmarks, watch.revision <= store.revision else { return }
         let endsSoon = watch.deadline.map { now.milliseconds >= $0.milliseconds - 1 } ?? false
         let isDue = watch.nextBookmark.map { now >= $0 } ?? false
-        guard isDue || (endsSoon && !watch.warnedOfEnd) else { return }
-        watch.warnedOfEnd = watch.warnedOfEnd || endsSoon
+        guard isDue || (endsSoon && !watch.sentFinalBookmark) else { return }
+        watch.sentFinalBookmark = watch.sentFinalBookmark || endsSoon
         watch.nextBookmark = now + scaled(options.bookmarkInterval)
         poll.add("BOOKMARK", bookmark(watch, nil))
     }
@@ -89,11 +89,11 @@ extension FakeKubernetes {
     private func bookmark(_ watch: WatchSubscription, _ annotations: FakeAPIJSONValue?) -> FakeAPIJSONValue {
         var metadata: FakeAPIJSONValue = ["resourceVersion": .string(String(store.revision))]
         metadata["annotations"] = annotations
-        return shown(["metadata": metadata], watch)
+        return watchObject(["metadata": metadata], watch)
     }
 
-    private func shown(_ object: FakeAPIJSONValue, _ watch: WatchSubscription) -> FakeAPIJSONValue {
-        guard watch.wantsTables else { return Self.wire(watch.filter.kind, watch.apiVersion, object) }
+    private func watchObject(_ object: FakeAPIJSONValue, _ watch: WatchSubscription) -> FakeAPIJSONValue {
+        guard watch.wantsTables else { return Self.withTypeMeta(watch.filter.kind, watch.apiVersion, object) }
         return table(
             watch.filter.kind,
             [object],

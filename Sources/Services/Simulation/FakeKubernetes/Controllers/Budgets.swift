@@ -58,15 +58,15 @@ extension FakeKubernetes {
         var replicas: [String: Int] = [:]
         for pod in selected {
             guard var owner = pod.owner, var kind = ResourceKind(rawValue: owner.kind) else { continue }
-            var place = ObjectKey(namespace: pod.key.namespace, name: owner.name)
-            if kind == .replicaSet, let above = store[.replicaSet, place]?.controller, above.kind == "Deployment" {
+            var ownerKey = ObjectKey(namespace: pod.key.namespace, name: owner.name)
+            if kind == .replicaSet, let above = store[.replicaSet, ownerKey]?.controller, above.kind == "Deployment" {
                 (owner, kind) = (above, .deployment)
-                place.name = above.name
+                ownerKey.name = above.name
             }
             guard kind.hasScale else {
                 return .unknown("\(kind.qualifiedPlural) does not implement the scale subresource")
             }
-            replicas[owner.uid] = store[kind, place]?["spec", "replicas"]?.integer ?? 1
+            replicas[owner.uid] = store[kind, ownerKey]?["spec", "replicas"]?.integer ?? 1
         }
         return .known(replicas.values.reduce(0, +))
     }

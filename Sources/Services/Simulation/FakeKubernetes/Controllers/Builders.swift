@@ -32,7 +32,7 @@ package struct FakePodTemplate: Sendable {
     }
 
     /// Required anti-affinity between the pods of an app.
-    package static func apart(app: String, topologyKey: String = "kubernetes.io/hostname") -> FakeAPIJSONValue {
+    package static func antiAffinity(app: String, topologyKey: String = "kubernetes.io/hostname") -> FakeAPIJSONValue {
         [
             "affinity": [
                 "podAntiAffinity": [

@@ -24,7 +24,7 @@ extension FakeKubernetes {
         }
         cluster.create(demoWorkloads)
         cluster.create(demoBudgets)
-        cluster.settle()
+        cluster.advanceUntilIdle()
         return cluster
     }
 
@@ -48,7 +48,7 @@ extension FakeKubernetes {
         let everywhere: FakeAPIJSONValue = ["tolerations": [["operator": "Exists"]]]
         let system: FakeAPIJSONValue = ["priorityClassName": "system-cluster-critical"]
         func pod(_ cpu: String, _ memory: String, apart app: String? = nil) -> FakePodTemplate {
-            FakePodTemplate(cpu: cpu, memory: memory, spec: app.map { FakePodTemplate.apart(app: $0) } ?? [:])
+            FakePodTemplate(cpu: cpu, memory: memory, spec: app.map { FakePodTemplate.antiAffinity(app: $0) } ?? [:])
         }
         return [
             .daemonSet("kube-system", "kube-proxy", pod: FakePodTemplate(cpu: "50m", memory: "64Mi", spec: everywhere)),

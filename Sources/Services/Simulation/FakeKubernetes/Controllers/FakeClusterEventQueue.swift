@@ -10,9 +10,9 @@ enum FakeClusterEvent: Hashable, Sendable {
     case podCompletes(ObjectKey, uid: String)
     case podStops(ObjectKey, uid: String)
     case taintNode(String)
-    case driveOffPods(node: String)
+    case evictUntoleratingPods(node: String)
     case hostReturns(String, boot: Int)
-    case hostFallsSilent(String, boot: Int)
+    case hostHeartbeatExpires(String, boot: Int)
 
     /// A second one before the first has happened adds nothing.
     var isIdempotent: Bool {

@@ -9,7 +9,7 @@ struct FakeDeviceAllocator: Sendable {
     }
 
     /// The claims that hold no device yet, by what they ask for.
-    private var wanted: [(claim: ObjectKey, request: String, drivers: Set<String>, count: Int)] = []
+    private var pendingRequests: [(claim: ObjectKey, request: String, drivers: Set<String>, count: Int)] = []
     private var free: [String: [Device]] = [:]
 
     init(of key: ObjectKey, in store: FakeObjectStore) {
@@ -22,10 +22,10 @@ struct FakeDeviceAllocator: Sendable {
                 let selectors = store[.deviceClass, ObjectKey(name: deviceClass)]?["spec", "selectors"]?.array ?? []
                 let drivers = selectors.compactMap { $0["cel", "expression"]?.string }.compactMap(Self.driver)
                 let count = request["exactly", "count"]?.integer ?? 1
-                wanted.append((place, request["name"]?.string ?? "", Set(drivers), count))
+                pendingRequests.append((place, request["name"]?.string ?? "", Set(drivers), count))
             }
         }
-        if !wanted.isEmpty { free = Self.free(in: store) }
+        if !pendingRequests.isEmpty { free = Self.free(in: store) }
     }
 
     private static func driver(in expression: String) -> String? {
@@ -65,7 +65,7 @@ struct FakeDeviceAllocator: Sendable {
     func allocation(on node: String) -> [ObjectKey: [FakeAPIJSONValue]]? {
         var free = free[node] ?? []
         var results: [ObjectKey: [FakeAPIJSONValue]] = [:]
-        for (claim, request, drivers, count) in wanted {
+        for (claim, request, drivers, count) in pendingRequests {
             for _ in 0..<count {
                 let place = free.firstIndex { drivers.isEmpty || drivers.contains($0.driver) }
                 guard let place else { return nil }

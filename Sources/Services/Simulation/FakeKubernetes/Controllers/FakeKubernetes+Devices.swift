@@ -10,8 +10,8 @@ extension FakeKubernetes {
             guard let name = use["name"]?.string, let template = use["resourceClaimTemplateName"]?.string else {
                 continue
             }
-            let place = ObjectKey(namespace: pod.key.namespace, name: template)
-            guard let spec = store[.resourceClaimTemplate, place]?["spec", "spec"] else { continue }
+            let templateKey = ObjectKey(namespace: pod.key.namespace, name: template)
+            guard let spec = store[.resourceClaimTemplate, templateKey]?["spec", "spec"] else { continue }
             let claim = "\(pod.key.name)-\(name)"
             let metadata: FakeAPIJSONValue = [
                 "name": .string(claim), "namespace": .string(pod.key.namespace),

@@ -18,7 +18,7 @@ package struct FakeKubernetes: Sendable {
     var random: FakeClusterRandomGenerator
     /// Apart from ``random``, so that reading changes nothing in what happens.
     var auditRandom: FakeClusterRandomGenerator
-    var agenda = FakeClusterEventQueue()
+    var eventQueue = FakeClusterEventQueue()
     var pods = FakePodIndex()
     var nodes: [String: FakeNodeState] = [:]
     /// What each budget selects, by namespace.
@@ -28,7 +28,7 @@ package struct FakeKubernetes: Sendable {
     /// When a terminating pod is gone, by its UID.
     var stopTimes: [String: Instant] = [:]
     /// Events of the controllers while they are stopped.
-    var heldBack: [FakeClusterEvent]?
+    var deferredControllerEvents: [FakeClusterEvent]?
     var addressCounter = 0
     /// When the kubelets report next, if nothing changes until then.
     var nextHeartbeat: Instant
@@ -51,23 +51,23 @@ package struct FakeKubernetes: Sendable {
     package var resourceVersion: Int { store.revision }
 
     /// When something happens next, or nil where the cluster is at rest.
-    package var nextEventTime: Instant? { agenda.nextTime }
+    package var nextEventTime: Instant? { eventQueue.nextTime }
 
     /// Lets everything happen that is due until `instant`, in order. Never goes back in time.
     package mutating func advance(to instant: Instant) {
-        while let (time, event) = agenda.next(until: instant) {
+        while let (time, event) = eventQueue.next(until: instant) {
             now = max(now, time)
             perform(event)
         }
         now = max(now, instant)
-        beat()
+        sendHeartbeats()
     }
 
     /// Advances until nothing is left to happen, at most for `limit`.
     ///
     /// - Returns: whether the cluster came to rest.
     @discardableResult
-    package mutating func settle(within limit: Duration = .seconds(600)) -> Bool {
+    package mutating func advanceUntilIdle(within limit: Duration = .seconds(600)) -> Bool {
         let end = now + limit
         while let next = nextEventTime {
             guard next <= end else { return false }
@@ -81,12 +81,12 @@ package struct FakeKubernetes: Sendable {
 
     /// Stops or starts the controllers (deployments, budgets, taints and so on); scheduler and kubelets go on.
     package mutating func setControllersRunning(_ running: Bool) {
-        guard running, let held = heldBack else {
-            if !running { heldBack = heldBack ?? [] }
+        guard running, let held = deferredControllerEvents else {
+            if !running { deferredControllerEvents = deferredControllerEvents ?? [] }
             return
         }
-        heldBack = nil
-        for event in held { agenda.add(event, at: now + random.duration(in: options.controllerDelay)) }
+        deferredControllerEvents = nil
+        for event in held { eventQueue.add(event, at: now + random.duration(in: options.controllerDelay)) }
     }
 
     /// The object at a place, without `kind` and `apiVersion`.
@@ -95,20 +95,20 @@ package struct FakeKubernetes: Sendable {
     /// All objects of a kind by namespace and name.
     package func objects(_ kind: ResourceKind) -> [(key: ObjectKey, object: FakeAPIJSONValue)] { store.all(kind) }
 
-    mutating func after(_ delay: Duration, _ event: FakeClusterEvent) { agenda.add(event, at: now + delay) }
+    mutating func scheduleAfter(_ delay: Duration, _ event: FakeClusterEvent) { eventQueue.add(event, at: now + delay) }
 
     mutating func reconcile(_ kind: ResourceKind, _ key: ObjectKey) {
         let delay = kind == .budget ? options.budgetDelay : options.controllerDelay
-        after(random.duration(in: delay), .reconcile(kind, key))
+        scheduleAfter(random.duration(in: delay), .reconcile(kind, key))
     }
 }
 
 extension FakeKubernetes {
     private mutating func perform(_ event: FakeClusterEvent) {
         switch event {
-        case .reconcile, .taintNode, .driveOffPods:
-            guard heldBack == nil else {
-                heldBack?.append(event)
+        case .reconcile, .taintNode, .evictUntoleratingPods:
+            guard deferredControllerEvents == nil else {
+                deferredControllerEvents?.append(event)
                 return
             }
             performController(event)
@@ -118,7 +118,7 @@ extension FakeKubernetes {
         case .podCompletes(let key, let uid): podCompletes(key, uid: uid)
         case .podStops(let key, let uid): podStops(key, uid: uid)
         case .hostReturns(let name, let boot): hostReturns(name, boot: boot)
-        case .hostFallsSilent(let name, let boot): hostFallsSilent(name, boot: boot)
+        case .hostHeartbeatExpires(let name, let boot): hostHeartbeatExpires(name, boot: boot)
         }
     }
 
@@ -126,7 +126,7 @@ extension FakeKubernetes {
         switch event {
         case .reconcile(let kind, let key): reconcileNow(kind, key)
         case .taintNode(let name): updateTaints(node: name)
-        case .driveOffPods(let name): driveOffPods(node: name)
+        case .evictUntoleratingPods(let name): evictUntoleratingPods(node: name)
         default: break
         }
     }

@@ -17,7 +17,7 @@ package struct FakeKubernetesOptions: Sendable {
     /// How long a pod takes to stop; its grace period ends it earlier.
     package var stopDelay: ClosedRange<Duration> = .seconds(1) ... .seconds(5)
     /// From a kubelet's last word to Ready=Unknown.
-    package var silenceGrace: Duration = .seconds(50)
+    package var nodeMonitorGracePeriod: Duration = .seconds(50)
     /// How often a kubelet reports that nothing has changed (`nodeStatusReportFrequency`).
     package var heartbeatInterval: Duration = .seconds(300)
     /// Writes that a watch can still be resumed from.
@@ -34,7 +34,7 @@ package struct FakeKubernetesOptions: Sendable {
     /// Where set, every request must carry it: 401 otherwise.
     package var bearerToken: String?
     /// Where a token is asked for, this one is somebody's who may do nothing.
-    package static let powerlessToken = "powerless"
+    package static let unprivilegedToken = "powerless"
     /// How many entries the audit log keeps.
     package var auditLimit = 10_000
 
@@ -63,7 +63,7 @@ package enum FakePodTimingAnnotation {
 /// Faults that a test or a rehearsal switches on.
 package struct FakeAPIFaults: Sendable {
     /// What an admission webhook answers to evictions of pods, by the beginning of their names.
-    package var vetoes: [String: WebhookDenial] = [:]
+    package var evictionDenials: [String: WebhookDenial] = [:]
 
     package struct WebhookDenial: Sendable {
         package var code: Int
@@ -84,7 +84,7 @@ package struct FakeAPIFaults: Sendable {
     /// Clients have no right to create pods.
     package var forbidsPodCreation = false
     /// The text of a 500 for every request that writes.
-    package var writesFail: String?
+    package var writeFailureMessage: String?
 
     package init() {}
 }

@@ -65,7 +65,7 @@ struct FakePodConstraints: Sendable {
     }
 
     /// How long the pod may stay beside a NoExecute taint: nil for ever, zero not at all.
-    func staying(beside taint: Taint) -> Duration? {
+    func tolerationTime(for taint: Taint) -> Duration? {
         let held = zip(pod.tolerations, tolerationSeconds).filter { $0.0.tolerates(taint) }.map(\.1)
         if held.isEmpty { return .zero }
         let limits = held.compactMap { $0 }
@@ -118,14 +118,14 @@ struct FakePodIndex: Sendable {
     private var byNamespace: [String: Set<ObjectKey>] = [:]
     private var used: [String: Resources] = [:]
     /// Pods with a required anti-affinity: they have a say in where others go.
-    private var repelling: Set<ObjectKey> = []
+    private var withAntiAffinity: Set<ObjectKey> = []
 
     subscript(_ key: ObjectKey) -> FakePodState? { facts[key] }
 
     mutating func set(_ pod: FakePodState) {
         remove(pod.key)
         facts[pod.key] = pod
-        if !pod.rules.pod.podAntiAffinity.isEmpty { repelling.insert(pod.key) }
+        if !pod.rules.pod.podAntiAffinity.isEmpty { withAntiAffinity.insert(pod.key) }
         byNamespace[pod.key.namespace, default: []].insert(pod.key)
         if let owner = pod.owner { byOwner[owner.uid, default: []].insert(pod.key) }
         guard let node = pod.node else { return }
@@ -135,7 +135,7 @@ struct FakePodIndex: Sendable {
 
     mutating func remove(_ key: ObjectKey) {
         guard let pod = facts.removeValue(forKey: key) else { return }
-        repelling.remove(key)
+        withAntiAffinity.remove(key)
         byNamespace[key.namespace]?.remove(key)
         if let owner = pod.owner { byOwner[owner.uid]?.remove(key) }
         guard let node = pod.node else { return }
@@ -159,7 +159,8 @@ struct FakePodIndex: Sendable {
 
     /// The pods that matter to where `pod` goes: all where it has rules about others, else those with rules about it.
     func neighbours(of pod: FakePodState) -> [FakePodState] {
-        let candidates = pod.rules.pod.hasNeighbourRules ? Array(facts.values) : repelling.compactMap { facts[$0] }
+        let candidates =
+            pod.rules.pod.hasInterPodRules ? Array(facts.values) : withAntiAffinity.compactMap { facts[$0] }
         return candidates.filter { $0.node != nil && !$0.isFinished && $0.uid != pod.uid }
     }
     func owned(by uid: String) -> [FakePodState] { keys(ownedBy: uid).compactMap { facts[$0] } }

@@ -41,7 +41,7 @@ struct FakeSchedulerPlugins {
             return shortage.resource == "pods" ? "Too many pods" : "Insufficient \(shortage.resource)"
         }
         return volumes.obstacle(on: node, beside: pods) ?? devices.obstacle(on: node.name)
-            ?? neighbours.obstacle(on: node)?.rawValue
+            ?? neighbours.failure(on: node)?.rawValue
     }
 
     /// How free the node would be with the pod on it, in thousandths; the scheduler takes the freest.

@@ -4,9 +4,9 @@ import ClusterModel
 struct FakeVolumeFilter: Sendable {
     private let store: FakeObjectStore
     /// A claim that is missing, or has no volume: the pod can run nowhere.
-    private var missing: String?
+    private var claimProblem: String?
     /// For each volume that says so, the alternatives of which a node must meet one.
-    private var reach: [[NodeSelectorTerm]] = []
+    private var nodeAffinities: [[NodeSelectorTerm]] = []
     /// The drivers of its volumes, by volume.
     private let drivers: [String: String]
 
@@ -15,11 +15,11 @@ struct FakeVolumeFilter: Sendable {
         drivers = Self.drivers(of: pod, in: store)
         for name in pod.rules.pod.claims {
             guard let claim = store[.persistentVolumeClaim, ObjectKey(namespace: pod.key.namespace, name: name)] else {
-                missing = "persistentvolumeclaim \"\(name)\" not found"
+                claimProblem = "persistentvolumeclaim \"\(name)\" not found"
                 return
             }
             guard let volume = claim["spec", "volumeName"]?.string, !volume.isEmpty else {
-                missing = "pod has unbound immediate PersistentVolumeClaims"
+                claimProblem = "pod has unbound immediate PersistentVolumeClaims"
                 return
             }
             let terms = store[.persistentVolume, ObjectKey(name: volume)]?[
@@ -28,7 +28,7 @@ struct FakeVolumeFilter: Sendable {
                 "required",
                 "nodeSelectorTerms"
             ]
-            if let terms = terms?.array { reach.append(terms.map(NodeSelectorTerm.init(json:))) }
+            if let terms = terms?.array { nodeAffinities.append(terms.map(NodeSelectorTerm.init(json:))) }
         }
     }
 
@@ -43,8 +43,8 @@ struct FakeVolumeFilter: Sendable {
     }
 
     func obstacle(on node: Node, beside pods: FakePodIndex) -> String? {
-        if let missing { return missing }
-        let isInReach = reach.allSatisfy { terms in terms.contains { $0.matches(node) } }
+        if let claimProblem { return claimProblem }
+        let isInReach = nodeAffinities.allSatisfy { terms in terms.contains { $0.matches(node) } }
         if !isInReach { return "node(s) had volume node affinity conflict" }
         return exceedsLimits(of: node.name, beside: pods) ? "node(s) exceed max volume count" : nil
     }

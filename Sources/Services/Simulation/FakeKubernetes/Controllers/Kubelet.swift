@@ -2,9 +2,9 @@ import ClusterModel
 
 extension FakeKubernetes {
     /// Holds a kubelet's event back while its machine is away.
-    private mutating func isHeld(_ event: FakeClusterEvent, on node: String?) -> Bool {
-        guard let node, hosts[node]?.isAway == true else { return false }
-        hosts[node]?.waiting.append(event)
+    private mutating func deferIfHostDown(_ event: FakeClusterEvent, on node: String?) -> Bool {
+        guard let node, hosts[node]?.isDown == true else { return false }
+        hosts[node]?.deferredEvents.append(event)
         return true
     }
 
@@ -14,7 +14,7 @@ extension FakeKubernetes {
 
     mutating func podStarts(_ key: ObjectKey, uid: String) {
         guard let facts = current(key, uid: uid), facts.isActive, facts.phase == .pending,
-            !isHeld(.podStarts(key, uid: uid), on: facts.node)
+            !deferIfHostDown(.podStarts(key, uid: uid), on: facts.node)
         else { return }
         if let node = facts.node, hosts[node]?.hasBrokenNetwork == true {
             hosts[node]?.blockedStarts.append(.podStarts(key, uid: uid))
@@ -35,10 +35,10 @@ extension FakeKubernetes {
             pod.setContainers(running: now, ready: false)
         }
         let annotations = store[.pod, key]?["metadata", "annotations"]
-        if let delay = readyDelay(annotations) { after(delay, .podBecomesReady(key, uid: uid)) }
+        if let delay = readyDelay(annotations) { scheduleAfter(delay, .podBecomesReady(key, uid: uid)) }
         if facts.owner?.kind == "Job" {
             let seconds = annotations?[FakePodTimingAnnotation.runSeconds]?.string.flatMap(Int64.init) ?? 60
-            after(.seconds(seconds), .podCompletes(key, uid: uid))
+            scheduleAfter(.seconds(seconds), .podCompletes(key, uid: uid))
         }
     }
 
@@ -51,7 +51,7 @@ extension FakeKubernetes {
 
     mutating func podBecomesReady(_ key: ObjectKey, uid: String) {
         guard let facts = current(key, uid: uid), facts.phase == .running,
-            !isHeld(.podBecomesReady(key, uid: uid), on: facts.node)
+            !deferIfHostDown(.podBecomesReady(key, uid: uid), on: facts.node)
         else { return }
         update(.pod, key) { [now] pod in
             pod.setReady(true, at: now)
@@ -61,7 +61,7 @@ extension FakeKubernetes {
 
     mutating func podCompletes(_ key: ObjectKey, uid: String) {
         guard let facts = current(key, uid: uid), facts.isActive, facts.phase == .running,
-            !isHeld(.podCompletes(key, uid: uid), on: facts.node)
+            !deferIfHostDown(.podCompletes(key, uid: uid), on: facts.node)
         else { return }
         update(.pod, key) { [now] pod in
             pod["status", "phase"] = "Succeeded"
@@ -76,12 +76,12 @@ extension FakeKubernetes {
         let own = text.flatMap(Int64.init).map { Duration.seconds($0) } ?? random.duration(in: options.stopDelay)
         let end = now + min(own, .seconds(grace))
         stopTimes[facts.uid] = min(end, stopTimes[facts.uid] ?? end)
-        agenda.add(.podStops(key, uid: facts.uid), at: stopTimes[facts.uid] ?? end)
+        eventQueue.add(.podStops(key, uid: facts.uid), at: stopTimes[facts.uid] ?? end)
     }
 
     mutating func podStops(_ key: ObjectKey, uid: String) {
         guard let facts = current(key, uid: uid), facts.isTerminating, stopTimes[uid] ?? now <= now,
-            !isHeld(.podStops(key, uid: uid), on: facts.node)
+            !deferIfHostDown(.podStops(key, uid: uid), on: facts.node)
         else { return }
         update(.pod, key) { [now] pod in
             pod.setReady(false, at: now)

@@ -16,28 +16,28 @@ extension FakeKubernetes {
     package mutating func setPodNetwork(node name: String, works: Bool) {
         hosts[name, default: FakeMachineState()].hasBrokenNetwork = !works
         guard works else { return }
-        for start in hosts[name]?.blockedStarts ?? [] { after(.zero, start) }
+        for start in hosts[name]?.blockedStarts ?? [] { scheduleAfter(.zero, start) }
         hosts[name]?.blockedStarts = []
     }
 
     /// The machine goes down and is back after `duration` with a new boot ID: meanwhile the node and its pods are not
     /// ready, afterwards every container has been restarted.
     package mutating func reboot(node name: String, duration: Duration) {
-        guard let departures = leave(name) else { return }
+        guard let outageCount = takeHostDown(name) else { return }
         report(name, ready: "False")
         markPodsNotReady(on: name)
-        after(duration, .hostReturns(name, boot: departures))
+        scheduleAfter(duration, .hostReturns(name, boot: outageCount))
     }
 
     /// Cuts a machine off the network, or brings it back: its kubelet says nothing, and after
     /// ``PracticeOptions/silenceGrace`` the node is Unknown.
     package mutating func setReachable(node name: String, _ reachable: Bool) {
         if reachable {
-            guard hosts[name]?.isAway == true else { return }
+            guard hosts[name]?.isDown == true else { return }
             report(name, ready: "True")
-            comeBack(name, restarted: false)
-        } else if let departures = leave(name) {
-            after(options.silenceGrace, .hostFallsSilent(name, boot: departures))
+            bringHostUp(name, restarted: false)
+        } else if let outageCount = takeHostDown(name) {
+            scheduleAfter(options.nodeMonitorGracePeriod, .hostHeartbeatExpires(name, boot: outageCount))
         }
     }
 
@@ -48,35 +48,35 @@ extension FakeKubernetes {
     ///   - silence: how long the kubelet takes to report; nil for one that never comes up.
     ///   - bootID: what the machine says from now on; nil for a drawn one.
     package mutating func rebootUnnoticed(node name: String, kubeletAfter silence: Duration?, bootID: String? = nil) {
-        guard let departures = leave(name) else { return }
+        guard let outageCount = takeHostDown(name) else { return }
         hosts[name]?.nextBootID = bootID
-        after(options.silenceGrace, .hostFallsSilent(name, boot: departures))
-        if let silence { after(silence, .hostReturns(name, boot: departures)) }
+        scheduleAfter(options.nodeMonitorGracePeriod, .hostHeartbeatExpires(name, boot: outageCount))
+        if let silence { scheduleAfter(silence, .hostReturns(name, boot: outageCount)) }
     }
 
     /// Each kubelet that is up reports what has not changed, every ``PracticeOptions/heartbeatInterval``. No controller minds.
-    mutating func beat() {
+    mutating func sendHeartbeats() {
         guard now >= nextHeartbeat else { return }
         nextHeartbeat = now + options.heartbeatInterval
-        for (key, var node) in store.all(.node) where hosts[key.name]?.isAway != true {
+        for (key, var node) in store.all(.node) where hosts[key.name]?.isDown != true {
             node.setHeartbeat(now)
             _ = store.put(.node, key, node)
         }
     }
 
-    private mutating func leave(_ name: String) -> Int? {
+    private mutating func takeHostDown(_ name: String) -> Int? {
         guard nodes[name] != nil else { return nil }
-        hosts[name, default: FakeMachineState()].isAway = true
-        hosts[name]?.departures += 1
-        return hosts[name]?.departures
+        hosts[name, default: FakeMachineState()].isDown = true
+        hosts[name]?.outageCount += 1
+        return hosts[name]?.outageCount
     }
 
-    private func isStill(_ name: String, _ departures: Int) -> Bool {
-        hosts[name].map { $0.isAway && $0.departures == departures } ?? false
+    private func isStillDown(_ name: String, _ outageCount: Int) -> Bool {
+        hosts[name].map { $0.isDown && $0.outageCount == outageCount } ?? false
     }
 
-    mutating func hostFallsSilent(_ name: String, boot: Int) {
-        guard isStill(name, boot) else { return }
+    mutating func hostHeartbeatExpires(_ name: String, boot: Int) {
+        guard isStillDown(name, boot) else { return }
         update(.node, ObjectKey(name: name)) { [now] node in
             for type in ["MemoryPressure", "DiskPressure", "PIDPressure", "Ready"] {
                 node.setCondition(
@@ -91,27 +91,27 @@ extension FakeKubernetes {
     }
 
     mutating func hostReturns(_ name: String, boot: Int) {
-        guard isStill(name, boot) else { return }
+        guard isStillDown(name, boot) else { return }
         let drawn = random.uuid()
         let bootID = hosts[name]?.nextBootID ?? drawn
         hosts[name]?.nextBootID = nil
         update(.node, ObjectKey(name: name)) { $0["status", "nodeInfo", "bootID"] = .string(bootID) }
         report(name, ready: "True")
-        comeBack(name, restarted: true)
+        bringHostUp(name, restarted: true)
     }
 
-    private mutating func comeBack(_ name: String, restarted: Bool) {
-        let waiting = hosts[name]?.waiting ?? []
-        hosts[name]?.isAway = false
-        hosts[name]?.waiting = []
-        for event in waiting { after(.milliseconds(500), event) }
+    private mutating func bringHostUp(_ name: String, restarted: Bool) {
+        let waiting = hosts[name]?.deferredEvents ?? []
+        hosts[name]?.isDown = false
+        hosts[name]?.deferredEvents = []
+        for event in waiting { scheduleAfter(.milliseconds(500), event) }
         for key in pods.keys(on: name) {
             guard let pod = pods[key], pod.phase == .running, !pod.isMirror || restarted else { continue }
             if restarted {
                 update(.pod, key) { [now] in $0.setContainers(running: now, ready: false, restarted: true) }
             }
             if pod.isActive {
-                after(random.duration(in: options.readyDelay), .podBecomesReady(key, uid: pod.uid))
+                scheduleAfter(random.duration(in: options.readyDelay), .podBecomesReady(key, uid: pod.uid))
             }
         }
     }

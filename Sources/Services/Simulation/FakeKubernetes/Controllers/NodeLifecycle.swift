@@ -14,19 +14,19 @@ extension FakeKubernetes {
         } else {
             nodes[name] = FakeNodeState(change.key, change.object)
             if change.previous?.condition("Ready") != change.object.condition("Ready") { readinessSince[name] = now }
-            after(random.duration(in: options.taintDelay), .taintNode(name))
-            after(.zero, .driveOffPods(node: name))
+            scheduleAfter(random.duration(in: options.taintDelay), .taintNode(name))
+            scheduleAfter(.zero, .evictUntoleratingPods(node: name))
             removeLostPods(node: name)
         }
         let relevant = ["spec", "metadata"].contains { change.previous?[$0] != change.object[$0] }
         guard relevant else { return }
-        if !sameForDaemons(change) {
+        if !hasSameTaintsAndLabels(change) {
             for key in store.keys(.daemonSet) { reconcile(.daemonSet, key) }
         }
         retryUnschedulable()
     }
 
-    private func sameForDaemons(_ change: FakeStoreChange) -> Bool {
+    private func hasSameTaintsAndLabels(_ change: FakeStoreChange) -> Bool {
         guard let previous = change.previous, change.verb != .deleted else { return false }
         return previous["spec", "taints"] == change.object["spec", "taints"]
             && previous["metadata", "labels"] == change.object["metadata", "labels"]
@@ -43,9 +43,9 @@ extension FakeKubernetes {
         if readiness != "True" {
             let cause = readiness == "Unknown" ? Self.unreachableKey : Self.notReadyKey
             wanted.append(Taint(key: cause, effect: .noSchedule))
-            let driven = readiness == "Unknown" || age >= .seconds(5)
-            if driven { wanted.append(Taint(key: cause, effect: .noExecute)) }
-            if !driven { after(.seconds(5) - age, .taintNode(name)) }
+            let needsNoExecute = readiness == "Unknown" || age >= .seconds(5)
+            if needsNoExecute { wanted.append(Taint(key: cause, effect: .noExecute)) }
+            if !needsNoExecute { scheduleAfter(.seconds(5) - age, .taintNode(name)) }
         }
         let own = [Taint.unschedulableKey, Self.notReadyKey, Self.unreachableKey]
         var taints = (object["spec", "taints"]?.array ?? []).filter { json in
@@ -75,10 +75,10 @@ extension FakeKubernetes {
     }
 
     /// Deletes pods that do not tolerate the node's NoExecute taints, each when its toleration ends.
-    mutating func driveOffPods(node name: String) {
+    mutating func evictUntoleratingPods(node name: String) {
         guard let facts = nodes[name] else { return }
-        let driving = facts.node.taints.filter { $0.effect == .noExecute }
-        guard !driving.isEmpty else {
+        let noExecuteTaints = facts.node.taints.filter { $0.effect == .noExecute }
+        guard !noExecuteTaints.isEmpty else {
             taintedSince[name] = nil
             return
         }
@@ -86,12 +86,12 @@ extension FakeKubernetes {
         taintedSince[name] = since
         for key in pods.keys(on: name) {
             guard let pod = pods[key], pod.isActive, !pod.isMirror else { continue }
-            guard let stay = driving.compactMap({ pod.rules.staying(beside: $0) }).min() else { continue }
+            guard let stay = noExecuteTaints.compactMap({ pod.rules.tolerationTime(for: $0) }).min() else { continue }
             if now >= since + stay {
                 deletePod(key, grace: nil)
                 removeLostPods(node: name)
             } else {
-                agenda.add(.driveOffPods(node: name), at: since + stay)
+                eventQueue.add(.evictUntoleratingPods(node: name), at: since + stay)
             }
         }
     }

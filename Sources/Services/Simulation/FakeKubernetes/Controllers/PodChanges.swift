@@ -51,7 +51,7 @@ extension FakeKubernetes {
     private mutating func wakeKubelet(before: FakePodState?, current: FakePodState?) {
         guard let current, current.node != nil, !current.isMirror else { return }
         if before?.node == nil, current.phase == .pending, !current.isTerminating {
-            after(random.duration(in: options.startDelay), .podStarts(current.key, uid: current.uid))
+            scheduleAfter(random.duration(in: options.startDelay), .podStarts(current.key, uid: current.uid))
         }
     }
 

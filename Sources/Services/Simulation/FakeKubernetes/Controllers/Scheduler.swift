@@ -4,21 +4,21 @@ import HeapModule
 extension FakeKubernetes {
     mutating func enqueue(_ key: ObjectKey) {
         queue.add(key, priority: pods[key]?.rules.pod.priority ?? 0)
-        after(random.duration(in: options.schedulerDelay), .schedulePod)
+        scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
     /// Something was freed or changed: pods without a place may find one now.
     mutating func retryUnschedulable() {
         guard queue.hasUnschedulable else { return }
-        queue.wake()
-        after(random.duration(in: options.schedulerDelay), .schedulePod)
+        queue.requeueUnschedulable()
+        scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
     /// Places one pod, or says why there is no place for it.
     mutating func schedulePod() {
         guard let key = queue.next() else { return }
         defer {
-            if !queue.isEmpty { after(random.duration(in: options.schedulerDelay), .schedulePod) }
+            if !queue.isEmpty { scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod) }
         }
         guard let pod = pods[key], pod.node == nil, pod.isActive else { return }
         claimDevices(for: pod)
@@ -40,7 +40,7 @@ extension FakeKubernetes {
             allocate(devices, on: best.name, to: pod)
             bind(key, to: best.name)
         } else {
-            refuse(key, obstacles)
+            markUnschedulable(key, obstacles)
         }
     }
 
@@ -51,8 +51,8 @@ extension FakeKubernetes {
         }
     }
 
-    private mutating func refuse(_ key: ObjectKey, _ obstacles: [String: Int]) {
-        queue.park(key, priority: pods[key]?.rules.pod.priority ?? 0)
+    private mutating func markUnschedulable(_ key: ObjectKey, _ obstacles: [String: Int]) {
+        queue.markUnschedulable(key, priority: pods[key]?.rules.pod.priority ?? 0)
         let reasons = obstacles.map { "\($0.value) \($0.key)" }.sorted().joined(separator: ", ")
         let message = "0/\(nodes.count) nodes are available: \(reasons)."
         update(.pod, key) { [now] pod in

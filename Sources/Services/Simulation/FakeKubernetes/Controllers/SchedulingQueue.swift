@@ -29,7 +29,7 @@ struct SchedulingQueue: Sendable {
         heap.insert(Entry(priority: priority, sequence: sequence, key: key))
     }
 
-    mutating func park(_ key: ObjectKey, priority: Int) { unschedulable[key] = priority }
+    mutating func markUnschedulable(_ key: ObjectKey, priority: Int) { unschedulable[key] = priority }
 
     mutating func forget(_ key: ObjectKey) {
         current[key] = nil
@@ -46,7 +46,7 @@ struct SchedulingQueue: Sendable {
     }
 
     /// Tries the parked pods again.
-    mutating func wake() {
+    mutating func requeueUnschedulable() {
         for (key, priority) in unschedulable.sorted(by: { $0.key < $1.key }) { add(key, priority: priority) }
     }
 }

@@ -10,11 +10,11 @@ extension FakeKubernetes {
         if object.kind == .pod { value = defaulted(pod: value) }
         // Apart from the next line, which would else hold a copy of the whole cluster meanwhile.
         let stored = insert(object.kind, value)
-        let place = key(of: object.kind, stored)
-        if object.kind == .pod, pods[place]?.isTerminating == true {
-            stopContainers(place, grace: value["metadata", "deletionGracePeriodSeconds"]?.integer ?? 30)
+        let objectKey = key(of: object.kind, stored)
+        if object.kind == .pod, pods[objectKey]?.isTerminating == true {
+            stopContainers(objectKey, grace: value["metadata", "deletionGracePeriodSeconds"]?.integer ?? 30)
         }
-        return place
+        return objectKey
     }
 
     /// Creates an object from its full JSON, by its `kind`; nil for kinds that the practice cluster does not keep.

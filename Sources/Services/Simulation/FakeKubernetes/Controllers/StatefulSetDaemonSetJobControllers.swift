@@ -54,14 +54,14 @@ extension FakeKubernetes {
         var desired = 0
         for name in nodes.keys.sorted() {
             guard let node = nodes[name]?.node else { continue }
-            let runs = requirements.admit(node)
+            let runs = requirements.areMet(by: node)
             let here = owned.filter { daemonNode($0) == name && !$0.isFinished }
             if runs { desired += 1 }
             if runs, here.isEmpty { makePod(from: set, .daemonSet, name: nil, node: name) }
             // Only a NoExecute taint drives out what runs already.
             var lenient = node
             lenient.taints.removeAll { $0.effect != .noExecute }
-            let misplaced = !requirements.admit(lenient)
+            let misplaced = !requirements.areMet(by: lenient)
             if misplaced { for pod in here where !pod.isTerminating { deletePod(pod.key, grace: nil) } }
         }
         let present = pods.owned(by: set["metadata", "uid"]?.string ?? "").filter(\.isActive)

@@ -29,15 +29,15 @@ extension FakeKubernetes {
     ) -> (key: ObjectKey, object: FakeAPIJSONValue) {
         var object = object
         var metadata: FakeAPIJSONValue = [:]
-        let given = object["metadata"] ?? [:]
-        metadata["name"] = given["name"]
-        metadata["generateName"] = given["generateName"]
-        if kind.isNamespaced { metadata["namespace"] = given["namespace"] ?? "default" }
-        metadata["uid"] = given["uid"] ?? .string(random.uuid())
+        let original = object["metadata"] ?? [:]
+        metadata["name"] = original["name"]
+        metadata["generateName"] = original["generateName"]
+        if kind.isNamespaced { metadata["namespace"] = original["namespace"] ?? "default" }
+        metadata["uid"] = original["uid"] ?? .string(random.uuid())
         metadata["resourceVersion"] = ""
-        if kind.hasGeneration { metadata["generation"] = given["generation"] ?? 1 }
-        metadata["creationTimestamp"] = given["creationTimestamp"] ?? .string(now.rfc3339)
-        for member in given.object?.members ?? [] where metadata[member.key] == nil && !member.value.isNull {
+        if kind.hasGeneration { metadata["generation"] = original["generation"] ?? 1 }
+        metadata["creationTimestamp"] = original["creationTimestamp"] ?? .string(now.rfc3339)
+        for member in original.object?.members ?? [] where metadata[member.key] == nil && !member.value.isNull {
             metadata[member.key] = member.value
         }
         object["kind"] = nil
@@ -135,9 +135,9 @@ extension FakeKubernetes {
     mutating func finishNamespace(_ key: ObjectKey) {
         guard store[.namespace, key]?["metadata", "deletionTimestamp"] != nil else { return }
         for kind in ResourceKind.allCases where kind.isNamespaced && kind != .pod {
-            for place in store.keys(kind) where place.namespace == key.name { erase(kind, place) }
+            for objectKey in store.keys(kind) where objectKey.namespace == key.name { erase(kind, objectKey) }
         }
-        for place in pods.keys(in: key.name) { deletePod(place, grace: nil) }
+        for objectKey in pods.keys(in: key.name) { deletePod(objectKey, grace: nil) }
         if pods.keys(in: key.name).isEmpty { erase(.namespace, key) }
     }
 }

@@ -37,9 +37,9 @@ struct JSONParser {
         case UInt8(ascii: "{"): return try nested { parser throws(JSONSyntaxError) in try parser.object() }
         case UInt8(ascii: "["): return try nested { parser throws(JSONSyntaxError) in try parser.array() }
         case UInt8(ascii: "\""): return .string(try string())
-        case UInt8(ascii: "t"): return try word("true", .bool(true))
-        case UInt8(ascii: "f"): return try word("false", .bool(false))
-        case UInt8(ascii: "n"): return try word("null", .null)
+        case UInt8(ascii: "t"): return try literal("true", .bool(true))
+        case UInt8(ascii: "f"): return try literal("false", .bool(false))
+        case UInt8(ascii: "n"): return try literal("null", .null)
         default: return try number()
         }
     }
@@ -55,7 +55,8 @@ struct JSONParser {
         return value
     }
 
-    private mutating func word(_ text: String, _ value: FakeAPIJSONValue) throws(JSONSyntaxError) -> FakeAPIJSONValue {
+    private mutating func literal(_ text: String, _ value: FakeAPIJSONValue) throws(JSONSyntaxError) -> FakeAPIJSONValue
+    {
         for byte in text.utf8 {
             guard current == byte else { throw unexpected("in literal \(text)") }
             position += 1
@@ -66,33 +67,33 @@ struct JSONParser {
     private mutating func object() throws(JSONSyntaxError) -> FakeAPIJSONValue {
         var members: [(String, FakeAPIJSONValue)] = []
         skipSpace()
-        if take("}") { return .object(JSONObject()) }
+        if consume("}") { return .object(JSONObject()) }
         while true {
             skipSpace()
             guard current == UInt8(ascii: "\"") else { throw unexpected("looking for beginning of object key string") }
             let key = try string()
             skipSpace()
-            guard take(":") else { throw unexpected("after object key") }
+            guard consume(":") else { throw unexpected("after object key") }
             members.append((key, try value()))
             skipSpace()
-            if take("}") { return .object(JSONObject(members)) }
-            guard take(",") else { throw unexpected("after object key:value pair") }
+            if consume("}") { return .object(JSONObject(members)) }
+            guard consume(",") else { throw unexpected("after object key:value pair") }
         }
     }
 
     private mutating func array() throws(JSONSyntaxError) -> FakeAPIJSONValue {
         var elements: [FakeAPIJSONValue] = []
         skipSpace()
-        if take("]") { return .array([]) }
+        if consume("]") { return .array([]) }
         while true {
             elements.append(try value())
             skipSpace()
-            if take("]") { return .array(elements) }
-            guard take(",") else { throw unexpected("after array element") }
+            if consume("]") { return .array(elements) }
+            guard consume(",") else { throw unexpected("after array element") }
         }
     }
 
-    private mutating func take(_ character: Unicode.Scalar) -> Bool {
+    private mutating func consume(_ character: Unicode.Scalar) -> Bool {
         guard current == UInt8(ascii: character) else { return false }
         position += 1
         return true

@@ -13,7 +13,7 @@ struct FakeAPIHTTPTransport: Sendable {
     private typealias Connection = NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>
     private typealias Outbound = NIOAsyncChannelOutboundWriter<HTTPServerResponsePart>
 
-    private static let largestBody = 8 << 20
+    private static let maxBodyBytes = 8 << 20
 
     let port: Int
 
@@ -69,7 +69,7 @@ struct FakeAPIHTTPTransport: Sendable {
                 var body = ByteBuffer()
                 while case .body(var part)? = try await parts.next() {
                     body.writeBuffer(&part)
-                    if body.readableBytes > Self.largestBody { return }
+                    if body.readableBytes > Self.maxBodyBytes { return }
                 }
                 try await answer(head, body, server, outbound)
                 if !head.isKeepAlive { return }

@@ -17,11 +17,11 @@ package actor FakeAPIServer {
     private let speed: Double
     private let clock: any Clock<Duration>
     private var elapsed: (@Sendable () -> Duration)?
-    private let alarm = WakeupSignal()
+    private let wakeup = WakeupSignal()
     private var watches: [Int: (subscription: WatchSubscription, alarm: WakeupSignal)] = [:]
     private var watchCounter = 0
-    private var announcedRevision = 0
-    private let bound = OneShotValue<Address>()
+    private var notifiedRevision = 0
+    private let boundAddress = OneShotValue<Address>()
     private let transport: FakeAPIHTTPTransport
 
     /// - Parameters:
@@ -45,16 +45,16 @@ package actor FakeAPIServer {
 
     /// - Throws: ``PracticeServerError`` where the server stopped before it listened.
     package var address: Address {
-        get async throws { try await bound.value() }
+        get async throws { try await boundAddress.value() }
     }
 
     /// Serves, and drives the cluster's time, until the task is cancelled.
     package func run() async throws {
         elapsed = Self.stopwatch(clock)
-        defer { bound.fail(FakeAPIServerError.stopped) }
+        defer { boundAddress.fail(FakeAPIServerError.stopped) }
         try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { [transport, bound] in try await transport.run(self) { bound.announce($0) } }
-            group.addTask { await self.drive() }
+            group.addTask { [transport, boundAddress] in try await transport.run(self) { boundAddress.fulfill($0) } }
+            group.addTask { await self.runClock() }
             try await group.next()
             group.cancelAll()
         }
@@ -88,7 +88,7 @@ package actor FakeAPIServer {
     /// Reads or changes the cluster at its present time: faults, reboots, more objects.
     package func withCluster<Result: Sendable>(_ body: @Sendable (inout FakeKubernetes) -> Result) -> Result {
         cluster.advance(to: now)
-        defer { announce() }
+        defer { notifyWaiters() }
         return body(&cluster)
     }
 
@@ -99,14 +99,14 @@ package actor FakeAPIServer {
 
 extension FakeAPIServer {
     func answer(_ request: FakeAPIRequest) -> FakeAPIResponse {
-        defer { announce() }
+        defer { notifyWaiters() }
         return cluster.handle(request, now: now)
     }
 
     func open(_ subscription: WatchSubscription) -> Int {
         watchCounter += 1
         watches[watchCounter] = (subscription, WakeupSignal())
-        alarm.ring()
+        wakeup.signal()
         return watchCounter
     }
 
@@ -118,7 +118,7 @@ extension FakeAPIServer {
             var subscription = open.subscription
             cluster.advance(to: now)
             let poll = cluster.poll(&subscription)
-            if subscription.nextDue != open.subscription.nextDue { alarm.ring() }
+            if subscription.nextDue != open.subscription.nextDue { wakeup.signal() }
             watches[watch]?.subscription = subscription
             if poll.isEnded || !poll.bytes.isEmpty { return poll }
             await open.alarm.wait()
@@ -127,42 +127,42 @@ extension FakeAPIServer {
     }
 
     /// Wakes the watches when there was a write, and the driver for what happens next.
-    private func announce() {
-        alarm.ring()
-        guard announcedRevision != cluster.resourceVersion else { return }
-        announcedRevision = cluster.resourceVersion
-        for watch in watches.values { watch.alarm.ring() }
+    private func notifyWaiters() {
+        wakeup.signal()
+        guard notifiedRevision != cluster.resourceVersion else { return }
+        notifiedRevision = cluster.resourceVersion
+        for watch in watches.values { watch.alarm.signal() }
     }
 }
 
 // MARK: - Time
 
 extension FakeAPIServer {
-    private func drive() async {
+    private func runClock() async {
         while !Task.isCancelled {
             cluster.advance(to: now)
-            announce()
+            notifyWaiters()
             for watch in watches.values where watch.subscription.nextDue.map({ $0 <= now }) ?? false {
-                watch.alarm.ring()
+                watch.alarm.signal()
             }
-            alarm.silence()
-            await rest()
+            wakeup.reset()
+            await sleepUntilNextEvent()
         }
     }
 
     /// Waits until the next event or the next thing that a watch is due, or until something changes before.
-    private func rest() async {
+    private func sleepUntilNextEvent() async {
         let current = now
         // A watch that is overdue has been rung: its next due time comes with a ring of its own.
         let watchesDue = watches.values.compactMap(\.subscription.nextDue).filter { $0 > current }
         let due = watchesDue + [cluster.nextEventTime].compactMap { $0 }
         let wait = due.min().map { max(.milliseconds(1), $0.since(current) / speed) } ?? .seconds(3600)
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { [clock, alarm] in
+            group.addTask { [clock, wakeup] in
                 guard (try? await clock.sleep(for: wait)) != nil else { return }
-                alarm.ring()
+                wakeup.signal()
             }
-            await alarm.wait()
+            await wakeup.wait()
             group.cancelAll()
         }
     }

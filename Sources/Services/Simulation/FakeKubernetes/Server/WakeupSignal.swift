@@ -3,29 +3,29 @@ import Synchronization
 /// Wakes one waiter; a ring while nobody waits is remembered, however often.
 final class WakeupSignal: Sendable {
     private enum State {
-        case quiet
-        case rung
+        case idle
+        case signaled
         case waiting(CheckedContinuation<Void, Never>)
     }
 
-    private let state = Mutex(State.quiet)
+    private let state = Mutex(State.idle)
 
-    func ring() {
+    func signal() {
         let waiter = state.withLock { state -> CheckedContinuation<Void, Never>? in
             guard case .waiting(let continuation) = state else {
-                state = .rung
+                state = .signaled
                 return nil
             }
-            state = .quiet
+            state = .idle
             return continuation
         }
         waiter?.resume()
     }
 
     /// Forgets a ring that nobody waited for.
-    func silence() {
+    func reset() {
         state.withLock { state in
-            if case .rung = state { state = .quiet }
+            if case .signaled = state { state = .idle }
         }
     }
 
@@ -33,19 +33,19 @@ final class WakeupSignal: Sendable {
     func wait() async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let isRung = state.withLock { state -> Bool in
-                    if case .rung = state {
-                        state = .quiet
+                let isSignaled = state.withLock { state -> Bool in
+                    if case .signaled = state {
+                        state = .idle
                         return true
                     }
                     if Task.isCancelled { return true }
                     state = .waiting(continuation)
                     return false
                 }
-                if isRung { continuation.resume() }
+                if isSignaled { continuation.resume() }
             }
         } onCancel: {
-            ring()
+            signal()
         }
     }
 }
@@ -59,7 +59,7 @@ final class OneShotValue<Value: Sendable>: Sendable {
 
     private let state = Mutex(State.open([]))
 
-    func announce(_ value: Value) { close(.success(value)) }
+    func fulfill(_ value: Value) { close(.success(value)) }
     /// Nothing will come any more; does not take back what has come.
     func fail(_ error: any Error) { close(.failure(error)) }
 

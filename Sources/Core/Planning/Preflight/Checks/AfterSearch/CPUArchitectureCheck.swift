@@ -18,7 +18,7 @@ struct CPUArchitectureCheck: PreflightCheck {
         var architecturesInUse: [WorkloadID: Set<String>] = [:]
         for pod in cluster.pods.indices where cluster.pods[pod].phase == .running {
             guard let id = cluster.pods[pod].workload, first[id] != nil else { continue }
-            if let current = context.indexed.home[pod].flatMap({ architectures[$0] }) {
+            if let current = context.indexed.initialNode[pod].flatMap({ architectures[$0] }) {
                 architecturesInUse[id, default: []].insert(current)
             }
         }
@@ -42,7 +42,7 @@ struct CPUArchitectureCheck: PreflightCheck {
     /// True if all other eligible nodes have another architecture, and the pod selects no architecture itself.
     private func mustChangeArchitecture(_ pod: Int, from node: Int, _ architectures: [String?]) -> Bool {
         guard let current = architectures[node] else { return false }
-        let others = context.indexed.places.nodes(for: pod).lazy.filter { $0 != node }
+        let others = context.indexed.nodeFilters.nodes(for: pod).lazy.filter { $0 != node }
         if others.isEmpty || others.contains(where: { architectures[$0] ?? current == current }) { return false }
         let spec = context.indexed.pod(pod)
         let keys = spec.nodeAffinity.flatMap(\.matchExpressions).map(\.key) + spec.nodeSelector.keys

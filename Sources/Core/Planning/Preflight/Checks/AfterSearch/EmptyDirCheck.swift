@@ -9,7 +9,7 @@ struct EmptyDirCheck: PreflightCheck {
         var result = PreflightCheckResult()
         var podsByWorkload: [WorkloadID: [Int]] = [:]
         for node in nodes {
-            for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.emptyDirectory) {
+            for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.emptyDirectory) {
                 if let workload = context.indexed.pod(pod).workload {
                     podsByWorkload[workload, default: []].append(pod)
                 }

@@ -7,7 +7,7 @@ struct ExternalEtcdCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        guard context.indexed.controlPlane.members.isEmpty, !cluster.storeHosts.isEmpty else { return result }
+        guard context.indexed.controlPlane.members.isEmpty, !cluster.datastoreHosts.isEmpty else { return result }
         guard let first = nodes.first(where: context.indexed.servesAPI) else { return result }
         let isServerDown = cluster.nodes.indices.contains { context.indexed.servesAPI($0) && !cluster.nodes[$0].ready }
         result.add(
@@ -16,7 +16,7 @@ struct ExternalEtcdCheck: PreflightCheck {
                 severity: isServerDown ? .warning : .note,
                 node: nodeName(first),
                 message:
-                    "\(cluster.store) runs on \(cluster.storeHosts.sorted().joined(separator: ", ")), and no node has such an "
+                    "\(cluster.datastore) runs on \(cluster.datastoreHosts.sorted().joined(separator: ", ")), and no node has such an "
                     + "address: its majority is not checked",
                 fix: "nothing, if these machines are no nodes of this cluster"
             )

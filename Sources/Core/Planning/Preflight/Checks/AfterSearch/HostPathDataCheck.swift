@@ -8,9 +8,10 @@ struct HostPathDataCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        guard cluster.hasPod(whereTraits: { $0.hostFolder != nil }) else { return result }
+        guard cluster.hasPod(whereTemplate: { $0.hostFolder != nil }) else { return result }
         let first = context.firstEvictedPods(on: drainOrder) { pod, node in
-            context.indexed.pod(pod).hostFolder != nil && context.indexed.places.nodes(for: pod).contains { $0 != node }
+            context.indexed.pod(pod).hostFolder != nil
+                && context.indexed.nodeFilters.nodes(for: pod).contains { $0 != node }
         }
         for (id, index) in first.sorted(by: { $0.key < $1.key }) {
             let pod = context.indexed.pod(index)

@@ -7,9 +7,9 @@ struct ImageAvailabilityCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        guard context.indexed.places.hasMisschedulingNodes else { return result }
+        guard context.indexed.nodeFilters.hasMisschedulingNodes else { return result }
         let first = context.firstEvictedPods(on: drainOrder) { pod, _ in
-            context.indexed.places.misschedulingNode(for: pod) != nil
+            context.indexed.nodeFilters.misschedulingNode(for: pod) != nil
         }
         for (id, pod) in first.sorted(by: { $0.key < $1.key }) {
             guard let (why, fix) = context.misschedulingReason(pod) else { continue }

@@ -11,8 +11,8 @@ struct JobEvictionCountCheck: PreflightCheck {
         var result = PreflightCheckResult()
         for (job, moves) in evictionsByJob() {
             checkLimitPerIndex(of: job, moves, into: &result)
-            guard let failures = cluster.workloads[job]?.jobFailures, failures.spare > 0 else { continue }
-            if moves.count > failures.spare { report(job, failures, evictedBy: moves, into: &result) }
+            guard let failures = cluster.workloads[job]?.jobFailures, failures.remaining > 0 else { continue }
+            if moves.count > failures.remaining { report(job, failures, evictedBy: moves, into: &result) }
         }
         return result
     }
@@ -25,7 +25,7 @@ struct JobEvictionCountCheck: PreflightCheck {
     ) {
         let name = "\(job.namespace)/\(job.name)"
         let message: LocalizableMessage =
-            "Job \(name) allows only \(failures.spare, "more failure") (backoffLimit \(failures.limit)), and this plan "
+            "Job \(name) allows only \(failures.remaining, "more failure") (backoffLimit \(failures.limit)), and this plan "
             + "needs \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
@@ -83,15 +83,15 @@ struct JobEvictionCountCheck: PreflightCheck {
 
     /// Returns the evictions of each Job. A pod appears once for each of its evictions.
     private func evictionsByJob() -> [(job: WorkloadID, moves: [DraftWave.Move])] {
-        if context.waivers.policy.jobs.letsJobsEnd { return [] }
+        if context.waivers.policy.jobs.waitsForJobs { return [] }
         var moves: [WorkloadID: [DraftWave.Move]] = [:]
-        for move in draft.waves.lazy.flatMap(\.moves) where context.indexed.marks[move.pod].contains(.job) {
+        for move in draft.waves.lazy.flatMap(\.moves) where context.indexed.flags[move.pod].contains(.job) {
             if let job = context.indexed.pod(move.pod).workload { moves[job, default: []].append(move) }
         }
         return moves.sorted { $0.key < $1.key }.map { (job: $0.key, moves: $0.value) }
     }
 
     private func isWaived(pod: Int) -> Bool {
-        context.waivers.answer(to: .evictionForbidden, context.jobWaiverSubjects(of: pod)) != nil
+        context.waivers.matchingWaiver(for: .evictionForbidden, context.jobWaiverSubjects(of: pod)) != nil
     }
 }

@@ -9,7 +9,7 @@ struct JobRestartCheck: PreflightCheck {
         var result = PreflightCheckResult()
         let pods = nodes.flatMap { node in
             context.indexed.evictablePods[node].filter {
-                context.indexed.marks[$0].contains(.job) && context.indexed.pod($0).workload != nil
+                context.indexed.flags[$0].contains(.job) && context.indexed.pod($0).workload != nil
             }
         }
         guard let first = pods.min() else { return result }
@@ -21,7 +21,7 @@ struct JobRestartCheck: PreflightCheck {
         switch context.waivers.policy.jobs {
         case .evict:
             (message, fix) = (
-                "\(subject): " + wording.own("after an eviction the work starts from the beginning"),
+                "\(subject): " + wording.translate("after an eviction the work starts from the beginning"),
                 "wait until the Jobs have ended, or let the drain wait for them: --jobs wait:30m"
             )
         case .wait(let timeout):

@@ -11,7 +11,7 @@ struct JobTimeoutCheck: PreflightCheck {
         let risks = EvictionRiskFinder(cluster)
         var reported: Set<String> = []
         for node in nodes {
-            for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.job) {
+            for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.job) {
                 let id = context.indexed.pod(pod).id
                 guard let job = context.indexed.pod(pod).workload, let harm = harm(byEvicting: pod, risks),
                     reported.insert("\(job): \(harm)").inserted
@@ -34,10 +34,10 @@ struct JobTimeoutCheck: PreflightCheck {
 
     /// Describes the harm that the eviction of a Job's pod does. Nil if there is none.
     private func harm(byEvicting pod: Int, _ risks: EvictionRiskFinder) -> LocalizableMessage? {
-        if let failures = context.jobFailures(of: pod)?.failures, failures.spare == 0 {
+        if let failures = context.jobFailures(of: pod)?.failures, failures.remaining == 0 {
             return "its Job would end for good, as it allows no further failure (backoffLimit \(failures.limit))"
         }
-        for case .forbidden(let why, _) in risks.of(context.indexed.pod(pod)) { return why }
+        for case .forbidden(let why, _) in risks.risks(of: context.indexed.pod(pod)) { return why }
         let budget = cluster.budgets.indices.first {
             context.ledger.limits[$0].allowed == 0 && cluster.budgets[$0].selects(context.indexed.pod(pod))
         }

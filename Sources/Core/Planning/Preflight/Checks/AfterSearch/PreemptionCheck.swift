@@ -12,7 +12,7 @@ struct PreemptionCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let waiting = draft.waits == 0 ? [] : waitingPodsThatMayPreempt()
+        let waiting = draft.waitingPodCount == 0 ? [] : waitingPodsThatMayPreempt()
         guard let last = waiting.lastIndex(where: { !$0.isEmpty }) else { return result }
         let (pods, healthy) = (cluster.pods, context.countHealthyPods())
         var state = SearchState(indexed: context.indexed, ledger: context.ledger, task: task)
@@ -38,12 +38,13 @@ struct PreemptionCheck: PreflightCheck {
     /// Returns, for each wave, the pods that wait for their node and have a higher priority than some other pod.
     private func waitingPodsThatMayPreempt() -> [[DraftWave.Move]] {
         let pods = cluster.pods
-        let lowest = cluster.podRows.reduce(Int.max) { min($0, pods[$1.lowerBound].priority) }
+        let lowest = cluster.templateRanges.reduce(Int.max) { min($0, pods[$1.lowerBound].priority) }
         return draft.waves.map { wave in
-            if wave.waits == 0 { return [] }
+            if wave.waitingPodCount == 0 { return [] }
             return wave.moves.filter { move in
                 let pod = pods[move.pod]
-                return move.from == move.to && context.indexed.fate[move.pod] != .ends && pod.priority > lowest
+                return move.from == move.to && context.indexed.evictionResult[move.pod] != .notRecreated
+                    && pod.priority > lowest
                     && pod.preempts && !pod.toleratesCordon
             }
         }

@@ -9,12 +9,12 @@ struct SealedVaultCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let servers = Set(cluster.places { $0.unsealer != nil })
+        let servers = Set(cluster.podIndices { $0.unsealProgram != nil })
         if servers.isEmpty { return result }
         let first = context.firstEvictedPods(on: nodes) { pod, _ in servers.contains(pod) }
         for (id, index) in first.sorted(by: { $0.key < $1.key }) where cluster.workloads[id]?.owner == nil {
             let pod = context.indexed.pod(index)
-            guard let unsealer = pod.unsealer else { continue }
+            guard let unsealer = pod.unsealProgram else { continue }
             let command: LocalizableMessage =
                 "kubectl -n \(pod.id.namespace) exec -ti \(pod.id.name) -- \(unsealer) operator unseal"
             result.add(

@@ -30,7 +30,7 @@ struct SharedVolumeCheck: PreflightCheck {
     }
 
     private func mayBeSeparated(_ pods: [Int], from node: Int) -> Bool {
-        let targets = Set(pods.flatMap { context.indexed.places.nodes(for: $0) }).subtracting([node])
+        let targets = Set(pods.flatMap { context.indexed.nodeFilters.nodes(for: $0) }).subtracting([node])
         // The first pod may go to any node. Pods with an affinity to it follow it there.
         return targets.count > 1 && pods.count { !hasAffinity(toOneOf: pods, pod: $0) } > 1
     }

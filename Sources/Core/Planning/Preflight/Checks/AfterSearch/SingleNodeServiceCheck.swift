@@ -8,9 +8,9 @@ struct SingleNodeServiceCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         // A replacement node gets the labels of the old node, and so runs the service too.
-        if context.request.heir != nil { return result }
+        if context.request.replacementNode != nil { return result }
         let drained = Set(nodes)
-        for service in cluster.loneServices {
+        for service in cluster.singleNodeServices {
             guard let home = service.pod.node, let node = context.indexed.nodeIndex[home], drained.contains(node) else {
                 continue
             }

@@ -9,7 +9,8 @@ struct SingleReplicaCheck: PreflightCheck {
         var result = PreflightCheckResult()
         var singlePods: [WorkloadID: Int] = [:]
         for node in nodes {
-            for index in context.indexed.evictablePods[node] where context.indexed.marks[index].contains(.single) {
+            for index in context.indexed.evictablePods[node] where context.indexed.flags[index].contains(.singleReplica)
+            {
                 let pod = context.indexed.pod(index)
                 if let workload = pod.workload, pod.phase != .pending { singlePods[workload] = index }
             }
@@ -22,7 +23,7 @@ struct SingleReplicaCheck: PreflightCheck {
             result.add(
                 Finding(
                     rule: .singleReplica,
-                    severity: workload.helpsCluster ? .note : .warning,
+                    severity: workload.isBackgroundComponent ? .note : .warning,
                     node: pod.node,
                     pod: pod.id,
                     workload: workload,
@@ -53,7 +54,7 @@ extension WorkloadID {
         let acceptOutage: LocalizableMessage = "accept the outage, and choose a quiet time for it"
         let addReplica: LocalizableMessage = "accept the outage; if it can run twice, add a replica first"
         // A LeaderWorkerSet creates one workload for each group, which the group's leader pod owns.
-        if owner?.kind == "Pod" || workload?.isRecreated == true { return acceptOutage }
+        if owner?.kind == "Pod" || workload?.usesRecreateStrategy == true { return acceptOutage }
         if let owner { return "\(addReplica), in the \(owner.kind) \(owner.name) that manages the \(kind)" }
         // Each replica would have different data, and requests would reach either of them.
         if kind == "StatefulSet" || pod.hasEmptyDir { return acceptOutage }

@@ -12,7 +12,7 @@ struct UnplannedNodeCheck: PreflightCheck {
         var result = PreflightCheckResult()
         // The trial drains below change these copies, and later trials depend on those changes.
         var (start, end) = (search.start, search.end)
-        let failedNodes = search.draft.left.sorted()
+        let failedNodes = search.draft.unplanned.sorted()
         for node in failedNodes { result.obstacles += explainFailure(of: node, in: &end) }
         if search.draft.workersWait { result.holdBack(search.untriedNodes, for: failedNodes, in: context) }
 
@@ -52,15 +52,15 @@ struct UnplannedNodeCheck: PreflightCheck {
     ) -> [PreflightObstacle] {
         var ignored: PlacementRules = []
         for rule in rules {
-            let matching = PlacementRules.told.filter { $0.rule == rule }.map(\.broken)
+            let matching = PlacementRules.reportingOrder.filter { $0.rule == rule }.map(\.broken)
             if matching.isEmpty { return [] }
             ignored = matching.reduce(ignored) { $0.union($1) }
             if rule == .volume { ignored.insert(.node) }
         }
-        if ignored.isEmpty || start.canLeave(node, without: ignored) || end.canLeave(node, without: ignored) {
+        if ignored.isEmpty || start.canDrain(node, ignoring: ignored) || end.canDrain(node, ignoring: ignored) {
             return []
         }
-        let remaining = PlacementRules.preventing { end.canLeave(node, without: $0.union(ignored)) } ?? []
+        let remaining = PlacementRules.preventing { end.canDrain(node, ignoring: $0.union(ignored)) } ?? []
         return obstacles(for: remaining.subtracting(ignored), on: node, in: &end)
     }
 
@@ -71,16 +71,16 @@ struct UnplannedNodeCheck: PreflightCheck {
         _ start: inout SearchState,
         _ end: inout SearchState
     ) -> [PreflightObstacle] {
-        let unschedulable = start.unschedulable(of: node)
+        let unschedulable = start.unschedulablePods(of: node)
         let atStart = blockingPods(among: unschedulable, of: node, in: &start).filter { !explainedPods.contains($0) }
         if atStart.isEmpty { return [] }
-        let atEnd = Set(end.unschedulable(of: node))
+        let atEnd = Set(end.unschedulablePods(of: node))
         return obstacles(forPods: atStart.filter(atEnd.contains), on: node, in: &end)
     }
 
     /// Returns the unschedulable pods that cannot wait for their node. Marks the other ones as waiting in `state`.
     private func blockingPods(among unschedulable: [Int], of node: Int, in state: inout SearchState) -> [Int] {
-        let mayFitLater = state.mendable(among: unschedulable, of: node)
+        let mayFitLater = state.podsLackingOnlyCapacity(among: unschedulable, of: node)
         let cannotReturn = podsThatCannotReturn(among: unschedulable, to: node, in: state)
         let waiting = Set(
             unschedulable.filter {
@@ -92,16 +92,16 @@ struct UnplannedNodeCheck: PreflightCheck {
             !waiting.contains($0) || reasonNotToWait($0, for: node, in: state) != nil
         }
         // One pod may still wait if it is the last eviction under its budget.
-        let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canLeave(node, without: [])
+        let canDrain = !blocking.isEmpty && waiting.isSuperset(of: blocking) && state.canDrain(node, ignoring: [])
         return canDrain ? [] : blocking
     }
 
     /// Names each pod that fits on no other node. If each pod fits alone, names the rules that the pods break together.
     private func explainFailure(of node: Int, in end: inout SearchState) -> [PreflightObstacle] {
         if let deadlock = waiverDeadlock(on: node, end) { return [deadlock] }
-        let unschedulable = end.unschedulable(of: node)
+        let unschedulable = end.unschedulablePods(of: node)
         if unschedulable.isEmpty {
-            let rules = PlacementRules.preventing { end.canLeave(node, without: $0) } ?? .room
+            let rules = PlacementRules.preventing { end.canDrain(node, ignoring: $0) } ?? .capacity
             return obstacles(for: rules, on: node, searchFailed: true, in: &end)
         }
         let blocking = blockingPods(among: unschedulable, of: node, in: &end)
@@ -118,7 +118,7 @@ struct UnplannedNodeCheck: PreflightCheck {
                 reason.add(noWait, waitingFor: nodeName(node))
             } else if cannotReturn.contains(pod) {
                 let rule: LocalizableMessage =
-                    state.relations.kind(of: pod).needs.isEmpty ? "topology spread" : "affinity to other pods"
+                    state.relations.ruleSet(of: pod).needs.isEmpty ? "topology spread" : "affinity to other pods"
                 let why: LocalizableMessage = ": once that is back, its \(rule) would keep it from there as well"
                 reason.add((why, nil), waitingFor: nodeName(node))
             }
@@ -139,8 +139,8 @@ struct UnplannedNodeCheck: PreflightCheck {
         if rules.isEmpty { return [] }
         return Set(
             pods.filter { pod in
-                rules.contains(.spread) && !relations.keepsEven(pod, standingOn: node)
-                    || rules.contains(.affinity) && !relations.kind(of: pod).needs.isEmpty
+                rules.contains(.spread) && !relations.satisfiesSpread(pod, on: node)
+                    || rules.contains(.affinity) && !relations.ruleSet(of: pod).needs.isEmpty
             }
         )
     }
@@ -148,10 +148,10 @@ struct UnplannedNodeCheck: PreflightCheck {
     /// Detects that a pod waits for its node because of a waiver, and its budget then blocks the other evictions there.
     private func waiverDeadlock(on node: Int, _ end: SearchState) -> PreflightObstacle? {
         let pods = end.podsOnNode[node]
-        let waiting = pods.filter { context.indexed.fate[$0] == .mayWaitForNode }
+        let waiting = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
         guard
             let (pod, limit) = waiting.lazy.compactMap({ pod in
-                end.overdrawnLimit(by: pod, among: pods).map { (pod, $0) }
+                end.exceededLimit(by: pod, among: pods).map { (pod, $0) }
             }).first
         else { return nil }
         let (id, budgetName, allowed) = (
@@ -177,13 +177,15 @@ struct UnplannedNodeCheck: PreflightCheck {
         guard context.mayWaitForNode(pod, for: node) else { return context.reasonNotToReturn(pod, to: node) }
         var reason: ReasonNotToWait?
         context.ledger.forEachLimit(of: pod) { limit in
-            let podsDown = end.countDemand(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
+            let podsDown = end.countLimitUsage(end.podsOnNode[node]).first { $0.limit == limit }?.evictions ?? 0
             let (budget, allowed) = (context.ledger.limits[limit], context.ledger.allowedOnNode(limit))
             // A budget that allows nothing now is reported separately. Assume that the user has fixed it.
             let maxDown = allowed > 0 ? allowed : max(1, budget.expected - budget.desired)
-            if podsDown <= maxDown || budget.mayMissNode { return }
-            if case .program(let program)? = budget.holdup {
-                reason = (why: ": its operator would let \(podsDown) go together, and \(program.why)", fix: program.fix)
+            if podsDown <= maxDown || budget.toleratesNodeOutage { return }
+            if case .component(let program)? = budget.operatorBlocker {
+                reason = (
+                    why: ": its operator would let \(podsDown) go together, and \(program.reason)", fix: program.fix
+                )
                 return
             }
             reason = (
@@ -202,7 +204,7 @@ struct UnplannedNodeCheck: PreflightCheck {
         in end: inout SearchState
     ) -> [PreflightObstacle] {
         var obstacles: [PreflightObstacle] = []
-        for (rule, placementRule) in PlacementRules.told where rules.contains(placementRule) {
+        for (rule, placementRule) in PlacementRules.reportingOrder where rules.contains(placementRule) {
             guard let pod = examplePod(for: rule, on: node, in: end) else { continue }
             for reason in UnschedulableDiagnosis(context, node, [], in: &end).reasons(of: pod, rule) {
                 obstacles.append(context.obstacle(forUnschedulable: pod, on: node, reason, searchFailed: searchFailed))
@@ -215,15 +217,15 @@ struct UnplannedNodeCheck: PreflightCheck {
     private func examplePod(for rule: Finding.Rule, on node: Int, in end: SearchState) -> Int? {
         let all = end.podsOnNode[node]
         let pods =
-            all.filter { context.indexed.fate[$0] != .mayWaitForNode }
-            + all.filter { context.indexed.fate[$0] == .mayWaitForNode }
+            all.filter { context.indexed.evictionResult[$0] != .mayWaitForNode }
+            + all.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }
         return pods.first { pod in
-            let kind = end.relations.kind(of: pod)
+            let kind = end.relations.ruleSet(of: pod)
             return switch rule {
             case .topologySpread: !kind.spreads.isEmpty
             case .podAntiAffinity: !kind.avoids.isEmpty
             case .hostPort: !kind.ports.isEmpty
-            default: !kind.needs.isEmpty || !kind.together.isEmpty
+            default: !kind.needs.isEmpty || !kind.sharedVolumes.isEmpty
             }
         } ?? pods.first
     }

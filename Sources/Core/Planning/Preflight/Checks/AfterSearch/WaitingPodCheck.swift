@@ -8,7 +8,7 @@ struct WaitingPodCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let waves = search.draft.waves.filter { $0.waits > 0 }
+        let waves = search.draft.waves.filter { $0.waitingPodCount > 0 }
         if waves.isEmpty { return result }
         var end = search.end
         let healthy = context.countHealthyPods()
@@ -16,21 +16,24 @@ struct WaitingPodCheck: PreflightCheck {
         // Only a finding about placement counts here.
         // Other findings, such as `single-replica`, do not mention the wait.
         var reportedPods = Set(
-            earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placeRules.contains($0.rule) }.compactMap(
-                \.pod
-            )
+            earlierFindings.filter { $0.severity == .warning && ActiveWaivers.placementRules.contains($0.rule) }
+                .compactMap(\.pod)
         )
         for wave in waves {
-            let waiting = wave.moves.filter { $0.from == $0.to && context.indexed.fate[$0.pod] != .ends }
+            let waiting = wave.moves.filter {
+                $0.from == $0.to && context.indexed.evictionResult[$0.pod] != .notRecreated
+            }
             let down = workloadsDown(without: waiting.map(\.pod), members, of: healthy)
             for (node, moves) in Dictionary(grouping: waiting, by: \.from).sorted(by: { $0.key < $1.key }) {
                 let pods = moves.map(\.pod)
-                let waived = pods.filter { context.indexed.fate[$0] == .mayWaitForNode }.map { context.indexed.pod($0) }
+                let waived = pods.filter { context.indexed.evictionResult[$0] == .mayWaitForNode }.map {
+                    context.indexed.pod($0)
+                }
                 reportWaived(waived, on: node, down, except: reportedPods, into: &result)
                 reportedPods.formUnion(waived.map(\.id))
                 // If the orchestrator never moves pods, waiting is normal, and only an outage is worth a warning.
                 let unwaived = pods.filter { pod in
-                    context.indexed.fate[pod] == .moves
+                    context.indexed.evictionResult[pod] == .moves
                         && (wording.movesPods || context.indexed.pod(pod).workload.map(down.contains) ?? true)
                 }
                 result.findings += warnings(for: unwaived, on: node, in: &end, down)
@@ -56,7 +59,7 @@ struct WaitingPodCheck: PreflightCheck {
         for index in pods {
             let pod = context.indexed.pod(index)
             guard let id = pod.workload, !pod.isBatch else { continue }
-            if context.indexed.isOnlyPod(index) { down.insert(id) }
+            if context.indexed.isSingleReplica(index) { down.insert(id) }
             if pod.isHealthy { waitingCounts[id, default: 0] += 1 }
         }
         down.formUnion(waitingCounts.filter { $0.value == healthy[$0.key] }.keys)
@@ -66,7 +69,8 @@ struct WaitingPodCheck: PreflightCheck {
     /// Returns the waiting pods that are the only pod of their workload.
     private func singlePods(waitingIn waves: [DraftWave]) -> [WorkloadID: Int] {
         var pods: [WorkloadID: Int] = [:]
-        for move in waves.lazy.flatMap(\.moves) where move.from == move.to && context.indexed.isOnlyPod(move.pod) {
+        for move in waves.lazy.flatMap(\.moves) where move.from == move.to && context.indexed.isSingleReplica(move.pod)
+        {
             if let id = context.indexed.pod(move.pod).workload { pods[id] = move.pod }
         }
         return pods
@@ -93,7 +97,7 @@ struct WaitingPodCheck: PreflightCheck {
     ) {
         for pod in pods {
             let id = pod.id
-            guard let waiver = context.waivers.answer(to: .noRoom, pod.waiverSubjects) else { continue }
+            guard let waiver = context.waivers.matchingWaiver(for: .noCapacity, pod.waiverSubjects) else { continue }
             result.usedWaivers.insert(waiver)
             if !reportedPods.contains(id) {
                 result.add(
@@ -121,15 +125,15 @@ struct WaitingPodCheck: PreflightCheck {
         _ down: Set<WorkloadID>
     ) -> [Finding] {
         if pods.isEmpty { return [] }
-        let unschedulable = Set(end.unschedulable(of: node))
+        let unschedulable = Set(end.unschedulablePods(of: node))
         let reasons = UnschedulableDiagnosis(context, node, pods.filter(unschedulable.contains), in: &end)
         return pods.map { pod in
             // A pod that would fit elsewhere alone waits because of the topology spread of the other pods.
-            let waitsForSpread = !unschedulable.contains(pod) && !end.relations.kind(of: pod).spreads.isEmpty
+            let waitsForSpread = !unschedulable.contains(pod) && !end.relations.ruleSet(of: pod).spreads.isEmpty
             let reason =
                 (waitsForSpread ? reasons.reasons(of: pod, .topologySpread).first : nil)
                 ?? reasons.found.first { $0.pod == pod }?.reason
-                ?? UnschedulableReason(rule: .noRoom, why: "finds no other place", fix: "add a node")
+                ?? UnschedulableReason(rule: .noCapacity, why: "finds no other place", fix: "add a node")
             return warning(for: context.indexed.pod(pod), on: node, reason, down)
         }
     }

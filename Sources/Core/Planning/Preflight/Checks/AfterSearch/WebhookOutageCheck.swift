@@ -14,15 +14,15 @@ struct WebhookOutageCheck: PreflightCheck {
         let namespaces = Set(cluster.webhooks.map(\.service.namespace))
         if namespaces.isEmpty { return result }
         let candidates = cluster.pods.indices.filter { namespaces.contains(cluster.pods[$0].id.namespace) }
-        let waitingByWave = draft.waves.filter { $0.waits > 0 }.map { wave in
+        let waitingByWave = draft.waves.filter { $0.waitingPodCount > 0 }.map { wave in
             Set(wave.moves.filter { $0.from == $0.to }.map(\.pod))
         }
         var webhooksByPod: [Int: [AdmissionWebhook]] = [:]
         for webhook in cluster.webhooks {
             let endpoints = candidates.filter {
-                cluster.pods[$0].isHealthy && webhook.isAnswered(by: cluster.pods[$0])
+                cluster.pods[$0].isHealthy && webhook.isServed(by: cluster.pods[$0])
             }
-            guard let pod = endpoints.first, let node = context.indexed.home[pod],
+            guard let pod = endpoints.first, let node = context.indexed.initialNode[pod],
                 endpoints.count == 1 || waitingByWave.contains(where: { $0.isSuperset(of: endpoints) })
             else { continue }
             guard nodes.contains(node), context.indexed.evictablePods[node].contains(pod) else { continue }
@@ -46,19 +46,19 @@ struct WebhookOutageCheck: PreflightCheck {
                 : coversPods
                     ? "the pods that it judges cannot be created" : "the API refuses the requests that it judges"
         let namespace = cluster.namespaces[pod.id.namespace, default: [:]]
-        let coversOwnPod = webhooks.contains { $0.judges(pod, inNamespaceWith: namespace) }
+        let coversOwnPod = webhooks.contains { $0.interceptsCreation(pod, inNamespaceWith: namespace) }
         // A validating and a mutating webhook often have the same name.
         let names = Set(webhooks.map(\.name)).sorted()
-        let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.isRecreated == true
+        let isRecreated = pod.workload.flatMap { cluster.workloads[$0] }?.usesRecreateStrategy == true
         let subject: LocalizableMessage =
             names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks, such as \(names[0])"
-        let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isAnswered(by: $0) }
+        let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isServed(by: $0) }
         let servers: LocalizableMessage =
             others == 0 ? "\(pod.id) alone answers" : "\(pod.id) and \(others, "other pod") answer"
         let moment: LocalizableMessage = others == 0 ? "while it moves" : "while they wait for their node"
         let deadlock: LocalizableMessage = others > 0 && coversOwnPod ? ", and they cannot be recreated either" : ""
         return Finding(
-            rule: .loneWebhook,
+            rule: .singleWebhookPod,
             severity: .warning,
             node: pod.node,
             pod: pod.id,

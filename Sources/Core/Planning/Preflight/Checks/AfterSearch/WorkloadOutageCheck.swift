@@ -11,7 +11,7 @@ struct WorkloadOutageCheck: PreflightCheck {
         // Few plans need the counts, and counting reads every pod.
         lazy var healthy = context.countHealthyPods()
         for wave in draft.waves {
-            let limits = Set(wave.spent.filter { mayCauseOutage($0.limit, $0.evictions) }.map(\.limit))
+            let limits = Set(wave.evictionsByLimit.filter { mayCauseOutage($0.limit, $0.evictions) }.map(\.limit))
             if limits.isEmpty, wave.moves.allSatisfy({ coveringLimit(of: $0.pod) != nil }) { continue }
             for (id, moves) in healthyMoves(in: wave, under: limits).sorted(by: { $0.key < $1.key })
             where !reported.contains(id) {
@@ -22,7 +22,7 @@ struct WorkloadOutageCheck: PreflightCheck {
                 let atOnce = max(waiting, min(moves.count, limit.map { context.ledger.allowed[$0] } ?? .max))
                 if atOnce == all, atOnce > 1, waiting == 0 {
                     result.add(outageWarning(for: id, moves, limit.map { context.ledger.limits[$0] }))
-                } else if let members = cluster.membersThatVote(of: id), 2 * (all - atOnce) <= members, atOnce < all {
+                } else if let members = cluster.quorumMemberCount(of: id), 2 * (all - atOnce) <= members, atOnce < all {
                     result.add(
                         quorumWarning(
                             for: id,
@@ -42,9 +42,9 @@ struct WorkloadOutageCheck: PreflightCheck {
 
     /// True if this many evictions under the limit may take down a workload, or its quorum.
     private func mayCauseOutage(_ index: Int, _ evictions: Int) -> Bool {
-        if context.ledger.nodewise.contains(index) { return false }
+        if context.ledger.perNodeLimits.contains(index) { return false }
         let limit = context.ledger.limits[index]
-        if limit.workloads.keys.contains(where: { cluster.membersThatVote(of: $0) != nil }) { return true }
+        if limit.workloads.keys.contains(where: { cluster.quorumMemberCount(of: $0) != nil }) { return true }
         return min(evictions, limit.allowed) >= (limit.workloads.count > 1 ? 2 : max(2, limit.healthy))
     }
 
@@ -54,7 +54,8 @@ struct WorkloadOutageCheck: PreflightCheck {
         for move in wave.moves {
             if let limit = coveringLimit(of: move.pod), !limits.contains(limit) { continue }
             let pod = context.indexed.pod(move.pod)
-            guard pod.isHealthy, !pod.waitsForSuccessor, !pod.startsFirst, pod.role == .moves, let id = pod.workload
+            guard pod.isHealthy, !pod.waitsForReplacement, !pod.startsFirst, pod.drainBehavior == .moves,
+                let id = pod.workload
             else {
                 continue
             }
@@ -89,7 +90,7 @@ struct WorkloadOutageCheck: PreflightCheck {
     /// Explains why so many evictions are allowed at once.
     private func cause(for limit: DisruptionLimit?) -> LocalizableMessage {
         guard let limit else { return ", as nothing limits how many leave at once" }
-        return limit.waived == nil ? "" : ", as the budget of \(limit.name) is waived"
+        return limit.allowedWithoutWaiver == nil ? "" : ", as the budget of \(limit.name) is waived"
     }
 
     private func outageWarning(
@@ -103,7 +104,7 @@ struct WorkloadOutageCheck: PreflightCheck {
         let budget: LocalizableMessage =
             limit.map { "\(context.title(of: $0)) lets" } ?? "no \(wording.budget) counts \(workload), which lets"
         let change: LocalizableMessage? = limit.map {
-            $0.isDefault ? "lower the default budget to 1" : "\(wording.limiting) in \($0.name)"
+            $0.isDefault ? "lower the default budget to 1" : "\(wording.maxUnavailableFix) in \($0.name)"
         }
         return Finding(
             rule: .wideBudget,

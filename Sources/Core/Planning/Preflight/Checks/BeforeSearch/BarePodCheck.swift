@@ -8,7 +8,7 @@ struct BarePodCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         for node in nodes {
-            for bare in context.indexed.evictablePods[node] where context.indexed.marks[bare].contains(.bare) {
+            for bare in context.indexed.evictablePods[node] where context.indexed.flags[bare].contains(.bare) {
                 let isBatch = cluster.pods[bare].isBatch
                 // `RunningJobCheck` blocks the node for this pod, and a `bare-pod` waiver does not change that.
                 if isBatch, context.waivers.policy.jobs == .never { continue }
@@ -19,8 +19,8 @@ struct BarePodCheck: PreflightCheck {
                         rule: .barePod,
                         pod: pod,
                         subjects: ["\(pod)", nodeName(node)],
-                        message: "\(pod) \(wording.loose)",
-                        fix: isBatch ? "plan again once it has ended, or delete it" : wording.owning
+                        message: "\(pod) \(wording.barePodText)",
+                        fix: isBatch ? "plan again once it has ended, or delete it" : wording.barePodFix
                     )
                 )
             }

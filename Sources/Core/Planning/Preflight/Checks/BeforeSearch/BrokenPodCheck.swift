@@ -7,13 +7,13 @@ struct BrokenPodCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if !context.ledger.limits.contains(where: { $0.broken != nil }) { return result }
+        if !context.ledger.limits.contains(where: { $0.unhealthyPod != nil }) { return result }
         var limits: Set<Int> = []
         for pod in nodes.flatMap({ context.indexed.evictablePods[$0] }) {
             context.ledger.forEachLimit(of: pod) { limits.insert($0) }
         }
         for limit in limits.sorted().map({ context.ledger.limits[$0] }) {
-            guard let pod = limit.broken.map({ cluster.pods[$0] }) else { continue }
+            guard let pod = limit.unhealthyPod.map({ cluster.pods[$0] }) else { continue }
             result.add(
                 Finding(
                     rule: .brokenPod,

@@ -10,7 +10,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         let plane = context.indexed.controlPlane
         for node in nodes {
             let obstacle =
-                quorumObstacle(node, store: cluster.store, plane.members, voters: plane.voters)
+                quorumObstacle(node, store: cluster.datastore, plane.members, voters: plane.voters)
                 ?? quorumObstacle(
                     node,
                     store: "the etcd for events",
@@ -98,10 +98,10 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     /// A node that this run or user has cordoned still counts as available, because it is uncordoned after its
     /// maintenance.
     private func unavailability(of node: Node) -> UnavailableMember? {
-        let isWaived = ActiveWaivers.foreignRules.contains { context.waivers.waives($0, [node.name]) }
+        let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready { return UnavailableMember(why: "\(node.name) is not Ready", fix: "repair \(node.name) first") }
         if let maintenance = context.externalMaintenance[node.name], maintenance.takesNodeOut, !isWaived {
-            let fix: LocalizableMessage = "wait until \(maintenance.worker) is done with \(node.name), then plan again"
+            let fix: LocalizableMessage = "wait until \(maintenance.agent) is done with \(node.name), then plan again"
             return UnavailableMember(why: maintenance.description(on: node.name), fix: fix)
         }
         if node.unschedulable, node.cordonOwner == nil, !isWaived, context.waivers.ownCordon(of: node.name) == nil {
@@ -126,7 +126,7 @@ extension UnavailableMember {
     /// - Parameter staticPods: The folder of the static pod manifests on the node, if the user can access it.
     fileprivate init?(of component: String, on node: String, _ health: ControlPlane.Health, staticPods: String?) {
         switch health {
-        case .sound: return nil
+        case .healthy: return nil
         case .notReady(let pod):
             self.init(why: "\(pod) is not Ready", fix: "repair \(pod) on \(node) first: look at its log")
         case .missing:

@@ -11,7 +11,7 @@ struct CordonTolerationCheck: PreflightCheck {
         var result = PreflightCheckResult()
         for node in nodes {
             let tolerant = context.indexed.evictablePods[node].filter {
-                context.indexed.marks[$0].contains(.toleratesCordon)
+                context.indexed.flags[$0].contains(.toleratesCordon)
             }
             let pods = tolerant.map { context.indexed.pod($0) }
             guard let first = pods.first else { continue }
@@ -43,9 +43,9 @@ struct CordonTolerationCheck: PreflightCheck {
             context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) }
         }
         for (limitIndex, pods) in podsByLimit.sorted(by: { $0.key < $1.key })
-        where !context.ledger.nodewise.contains(limitIndex) {
+        where !context.ledger.perNodeLimits.contains(limitIndex) {
             let (limit, allowed) = (context.ledger.limits[limitIndex], context.ledger.allowed[limitIndex])
-            guard allowed > 0, pods.count > allowed, !limit.mayMissNode else { continue }
+            guard allowed > 0, pods.count > allowed, !limit.toleratesNodeOutage else { continue }
             let pod = context.indexed.pod(pods[0])
             result.add(
                 Finding(

@@ -11,13 +11,13 @@ struct DisruptionBudgetCheck: PreflightCheck {
         lazy var explainer = ClosedBudgetExplainer(context: context)
         // One budget may block hundreds of nodes, so each explanation is computed once.
         var explanations: [Int: ClosedBudgetExplainer.Explanation] = [:]
-        let isClosed = context.ledger.limits.map { ($0.waived ?? $0.allowed) == 0 }
+        let isClosed = context.ledger.limits.map { ($0.allowedWithoutWaiver ?? $0.allowed) == 0 }
         let unreplacedPods = podsWithoutReplacement()
         for node in nodes {
             var podsByLimit: [Int: [Int]] = [:]
             for pod in context.indexed.evictablePods[node] + unreplacedPods[node, default: []] {
                 // If several PDBs select the pod, all of them are reported at once.
-                var limits = context.ledger.refusals[pod] ?? []
+                var limits = context.ledger.overlappingBudgets[pod] ?? []
                 context.ledger.forEachLimit(of: pod) { if !limits.contains($0) { limits.append($0) } }
                 for limit in limits where isClosed[limit] {
                     podsByLimit[limit, default: []].append(pod)
@@ -46,8 +46,9 @@ struct DisruptionBudgetCheck: PreflightCheck {
     /// Returns, by node, the pods that need no other node. A drain still evicts them, so their PDBs apply.
     private func podsWithoutReplacement() -> [Int: [Int]] {
         var pods: [Int: [Int]] = [:]
-        for index in cluster.places(whereTraits: { $0.role == .leavesWithNode }) where !cluster.pods[index].isFinished {
-            if let node = context.indexed.home[index] { pods[node, default: []].append(index) }
+        for index in cluster.podIndices(whereTemplate: { $0.drainBehavior == .leavesWithNode })
+        where !cluster.pods[index].isFinished {
+            if let node = context.indexed.initialNode[index] { pods[node, default: []].append(index) }
         }
         return pods
     }

@@ -11,12 +11,12 @@ struct DoNotEvictCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         for node in nodes {
-            for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.veto) {
-                guard let annotation = cluster.pods[pod].veto else { continue }
+            for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.doNotEvict) {
+                guard let annotation = cluster.pods[pod].doNotEvictAnnotation else { continue }
                 let id = cluster.pods[pod].id
                 let message: LocalizableMessage =
                     "\(id) on \(nodeName(node)) is not to be evicted, by its annotation \(annotation.rawValue)"
-                if cluster.pods[pod].isVetoed {
+                if cluster.pods[pod].isEvictionForbidden {
                     // A pod of a workload with replicas never ends by itself.
                     let mayEnd = cluster.pods[pod].workload?.keepsReplicas != true
                     result.add(

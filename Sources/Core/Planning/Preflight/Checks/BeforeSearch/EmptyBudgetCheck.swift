@@ -13,7 +13,7 @@ struct EmptyBudgetCheck: PreflightCheck {
         )
         for budget in context.ledger.emptyBudgets.map({ cluster.budgets[$0] }) {
             // Some operators keep a PDB for pods that they label only when needed.
-            if budget.keeper != nil { continue }
+            if budget.managingOperator != nil { continue }
             let correction: LocalizableMessage = "correct its selector, or delete it"
             let owner = Self.likelyWorkload(of: budget, among: scaledToZero[budget.id.namespace, default: []])
             result.add(
@@ -32,8 +32,10 @@ struct EmptyBudgetCheck: PreflightCheck {
 
     /// Returns a workload whose pods the PDB would select. Otherwise returns a workload whose pod labels are unknown.
     private static func likelyWorkload(of budget: DisruptionBudget, among scaledToZero: [Workload]) -> WorkloadID? {
-        let selected = scaledToZero.filter { $0.restingLabels.map { budget.selector?.matches($0) ?? false } ?? false }
-        let unknown = scaledToZero.filter { $0.restingLabels == nil }
+        let selected = scaledToZero.filter {
+            $0.scaledToZeroLabels.map { budget.selector?.matches($0) ?? false } ?? false
+        }
+        let unknown = scaledToZero.filter { $0.scaledToZeroLabels == nil }
         return (selected.isEmpty ? unknown : selected).map(\.id).min()
     }
 }

@@ -8,7 +8,7 @@ struct EtcdMemberRemovalCheck: PreflightCheck {
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
         // After a manual drain, the node usually comes back. In Swarm, the run itself changes the number of managers.
-        guard cluster.store == Cluster.etcd, !context.request.returnsNodes, !context.request.awaitsUncordon else {
+        guard cluster.datastore == Cluster.etcd, !context.request.returnsNodes, !context.request.awaitsUncordon else {
             return result
         }
         for index in nodes {
@@ -39,7 +39,7 @@ extension Node {
     }
 
     /// Before a run deletes a NotReady kubeadm node, the run removes its etcd member.
-    fileprivate var isMemberRemovedByRun: Bool { !ready && kubeletVersion?.distribution == nil && !isOfTalos }
+    fileprivate var isMemberRemovedByRun: Bool { !ready && kubeletVersion?.distribution == nil && !isTalos }
 
     fileprivate var memberRemovalFix: LocalizableMessage {
         let (ifRunning, ifPoweredOff) = removalCommands
@@ -52,7 +52,7 @@ extension Node {
         if kubeletVersion?.distribution == .k0s {
             return ("`k0s etcd leave` on it", "run `k0s etcd leave --peer-address ADDRESS` on another controller")
         }
-        if isOfTalos {
+        if isTalos {
             return ("`talosctl reset` for it", "run `talosctl etcd remove-member` on another control-plane node")
         }
         return (

@@ -15,11 +15,11 @@ struct EvictionRiskCheck: PreflightCheck {
         let risks = EvictionRiskFinder(cluster)
         for node in nodes {
             for pod in context.indexed.evictablePods[node]
-            where !context.indexed.marks[pod].contains(.bare)
-                && (context.indexed.marks[pod].contains(.caveats) || !risks.areOnlyStated)
+            where !context.indexed.flags[pod].contains(.bare)
+                && (context.indexed.flags[pod].contains(.evictionRisks) || !risks.hasOnlySpecRisks)
             {
-                for risk in risks.of(context.indexed.pod(pod))
-                where context.waivers.policy.jobs.minds(risk, of: context.indexed.pod(pod)) {
+                for risk in risks.risks(of: context.indexed.pod(pod))
+                where context.waivers.policy.jobs.considers(risk, of: context.indexed.pod(pod)) {
                     pods[risk, default: []].append(pod)
                     podsByNode[risk, default: [:]][node, default: []].append(pod)
                 }
@@ -55,7 +55,10 @@ struct EvictionRiskCheck: PreflightCheck {
         _ advice: Advice
     ) -> [PreflightObstacle] {
         let waived = pods.filter { pod in
-            context.waivers.answer(to: risk.rule, risk.subjects(of: context.indexed.pod(pod), on: nodeName(node)))
+            context.waivers.matchingWaiver(
+                for: risk.rule,
+                risk.subjects(of: context.indexed.pod(pod), on: nodeName(node))
+            )
                 != nil
         }
         let unwaived = waived.isEmpty ? pods : pods.filter { !waived.contains($0) }
@@ -98,7 +101,7 @@ struct EvictionRiskCheck: PreflightCheck {
                     ? "take resourceclaims,resourceclaimtemplates,resourceslices,deviceclasses into the snapshot as well"
                     : "make sure that another node has such devices free, and waive it"
             )
-        case .scheduler(EvictionRisk.schedulerOfGKE):
+        case .scheduler(EvictionRisk.gkeScheduler):
             return (
                 "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by GKE's own "
                     + "scheduler, which prefers full nodes",
@@ -111,7 +114,7 @@ struct EvictionRiskCheck: PreflightCheck {
                 "make sure that \(scheduler) keeps no stricter rules than the default scheduler"
             )
         case .group(let group):
-            let size = cluster.pods.count { !$0.isFinished && $0.caveats.contains(risk) }
+            let size = cluster.pods.count { !$0.isFinished && $0.evictionRisks.contains(risk) }
             return (
                 "\(first) belongs to the group \(group): if it is evicted, all \(size, "pod") of the group may stop",
                 "let the work save its state first, or choose a quiet time for it"
@@ -141,7 +144,7 @@ extension EvictionRisk {
     }
 
     /// The severity of a risk that blocks no node. GKE's scheduler gets only a note, because users cannot check it.
-    fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.schedulerOfGKE) ? .note : .warning }
+    fileprivate var severity: Finding.Severity { self == .scheduler(EvictionRisk.gkeScheduler) ? .note : .warning }
 
     /// Returns the names that a waiver may use. Empty if no waiver helps.
     fileprivate func subjects(of pod: Pod, on node: String) -> [String] {

@@ -16,7 +16,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
                 result.add(
                     PreflightObstacle(
                         node: index,
-                        rule: .foreignCordon,
+                        rule: .externalCordon,
                         message: "\(node.name) was cordoned by \(owner)",
                         fix: "nothing to do"
                     )
@@ -26,7 +26,7 @@ struct ExternalMaintenanceCheck: PreflightCheck {
                 result.add(
                     PreflightObstacle(
                         node: index,
-                        rule: .foreignWork,
+                        rule: .externalMaintenance,
                         message: maintenance.description(on: node.name),
                         fix: Self.fix(for: maintenance, on: node.name)
                     )
@@ -35,17 +35,17 @@ struct ExternalMaintenanceCheck: PreflightCheck {
                 result.add(
                     PreflightObstacle(
                         node: index,
-                        rule: .foreignCordon,
+                        rule: .externalCordon,
                         message: "\(node.name) has been \(wording.cordoned) by somebody else"
                             + (maintenance.map { ": \($0.description(on: node.name))" } ?? ""),
-                        fix: maintenance.map { "ask who did, or wait until \($0.worker) is done with \(node.name)" }
+                        fix: maintenance.map { "ask who did, or wait until \($0.agent) is done with \(node.name)" }
                             ?? "ask who did, then run `evenkeel uncordon \(node.name) --owner nobody`, or leave it out"
                     )
                 )
             } else if let maintenance {
                 result.add(
                     Finding(
-                        rule: .foreignWork,
+                        rule: .externalMaintenance,
                         severity: .warning,
                         node: node.name,
                         message: maintenance.description(on: node.name),
@@ -60,13 +60,13 @@ struct ExternalMaintenanceCheck: PreflightCheck {
 
     private static func fix(for maintenance: ExternalMaintenance, on node: String) -> LocalizableMessage {
         if maintenance.hasFailed {
-            return "\(maintenance.worker) has failed there and needs help: see its logs, then plan again"
+            return "\(maintenance.agent) has failed there and needs help: see its logs, then plan again"
         }
-        return switch maintenance.stage {
+        return switch maintenance.state {
         case .deleting: "plan again once \(node) is gone, or leave it out with --skip \(node)"
         case .holding: "plan again after that, or remove the annotation if the node is no longer needed"
-        case .cordoned: fix(forCordonOf: maintenance.worker, on: node)
-        case .working, .maybeDeleting: "wait until \(maintenance.worker) is done with \(node), then plan again"
+        case .cordoned: fix(forCordonOf: maintenance.agent, on: node)
+        case .working, .maybeDeleting: "wait until \(maintenance.agent) is done with \(node), then plan again"
         }
     }
 

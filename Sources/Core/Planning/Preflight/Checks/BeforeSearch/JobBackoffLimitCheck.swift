@@ -7,11 +7,11 @@ struct JobBackoffLimitCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        guard !context.waivers.policy.jobs.letsJobsEnd,
+        guard !context.waivers.policy.jobs.waitsForJobs,
             cluster.workloads.values.contains(where: { $0.jobFailures != nil })
         else { return result }
         let podsOnLastAttempt = context.batchPodsByGroup().compactMapValues { pods in
-            pods.first { context.jobFailures(of: $0)?.failures.spare == 0 }
+            pods.first { context.jobFailures(of: $0)?.failures.remaining == 0 }
         }
         for node in nodes {
             for pod in context.indexed.evictablePods[node] where context.indexed.pod(pod).isBatch {
@@ -19,7 +19,7 @@ struct JobBackoffLimitCheck: PreflightCheck {
                 let group = cluster.workGroup(of: context.indexed.pod(pod))
                 let message: LocalizableMessage
                 var fix: LocalizableMessage = "use --jobs wait:DURATION"
-                if let (job, failures) = context.jobFailures(of: pod), failures.spare == 0 {
+                if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0 {
                     let others: LocalizableMessage = group.map { $0 == job ? "" : ", and with it all of \($0)" } ?? ""
                     message =
                         "\(id): its Job allows no further failure (backoffLimit \(failures.limit)), and an eviction "

@@ -43,6 +43,6 @@ extension MaintenancePolicy {
     /// True if a waiver accepts this finding about a machine. A run uses this when it checks the machines again.
     package func waives(machineFinding finding: Finding, at moment: Instant) -> Bool {
         let subjects = [finding.subject, finding.node].compactMap(\.self)
-        return ActiveWaivers(policy: self, moment: moment).answer(to: finding.rule, subjects) != nil
+        return ActiveWaivers(policy: self, moment: moment).matchingWaiver(for: finding.rule, subjects) != nil
     }
 }

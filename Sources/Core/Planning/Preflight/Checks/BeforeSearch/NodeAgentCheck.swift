@@ -6,7 +6,7 @@ struct NodeAgentCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        for pod in cluster.brokenAgents {
+        for pod in cluster.unhealthyNodeAgents {
             guard let node = pod.node, cluster.node(node)?.unschedulable == false else { continue }
             result.add(
                 Finding(

@@ -7,7 +7,7 @@ struct NodeDeletionCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         PreflightCheckResult(
-            ignoredNodes: blockedNodes.filter { context.externalMaintenance[nodeName($0)]?.stage == .deleting }
+            ignoredNodes: blockedNodes.filter { context.externalMaintenance[nodeName($0)]?.state == .deleting }
         )
     }
 }

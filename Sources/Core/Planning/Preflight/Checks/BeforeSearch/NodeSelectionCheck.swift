@@ -10,7 +10,7 @@ struct NodeSelectionCheck: PreflightCheck {
         var supportedCount = 0
         for node in nodes {
             let version = cluster.nodes[node].kubeletVersion
-            if context.request.cannotService(cluster.nodes[node]) {
+            if context.request.cannotMaintain(cluster.nodes[node]) {
                 result.add(
                     Finding(
                         rule: .windowsNode,
@@ -28,7 +28,7 @@ struct NodeSelectionCheck: PreflightCheck {
             {
                 result.add(
                     Finding(
-                        rule: .alreadyThere,
+                        rule: .alreadyAtVersion,
                         severity: .note,
                         node: nodeName(node),
                         message: "\(nodeName(node)) runs \(version) already",

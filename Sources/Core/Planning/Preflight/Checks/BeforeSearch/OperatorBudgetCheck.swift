@@ -7,17 +7,17 @@ struct OperatorBudgetCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let managers = context.ledger.nodewise.compactMap { context.ledger.limits[$0].keeper }
-        let absent = cluster.missingKinds.contains(.pods) ? [] : managers.filter { !cluster.shows(operatorOf: $0) }
+        let managers = context.ledger.perNodeLimits.compactMap { context.ledger.limits[$0].managingOperator }
+        let absent = cluster.missingKinds.contains(.pods) ? [] : managers.filter { !cluster.hasPod(of: $0) }
         for node in nodes {
             var limits: Set<Int> = []
             for pod in context.indexed.evictablePods[node] {
                 context.ledger.forEachLimit(of: pod) { limits.insert($0) }
             }
-            for limit in limits.intersection(context.ledger.nodewise).sorted().map({ context.ledger.limits[$0] })
-            where limit.stated == 0 {
-                guard let manager = limit.keeper else { continue }
-                let isWaived = limit.waived != nil
+            for limit in limits.intersection(context.ledger.perNodeLimits).sorted().map({ context.ledger.limits[$0] })
+            where limit.allowedByStatus == 0 {
+                guard let manager = limit.managingOperator else { continue }
+                let isWaived = limit.allowedWithoutWaiver != nil
                 let isRunning = !absent.contains { $0.name == manager.name }
                 let missingOperator: LocalizableMessage =
                     isRunning ? "" : "; but no pod of \(manager.name) is in the cluster"
@@ -28,7 +28,7 @@ struct OperatorBudgetCheck: PreflightCheck {
                         node: nodeName(node),
                         budget: limit.budget,
                         message:
-                            "budget \(limit.name) allows no eviction, and belongs to \(manager.name), which \(manager.deed)\(missingOperator)",
+                            "budget \(limit.name) allows no eviction, and belongs to \(manager.name), which \(manager.actionText)\(missingOperator)",
                         fix: !isRunning
                             ? "nothing, if \(manager.name) runs outside; otherwise install it again: the drain would wait in vain"
                             : isWaived

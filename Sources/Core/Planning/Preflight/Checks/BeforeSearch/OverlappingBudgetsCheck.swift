@@ -7,11 +7,13 @@ struct OverlappingBudgetsCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        if context.ledger.refusals.isEmpty { return result }
+        if context.ledger.overlappingBudgets.isEmpty { return result }
         for node in nodes {
             var podsByBudgets: [[Int]: [Int]] = [:]
             for pod in context.indexed.evictablePods[node] {
-                if let budgets = context.ledger.refusals[pod] { podsByBudgets[budgets, default: []].append(pod) }
+                if let budgets = context.ledger.overlappingBudgets[pod] {
+                    podsByBudgets[budgets, default: []].append(pod)
+                }
             }
             for (budgets, all) in podsByBudgets.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
                 let byWaiver = Dictionary(grouping: all) { isWaived($0, budgets) }

@@ -12,7 +12,7 @@ struct ReleaseChangesCheck: PreflightCheck {
         let servers = Set(context.indexed.controlPlane.servers.keys)
         let check = ReleaseCheck(cluster, servers: servers)
         let found = nodes.flatMap { node in
-            check.concerns(
+            check.issues(
                 of: cluster.nodes[node],
                 from: oldestMinor(on: node),
                 to: target.minor,
@@ -20,18 +20,18 @@ struct ReleaseChangesCheck: PreflightCheck {
             )
             .map { (node: node, concern: $0) }
         }
-        let nodesByFact = Dictionary(grouping: found, by: \.concern.fact).mapValues { Set($0.map(\.node)).sorted() }
+        let nodesByFact = Dictionary(grouping: found, by: \.concern.change).mapValues { Set($0.map(\.node)).sorted() }
         for (node, concern) in found {
-            let affected = nodesByFact[concern.fact, default: []]
-            if !concern.fact.isOfAllMembers {
+            let affected = nodesByFact[concern.change, default: []]
+            if !concern.change.affectsAllEtcdMembers {
                 report(concern, on: [node], isShared: affected.count > 1, into: &result)
             } else if node == affected.first {
-                report(concern.fact, onEtcdMembers: affected, check, into: &result)
+                report(concern.change, onEtcdMembers: affected, check, into: &result)
             }
         }
         let kubelets = nodes.compactMap { cluster.nodes[$0].kubeletVersion?.minor }
-        let concerns = check.concernsOfObjects(
-            from: cluster.presentVersion?.minor,
+        let concerns = check.objectIssues(
+            from: cluster.currentVersion?.minor,
             kubelets: kubelets.min(),
             to: target.minor
         )
@@ -57,10 +57,10 @@ struct ReleaseChangesCheck: PreflightCheck {
         into result: inout PreflightCheckResult
     ) {
         let byWaiver = Dictionary(grouping: affected) {
-            context.waivers.answer(to: .versionNote, [fact.subject, nodeName($0)])
+            context.waivers.matchingWaiver(for: .versionNote, [fact.subject, nodeName($0)])
         }
         for (waiver, members) in byWaiver.sorted(by: { $0.value[0] < $1.value[0] }) {
-            let (first, concern) = (members[0], check.concern(fact, ofMembers: members.map(nodeName)))
+            let (first, concern) = (members[0], check.issue(fact, ofMembers: members.map(nodeName)))
             report(concern, on: [first], isShared: true, into: &result)
             guard waiver == nil, blocksNodes(concern) else { continue }
             let others = nodes.filter { $0 != first && (context.indexed.servesAPI($0) || members.contains($0)) }
@@ -77,15 +77,18 @@ struct ReleaseChangesCheck: PreflightCheck {
         on selectedServers: [Int],
         into result: inout PreflightCheckResult
     ) {
-        guard context.request.step == nil, cluster.emulatedVersion == nil, let flags = EmulationFlags(in: cluster),
-            target.isOfLaterMinor(than: flags.version), !selectedServers.isEmpty,
+        guard context.request.trialPhase == nil, cluster.emulatedVersion == nil,
+            let flags = EmulationFlags(in: cluster),
+            target.hasLaterMinor(than: flags.version), !selectedServers.isEmpty,
             !isHandledByPlaybook(Self.emulationKey)
         else { return }
         let message = LocalizableMessage(
             "\(flags.summary): if it stays, the API servers do not behave as 1.\(target.minor), and the kubelets are too new"
                 as String
         )
-        let fix = LocalizableMessage("use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removal)
+        let fix = LocalizableMessage(
+            "use the playbook kubeadm-upgrade, which removes it; or " + EmulationFlags.removalFix
+        )
         // Without a playbook, it is unknown whether the upgrade removes the flag.
         if context.playbook == nil {
             return result.add(Finding(rule: .versionNote, severity: .warning, message: message, fix: fix))
@@ -102,11 +105,11 @@ struct ReleaseChangesCheck: PreflightCheck {
     private static let emulationKey = String(ComponentArgument.emulatedVersion.dropFirst(2))
 
     private func blocksNodes(_ concern: UpgradeIssue) -> Bool {
-        concern.weight == .stops && !blocksOnlyAfterTrial(concern)
+        concern.severity == .blocking && !blocksOnlyAfterTrial(concern)
     }
 
     private func blocksOnlyAfterTrial(_ concern: UpgradeIssue) -> Bool {
-        concern.weight == .stops && context.request.step?.kind == .trial && concern.isBeyondTrial
+        concern.severity == .blocking && context.request.trialPhase?.kind == .trial && concern.isOutsideTrial
     }
 
     /// Returns the minor version of the kubelet or of the API server on the node, whichever is older.
@@ -125,15 +128,17 @@ struct ReleaseChangesCheck: PreflightCheck {
         isShared: Bool,
         into result: inout PreflightCheckResult
     ) {
-        let fact = concern.fact
+        let fact = concern.change
         let rule = Finding.Rule(fact)
         // The node names are separate values in the message, so that the output can group equal findings.
         var message = LocalizableMessage(
             stored: concern.message,
-            naming: fact.isOfAllMembers ? [] : affected.map(nodeName)
+            naming: fact.affectsAllEtcdMembers ? [] : affected.map(nodeName)
         )
         // A waiver in the plan of a trial upgrade also applies when the upgrade is finished.
-        let isWaived = affected.allSatisfy { context.waivers.answer(to: rule, [fact.subject, nodeName($0)]) != nil }
+        let isWaived = affected.allSatisfy {
+            context.waivers.matchingWaiver(for: rule, [fact.subject, nodeName($0)]) != nil
+        }
         if !affected.isEmpty, blocksNodes(concern) || blocksOnlyAfterTrial(concern) && isWaived {
             for node in affected {
                 result.add(
@@ -156,8 +161,8 @@ struct ReleaseChangesCheck: PreflightCheck {
         result.add(
             Finding(
                 rule: rule,
-                severity: concern.weight == .informs ? .note : .warning,
-                node: fact.isOfNodes ? affected.first.map(nodeName) : nil,
+                severity: concern.severity == .info ? .note : .warning,
+                node: fact.affectsNodes ? affected.first.map(nodeName) : nil,
                 fact: ReleaseChangeID(fact),
                 message: message,
                 fix: concern.fix
@@ -189,9 +194,9 @@ struct ReleaseChangesCheck: PreflightCheck {
     }
 
     private func missedChecks(_ target: Version, changesMinor: Bool) -> [CheckSkippedForMissingData] {
-        var missed = cluster.evidence.missedChecks
+        var missed = cluster.upgradeCheckData.missedChecks
         if changesMinor, let beyond = ReleaseTable.kubernetes.missedCheck(for: target.minor) { missed.append(beyond) }
-        for (node, reason) in cluster.evidence.unreadNodes.sorted(by: { $0.key < $1.key }) {
+        for (node, reason) in cluster.upgradeCheckData.unreadNodes.sorted(by: { $0.key < $1.key }) {
             let check: LocalizableMessage = "the kubelet's arguments on \(node)"
             missed.append(
                 CheckSkippedForMissingData(
@@ -207,7 +212,7 @@ struct ReleaseChangesCheck: PreflightCheck {
 
 extension PlanRequest {
     /// The version of the components that will start. A trial has no target version, because its kubelets stay.
-    fileprivate var targetRelease: Version? { targetVersion ?? (step?.kind == .trial ? step?.to : nil) }
+    fileprivate var targetRelease: Version? { targetVersion ?? (trialPhase?.kind == .trial ? trialPhase?.to : nil) }
 }
 
 extension Finding.Rule {

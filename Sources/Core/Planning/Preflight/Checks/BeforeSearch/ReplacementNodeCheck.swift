@@ -13,7 +13,7 @@ struct ReplacementNodeCheck: PreflightCheck {
             result.blockedNodes = nodes
             return result
         }
-        if !context.indexed.isOpen[index] {
+        if !context.indexed.isSchedulable[index] {
             let state: LocalizableMessage = cluster.nodes[index].ready ? "is \(wording.cordoned)" : "is not Ready"
             for node in nodes {
                 result.add(
@@ -26,7 +26,7 @@ struct ReplacementNodeCheck: PreflightCheck {
                     )
                 )
             }
-        } else if let evicted = cluster.podsDrivenOff(from: replacement).first {
+        } else if let evicted = cluster.podsEvictedByTaints(from: replacement).first {
             // The replacement node gets the taints of the old node. A `NoExecute` taint evicts pods regardless of PDBs.
             for node in nodes {
                 result.add(

@@ -11,8 +11,8 @@ struct RunningJobCheck: PreflightCheck {
         for node in nodes {
             for pod in context.indexed.evictablePods[node] where cluster.pods[pod].isBatch {
                 let id = cluster.pods[pod].id
-                let isOfJob = context.indexed.marks[pod].contains(.job)
-                let isBare = context.indexed.marks[pod].contains(.bare)
+                let isOfJob = context.indexed.flags[pod].contains(.job)
+                let isBare = context.indexed.flags[pod].contains(.bare)
                 let description: LocalizableMessage =
                     isOfJob
                     ? "is a \(wording.pod) of a Job" : "runs until its work is done, as the \(wording.pod)s of Jobs do"

@@ -12,10 +12,10 @@ struct SlowShutdownCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let isSlow = cluster.mapByTraits { pod in
-            Double(pod.gracePeriod) > context.estimates.drainLimit && pod.role != .stays
+        let isSlow = cluster.mapByTemplate { pod in
+            Double(pod.gracePeriod) > context.estimates.drainTimeout && pod.drainBehavior != .stays
         }
-        let isSequential = cluster.mapByTraits { pod in
+        let isSequential = cluster.mapByTemplate { pod in
             pod.gracePeriod > Self.defaultGracePeriod && pod.owner?.reusesNames == true
         }
         let restarting = cluster.restartingMachines
@@ -31,7 +31,7 @@ struct SlowShutdownCheck: PreflightCheck {
         let nodesByName = Dictionary(uniqueKeysWithValues: nodes.map { (nodeName($0), $0) })
         for pod in cluster.pods.indices where cluster.pods[pod].terminating {
             guard let node = cluster.pods[pod].node.flatMap({ nodesByName[$0] }) else { continue }
-            if let delay = cluster.delay(of: cluster.pods[pod], at: context.waivers.moment) {
+            if let delay = cluster.terminationDelay(of: cluster.pods[pod], at: context.waivers.moment) {
                 if let obstacle = obstacle(forStuckPod: cluster.pods[pod], delay, on: node) { result.add(obstacle) }
             } else if isSlow[pod] {
                 report(slowPod: cluster.pods[pod], on: node, into: &result)
@@ -43,7 +43,7 @@ struct SlowShutdownCheck: PreflightCheck {
     private func report(slowPod pod: Pod, on node: Int, into result: inout PreflightCheckResult) {
         let time = ResourceQuantityFormatter.duration(Double(pod.gracePeriod))
         let mayEndSooner = pod.gracePeriod >= Self.unlimitedGracePeriod || isReplacedMeanwhile(pod)
-        if mayEndSooner, context.waivers.answer(to: .slowShutdown, pod.waiverSubjects) == nil {
+        if mayEndSooner, context.waivers.matchingWaiver(for: .slowShutdown, pod.waiverSubjects) == nil {
             result.add(warning(forSlowPod: pod.id, time, on: node))
             return
         }
@@ -54,7 +54,7 @@ struct SlowShutdownCheck: PreflightCheck {
                 pod: pod.id,
                 message:
                     "\(pod.id) \(pod.terminating ? "is ending, and may take" : "may take") \(time) to end, "
-                    + "and a drain is given \(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
+                    + "and a drain is given \(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
                 fix:
                     "set timeouts.drain to more than \(time), or waive it if the \(wording.pod) ends sooner in practice"
             )
@@ -76,7 +76,7 @@ struct SlowShutdownCheck: PreflightCheck {
             pod: pod,
             message:
                 "\(pod) may take up to \(time) to end: the drain of \(nodeName(node)) fails if it takes longer than "
-                + "\(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
+                + "\(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
             fix: "nothing, if it ends sooner in practice; otherwise set timeouts.drain to more than \(time)"
         )
     }
@@ -89,12 +89,14 @@ struct SlowShutdownCheck: PreflightCheck {
         for pod in pods { context.ledger.forEachLimit(of: pod) { podsByLimit[$0, default: []].append(pod) } }
         return podsByLimit.sorted { $0.key < $1.key }.compactMap { limitIndex, pods in
             let (limit, allowed) = (context.ledger.limits[limitIndex], context.ledger.allowed[limitIndex])
-            guard !context.ledger.nodewise.contains(limitIndex), allowed > 0, pods.count > allowed else { return nil }
+            guard !context.ledger.perNodeLimits.contains(limitIndex), allowed > 0, pods.count > allowed else {
+                return nil
+            }
             let gracePeriods = pods.map { cluster.pods[$0].gracePeriod }.sorted(by: >)
             let seconds = stride(from: 0, to: gracePeriods.count, by: allowed).reduce(0) {
                 $0 + Double(gracePeriods[$1])
             }
-            guard seconds > context.estimates.drainLimit else { return nil }
+            guard seconds > context.estimates.drainTimeout else { return nil }
             let (id, time) = (cluster.pods[pods[0]].id, ResourceQuantityFormatter.duration(seconds))
             return PreflightObstacle(
                 node: node,
@@ -103,7 +105,7 @@ struct SlowShutdownCheck: PreflightCheck {
                 message:
                     "\(id) and \(pods.count - 1, "other \(wording.pod)") on \(nodeName(node)) may take \(time) to end, as "
                     + "\(limit.name) lets only \(limit.allowed) go at a time, and a drain is given "
-                    + "\(ResourceQuantityFormatter.duration(context.estimates.drainLimit))",
+                    + "\(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
                 fix:
                     "set timeouts.drain to more than \(time), or waive it if the \(wording.pod)s end sooner in practice"
             )

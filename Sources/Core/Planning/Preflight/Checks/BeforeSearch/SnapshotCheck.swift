@@ -55,14 +55,19 @@ struct SnapshotCheck: PreflightCheck {
         }
         return groups.map { group in
             let more: LocalizableMessage = group.count == 1 ? "" : " (and \(group.count - 1) more like it)"
-            return Finding(rule: .oddObject, severity: group.severity, message: group.text + more, fix: group.fix)
+            return Finding(
+                rule: .inconsistentObject,
+                severity: group.severity,
+                message: group.text + more,
+                fix: group.fix
+            )
         }
     }
 
     private func isNeeded(_ kind: Cluster.ObjectKind) -> Bool {
         switch kind {
         case .volumes: cluster.hasPod { !$0.claims.isEmpty }
-        case .volumeLimits: cluster.hasPod(whereTraits: \.mountsVolumes)
+        case .volumeLimits: cluster.hasPod(whereTemplate: \.mountsVolumes)
         case .namespaces:
             cluster.hasPod { pod in
                 (pod.podAffinity + pod.podAntiAffinity).contains { $0.namespaceSelector != nil }

@@ -38,13 +38,13 @@ struct UnknownControllerCheck: PreflightCheck {
 
     private func podsByControllerKind(on node: Int) -> [String: [Int]] {
         var unknown: [String: [Int]] = [:]
-        for pod in context.indexed.evictablePods[node] where context.indexed.marks[pod].contains(.unknownController) {
+        for pod in context.indexed.evictablePods[node] where context.indexed.flags[pod].contains(.unknownController) {
             guard let owner = context.indexed.pod(pod).owner else { continue }
             // With `--jobs never`, a batch pod is not evicted at all.
             if context.waivers.policy.jobs == .never, context.indexed.pod(pod).isBatch { continue }
             var hasManagingOperator = false
             context.ledger.forEachLimit(of: pod) {
-                if context.ledger.nodewise.contains($0) { hasManagingOperator = true }
+                if context.ledger.perNodeLimits.contains($0) { hasManagingOperator = true }
             }
             if !hasManagingOperator { unknown[owner.kind, default: []].append(pod) }
         }
@@ -62,7 +62,7 @@ struct UnknownControllerCheck: PreflightCheck {
     /// Batch pods that work together on several nodes usually need each other, as in distributed training.
     private func groupWarning(for pod: Int, _ batchGroups: [WorkloadID: [Int]]) -> LocalizableMessage {
         guard let group = cluster.workGroup(of: context.indexed.pod(pod)), let pods = batchGroups[group],
-            Set(pods.compactMap { context.indexed.home[$0] }).count > 1
+            Set(pods.compactMap { context.indexed.initialNode[$0] }).count > 1
         else { return "" }
         return ". Its \(pods.count) pods may all stop when one of them does: save a checkpoint first"
     }

@@ -11,11 +11,12 @@ struct UnschedulablePodCheck: PreflightCheck {
         var hosts: [Int32: Int?] = [:]
         for node in nodes {
             for pod in context.indexed.evictablePods[node]
-            where context.indexed.fate[pod] != .ends && !context.indexed.marks[pod].contains(.bare) {
+            where context.indexed.evictionResult[pod] != .notRecreated && !context.indexed.flags[pod].contains(.bare) {
                 if !context.indexed.equivalenceClass.isEmpty {
                     let known = hosts[context.indexed.equivalenceClass[pod]]
                     let host =
-                        known ?? context.indexed.places.nodes(for: pod).first { context.indexed.canEverHold($0, pod) }
+                        known
+                        ?? context.indexed.nodeFilters.nodes(for: pod).first { context.indexed.fitsWhenEmpty($0, pod) }
                     if known == nil { hosts[context.indexed.equivalenceClass[pod]] = host }
                     if let host, host != node { continue }
                 }
@@ -30,9 +31,10 @@ struct UnschedulablePodCheck: PreflightCheck {
                     reason.add(noReturn, waitingFor: nodeName(node))
                 }
                 let mayFitLater =
-                    reason.rule == .noRoom && context.indexed.pod(pod).priority >= 0 && context.indexed.isOnlyPod(pod)
-                    && context.indexed.mayFindRoom(pod, besides: node)
-                if context.indexed.fate[pod] == .moves, context.mayWaitForNode(pod, for: node), !mayFitLater {
+                    reason.rule == .noCapacity && context.indexed.pod(pod).priority >= 0
+                    && context.indexed.isSingleReplica(pod)
+                    && context.indexed.mayFindCapacity(pod, besides: node)
+                if context.indexed.evictionResult[pod] == .moves, context.mayWaitForNode(pod, for: node), !mayFitLater {
                     result.podsWaitingForNode.insert(pod)
                 } else {
                     result.add(context.obstacle(forUnschedulable: pod, on: node, reason))

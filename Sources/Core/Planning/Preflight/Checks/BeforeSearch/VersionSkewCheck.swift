@@ -47,8 +47,8 @@ struct VersionSkewCheck: PreflightCheck {
             )
             return
         }
-        let server = cluster.serverBehaviours[nodeName(node)] ?? cluster.serverVersion
-        if context.indexed.servesAPI(node), let server, server.isOfLaterMinor(than: target) {
+        let server = cluster.effectiveServerVersions[nodeName(node)] ?? cluster.serverVersion
+        if context.indexed.servesAPI(node), let server, server.hasLaterMinor(than: target) {
             result.add(
                 PreflightObstacle(
                     node: node,
@@ -77,7 +77,7 @@ struct VersionSkewCheck: PreflightCheck {
     /// Until then, the node counts for the skew.
     private func checkVirtualNodes(_ target: Version, into result: inout PreflightCheckResult) {
         for node in cluster.nodes where node.isVirtual {
-            guard let version = node.kubeletVersion, target.isOfLaterMinor(than: version) else { continue }
+            guard let version = node.kubeletVersion, target.hasLaterMinor(than: version) else { continue }
             result.add(
                 Finding(
                     rule: .versionSkew,
@@ -93,8 +93,8 @@ struct VersionSkewCheck: PreflightCheck {
     /// For the kubelets, an API server with `--emulated-version` has that older version.
     private func checkEmulatedVersion(_ target: Version, into result: inout PreflightCheckResult) {
         // When a trial upgrade is confirmed, the step on the first control-plane node removes the flag.
-        if context.request.step?.kind == .confirm { return }
-        guard let emulated = cluster.emulatedVersion, target.isOfLaterMinor(than: emulated) else { return }
+        if context.request.trialPhase?.kind == .confirm { return }
+        guard let emulated = cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return }
         for node in nodes {
             result.add(
                 PreflightObstacle(
@@ -145,7 +145,7 @@ struct VersionSkewCheck: PreflightCheck {
     /// Finds kubelets, selected or not, that would be too old for the upgraded API servers. A patch upgrade has none.
     private func checkOldKubelets(_ servers: [Int], _ target: Version, into result: inout PreflightCheckResult) {
         let upgradedServers = servers.filter { node in
-            cluster.apiVersion(on: cluster.nodes[node]).map(target.isOfLaterMinor) ?? true
+            cluster.apiVersion(on: cluster.nodes[node]).map(target.hasLaterMinor) ?? true
         }
         if upgradedServers.isEmpty { return }
         let newest = (serverVersions(except: []) + [target]).max() ?? target
@@ -209,7 +209,7 @@ struct VersionSkewCheck: PreflightCheck {
         let oldest = (serverVersions(except: Set(servers)) + (servers.isEmpty ? [] : [target])).min()
         // If no version of an API server is known, the newest kubelet gives a lower bound for it.
         let known = oldest ?? cluster.nodes.compactMap(\.kubeletVersion).max()
-        if let known, !target.isOfLaterMinor(than: known) { return }
+        if let known, !target.hasLaterMinor(than: known) { return }
         let why: LocalizableMessage =
             oldest.map { "an API server runs \($0)" } ?? "the version of the API server is not known"
         for node in nodes where !context.indexed.servesAPI(node) {
