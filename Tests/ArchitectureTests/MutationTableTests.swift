@@ -4,7 +4,7 @@ import Testing
 
 /// `make mutations` runs seldom, so its table is kept up to date here.
 struct MutationTableTests {
-    @Test func `each condition that is made wrong stands once in its file`() throws {
+    @Test func `each mutated condition occurs exactly once in its file`() throws {
         let table = try Project.text(of: "scripts/mutations.txt")
         let rows = table.split(separator: "\n").filter { !$0.hasPrefix("#") }.map { $0.split(separator: " ¦ ") }
         #expect(rows.count >= 25)

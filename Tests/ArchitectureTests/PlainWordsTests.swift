@@ -25,7 +25,7 @@ struct PlainWordsTests {
         #expect(lengths.sorted()[lengths.count / 2] <= 14)
     }
 
-    @Test func `one thing has one name`() throws {
+    @Test func `the documentation uses no retired term`() throws {
         for page in try Self.pages() {
             for passage in page.passages {
                 for wrong in ForbiddenWords.wrongNames(in: passage.words.map(\.text)) {
@@ -36,7 +36,7 @@ struct PlainWordsTests {
         }
     }
 
-    @Test func `a link leads to a file that is there, and to a heading of it`() throws {
+    @Test func `each link points to an existing file and heading`() throws {
         let pages = try MarkdownPage.all()
         let anchors = Dictionary(uniqueKeysWithValues: pages.map { ($0.path, $0.anchors) })
         for page in pages {

@@ -4,7 +4,7 @@ import Testing
 extension Conformance {
     /// The way to the API breaks under a drain, and another one leads on.
     @Suite(.resetsLab) struct APIRouteFailoverTests {
-        @Test func `a drain goes on with the other API server when the one it speaks to is killed`() async throws {
+        @Test func `a drain continues with another API server when the first one is killed`() async throws {
             let lab = try LabCluster.required()
             let other = try await lab.startAnotherAPIServer(port: 6444)
             defer { kill(other, SIGKILL) }
@@ -20,7 +20,7 @@ extension Conformance {
             #expect(try await lab.evictablePods(on: "node-5").isEmpty)
         }
 
-        @Test func `a drain through a node's SSH outlives a restart of that sshd, and of the API server behind it`()
+        @Test func `a drain through an SSH tunnel survives a restart of the sshd and of the API server`()
             async throws
         {
             let lab = try LabCluster.required()

@@ -53,7 +53,7 @@ extension Conformance {
             }
         }
 
-        @Test func `a campaign runs where the API is reached only through a jump host and a control-plane node`()
+        @Test func `a run works when the API is reachable only through a jump host and a control plane node`()
             async throws
         {
             let lab = try LabCluster.required()
@@ -96,7 +96,7 @@ extension Conformance {
             }
         }
 
-        @Test func `what stands in the way is told in one line`() async throws {
+        @Test func `a connection error is reported in one line`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 let machine = try IsolatedMachine(lab, scratch)

@@ -28,7 +28,7 @@ struct ClusterRecordingTests {
     }
 
     @Test(arguments: [(ClusterRecording.AvailabilityRule.untilGone, 1), (.untilTerminating, 3)])
-    func `a terminating pod serves until the end that the rule names`(
+    func `the availability rule decides how long a terminating pod counts`(
         rule: ClusterRecording.AvailabilityRule,
         seconds: Int
     ) {
@@ -44,13 +44,13 @@ struct ClusterRecordingTests {
         #expect(seen.time("shop/web", below: 1, .untilGone, until: start + .seconds(25)) == .seconds(15))
     }
 
-    @Test func `other workloads do not help`() {
+    @Test func `pods of other workloads do not end an outage`() {
         let stranger = ObservedPod(uid: "x", name: "x", workload: "shop/api", ready: true)
         let seen = observation([pod("a")], then: [(5, .pod(stranger)), (10, .podGone(uid: "a"))])
         #expect(seen.time("shop/web", below: 1, .untilGone, until: start + .seconds(20)) == .seconds(10))
     }
 
-    @Test func `a budget is broken from the pod that is one too many`() {
+    @Test func `a PDB is violated as soon as one pod too many is unavailable`() {
         let seen = observation(
             [pod("a"), pod("b"), pod("c")],
             budget: .maxUnavailable(.count(1)),
@@ -61,7 +61,7 @@ struct ClusterRecordingTests {
         #expect(seen.violations == [ClusterRecording.PDBViolation(budget: "shop/web", healthy: 1, desired: 2)])
     }
 
-    @Test func `one disruption at a time breaks nothing`() {
+    @Test func `one disruption at a time violates no PDB`() {
         let seen = observation(
             [pod("a"), pod("b"), pod("c")],
             budget: .minAvailable(.count(2)),
@@ -78,12 +78,15 @@ struct ClusterRecordingTests {
         (.minAvailable(.percent(50)), 7, 4), (.maxUnavailable(.count(1)), 3, 2), (.maxUnavailable(.percent(25)), 10, 7),
         (.maxUnavailable(.count(5)), 3, 0),
     ])
-    func `a budget demands what the disruption controller computes`(rule: ObservedPDB.Rule, replicas: Int, desired: Int)
-    {
+    func `a PDB requires as many healthy pods as the disruption controller computes`(
+        rule: ObservedPDB.Rule,
+        replicas: Int,
+        desired: Int
+    ) {
         #expect(ObservedPDB(name: "b", workload: "w", rule: rule).desiredHealthy(replicas: replicas) == desired)
     }
 
-    @Test func `a node's turns are told apart from repetitions`() throws {
+    @Test func `repeated cordon states of a node are merged`() throws {
         func node(_ cordoned: Bool) throws -> ClusterRecording.Event {
             .node(
                 try #require(
@@ -99,7 +102,7 @@ struct ClusterRecordingTests {
         #expect(seen.maxCordoned == 1)
     }
 
-    @Test func `a pod ends once, however often it is seen to`() {
+    @Test func `a pod that is seen terminating several times counts once`() {
         let end = ClusterRecording.Event.pod(pod("a", terminating: true))
         let seen = observation(
             [pod("a"), pod("b")],
@@ -108,7 +111,7 @@ struct ClusterRecordingTests {
         #expect(seen.ended == ["a"])
     }
 
-    @Test func `lines are put together again however they arrive`() {
+    @Test func `lines are reassembled from arbitrary chunks`() {
         var cutter = ChunkedLineSplitter()
         let pieces = ["{\"a\"", ":1}\n{", "\"b\":2}\n{\"c\"", ":3}\n"]
         #expect(pieces.flatMap { cutter.lines(adding: Array($0.utf8)) } == ["{\"a\":1}", "{\"b\":2}", "{\"c\":3}"])

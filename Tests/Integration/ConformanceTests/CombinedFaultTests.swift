@@ -8,7 +8,7 @@ extension Conformance {
         /// As a user whose rights come from RBAC: an API server that starts refuses it for a moment.
         private static let user = "powerless"
 
-        @Test func `a kill, a takeover, a colleague and a restart of the API cost nothing`() async throws {
+        @Test func `a run survives a kill, a takeover, an external uncordon and an API server restart`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 try await RBACTests().withRights(on: lab) {

@@ -7,7 +7,7 @@ extension Conformance {
         /// Each has another one of its zone and pool, so that its pods find a place whoever else is gone.
         private static let nodes = ["node-4", "node-5", "node-6"]
 
-        @Test func `a later node that a colleague cordons is passed by and named, and stays theirs`() async throws {
+        @Test func `a pending node that another user cordons is skipped, reported and stays cordoned`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 let run = try await KillableRun(lab, Self.nodes, scratch)
@@ -21,7 +21,7 @@ extension Conformance {
             }
         }
 
-        @Test func `a later node that a colleague deletes is passed by and named, and the others are served`()
+        @Test func `a pending node that another user deletes is skipped and reported, and the others finish`()
             async throws
         {
             let lab = try LabCluster.required()

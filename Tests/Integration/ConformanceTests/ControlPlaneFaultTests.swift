@@ -6,7 +6,7 @@ extension Conformance {
     /// the state that `docs/nodes.md` describes.
     @Suite(.resetsLab) struct ControlPlaneFaultTests {
         @Test(arguments: [("etcd", 40), ("kube-controller-manager", 20), ("kube-scheduler", 10)])
-        func `a server that stands still for a while delays a drain and breaks nothing`(
+        func `a paused control plane component delays a drain but violates no PDB`(
             server: String,
             seconds: Int
         )
@@ -24,7 +24,7 @@ extension Conformance {
             #expect(status == 0 && outcome.isCordoned || status == 4 && !outcome.isCordoned, "\(errors)")
         }
 
-        @Test func `an API server that is killed and comes back delays a drain, which ends well`() async throws {
+        @Test func `a drain succeeds although the API server is killed and restarted`() async throws {
             let lab = try LabCluster.required()
             let process = try LabProcess.named("kube-apiserver")
             let outcome = try await DrainWithInjectedFault(of: "node-3", on: lab).run { _ in
@@ -37,7 +37,7 @@ extension Conformance {
             #expect(try await lab.evictablePods(on: "node-3").isEmpty)
         }
 
-        @Test func `a drain whose lease is taken stops at once and says by whom`() async throws {
+        @Test func `a drain that loses its Lease stops at once and names the new holder`() async throws {
             let lab = try LabCluster.required()
             let outcome = try await DrainWithInjectedFault(of: "node-5", on: lab).run { _ in
                 try await lab.patch(LabCluster.lease, #"{"spec":{"holderIdentity":"run-thief"}}"#)
@@ -50,7 +50,7 @@ extension Conformance {
             #expect(outcome.violations.isEmpty)
         }
 
-        @Test func `budgets that become tight for a while hold a drain up, and no longer`() async throws {
+        @Test func `a drain succeeds after PDBs block it temporarily`() async throws {
             let lab = try LabCluster.required()
             let budgets = try await lab.request("GET", lab.budgets()).objects("items")
             let places = budgets.map { budget in
@@ -77,7 +77,7 @@ extension Conformance {
             return "\"\(name)\":" + (spec.string(name).map { "\"\($0)\"" } ?? "null")
         }
 
-        @Test func `workloads that grow while a node is drained are drained all the same`() async throws {
+        @Test func `a drain succeeds while workloads scale up`() async throws {
             let lab = try LabCluster.required()
             let scales = try await lab.request("GET", "/apis/apps/v1/deployments").objects("items").map { deployment in
                 let metadata = deployment.object("metadata")
@@ -96,7 +96,7 @@ extension Conformance {
             #expect(outcome.violations.isEmpty)
         }
 
-        @Test func `connections that are cut again and again do not keep a drain from its end`() async throws {
+        @Test func `a drain succeeds although its connections are cut repeatedly`() async throws {
             let lab = try LabCluster.required()
             let outcome = try await DrainWithInjectedFault(of: "node-3", on: lab).run { relay in
                 for _ in 0..<6 {
@@ -111,7 +111,7 @@ extension Conformance {
         }
 
         /// The run's picture of the cluster stays as it was, while others move pods and workloads.
-        @Test func `a drain that sees an old picture for a while harms nobody and ends well`() async throws {
+        @Test func `a drain with a temporarily stale watch violates no PDB and succeeds`() async throws {
             let lab = try LabCluster.required()
             let outcome = try await DrainWithInjectedFault(of: "node-6", on: lab).run { relay in
                 relay.freeze()
@@ -126,7 +126,7 @@ extension Conformance {
             #expect(outcome.violations.isEmpty)
         }
 
-        @Test func `a node whose heartbeat stops is given back, and its pods are named`() async throws {
+        @Test func `a node whose heartbeat stops is uncordoned, and the error names the kubelet`() async throws {
             let lab = try LabCluster.required()
             let kubelet = try LabProcess.kubelet(of: "node-7")
             defer { kubelet.signal(SIGCONT) }

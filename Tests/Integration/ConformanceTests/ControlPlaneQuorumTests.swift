@@ -7,7 +7,7 @@ extension Conformance {
     struct ControlPlaneQuorumTests {
         private static let nodes = ["node-1", "node-2", "node-3"]
 
-        @Test func `no member of etcd leaves while another is down, and the campaign goes on once it is back`()
+        @Test func `no etcd member is drained while another is down, and the run continues once it is back`()
             async throws
         {
             let lab = try LabCluster.required()

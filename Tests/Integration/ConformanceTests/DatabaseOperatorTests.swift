@@ -8,7 +8,7 @@ extension Conformance {
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
         private static let role = "cnpg.io/instanceRole"
 
-        @Test func `a primary hands over before it leaves, and its budget is never passed by`() async throws {
+        @Test func `a primary is evicted only after the switchover, and its PDB is never bypassed`() async throws {
             let lab = try LabCluster.required()
             try await create(on: lab)
             let primary = try await lab.request("GET", "\(Self.pods)/pg-0")

@@ -3,7 +3,7 @@ import Testing
 extension Conformance {
     /// `evenkeel doctor` on a control plane with a real etcd and machines to log in to.
     @Suite(.resetsLab) struct DoctorTests {
-        @Test func `it finds etcd well, and looks at every machine`() async throws {
+        @Test func `doctor finds etcd healthy and checks every machine`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 let options = ["--kubeconfig", lab.kubeconfig("admin"), "--config", try lab.writeSettings(in: scratch)]

@@ -10,7 +10,7 @@ extension Conformance {
         private static let apps = 20
         private static let replicas = 5
 
-        @Test func `it takes no longer than kubectl, and asks the API server less`() async throws {
+        @Test func `evenkeel drain takes no longer than kubectl drain and sends fewer requests`() async throws {
             let lab = try LabCluster.required()
             let ours = try await drain(on: lab, .token, "random-ours") { scratch in
                 let options = ["--kubeconfig", lab.kubeconfig("admin-token"), "--state-dir", scratch.path("state")]

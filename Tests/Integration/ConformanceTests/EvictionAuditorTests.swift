@@ -38,25 +38,26 @@ struct EvictionAuditorTests {
         return EvictionAuditor(seen, evicted: evicted, deleted: deleted)
     }
 
-    @Test func `an eviction that the budget granted is in order`() {
+    @Test func `an eviction that the PDB granted is no violation`() {
         let judge = judge([.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)])
         #expect(judge.violations.isEmpty)
         #expect(judge.checkedCount == 1)
     }
 
-    @Test func `a pod that goes without a grant is a fault`() {
+    @Test func `a termination without a grant is a violation`() {
         #expect(judge([Self.pod("a", terminating: true)]).violations.count == 1)
     }
 
     @Test(arguments: [
         PDBStatus(allowed: 0, healthy: 2, desired: 2), PDBStatus(allowed: 1, healthy: 3, desired: 2, isCurrent: false),
     ])
-    func `a grant by a budget that allows nothing, or that is not counted, is a fault`(ledger: ObservedPDB.PDBStatus) {
+    func `a grant by a PDB that allows nothing or has an outdated status is a violation`(ledger: ObservedPDB.PDBStatus)
+    {
         let changes = [.budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]
         #expect(judge(changes, ledger: ledger).violations.count == 1)
     }
 
-    @Test func `too few healthy pods are a fault whatever the budget's status says`() {
+    @Test func `too few healthy pods are a violation regardless of the PDB status`() {
         let pods = [Self.pod("b", terminating: true), Self.pod("a", terminating: true)]
         let grants = [
             PDBStatus(allowed: 1, healthy: 3, desired: 2, disrupted: ["b": "10:00:00"]),
@@ -71,12 +72,13 @@ struct EvictionAuditorTests {
     }
 
     @Test(arguments: [pod("b", ready: false), pod("b", terminating: true), .podGone(uid: "b")])
-    func `what others took and the controller has not counted is not the eviction's fault`(loss: ClusterRecording.Event)
-    {
+    func `a pod loss that the controller has not counted yet is not blamed on the eviction`(
+        loss: ClusterRecording.Event
+    ) {
         #expect(judge([loss, .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true)]).violations.isEmpty)
     }
 
-    @Test func `what others took counts once the controller knows`() {
+    @Test func `a pod loss counts once the controller has seen it`() {
         let counted = PDBStatus(allowed: 1, healthy: 2, desired: 2)
         let changes = [
             Self.pod("b", ready: false), .budget(Self.budget(counted)), .budget(Self.budget(Self.granted)),
@@ -85,7 +87,7 @@ struct EvictionAuditorTests {
         #expect(judge(changes).violations.count == 1)
     }
 
-    @Test func `a workload that asks for less needs less`() {
+    @Test func `a scaled-down workload needs fewer healthy pods`() {
         let changes = [
             .replicas("shop/web", 1), Self.pod("b", ready: false),
             .budget(Self.budget(PDBStatus(allowed: 1, healthy: 2, desired: 2))),
@@ -94,11 +96,11 @@ struct EvictionAuditorTests {
         #expect(judge(changes).violations.isEmpty)
     }
 
-    @Test func `a pod that another has ended a moment before its eviction is not the eviction's fault`() {
+    @Test func `a pod that another user deleted just before its eviction is no violation`() {
         #expect(judge([Self.pod("a", terminating: true)], deleted: ["shop/a"]).violations.isEmpty)
     }
 
-    @Test func `a pod's second end by another's hand is not the eviction's fault`() {
+    @Test func `a second termination that another user caused is not blamed on the eviction`() {
         let changes = [
             .budget(Self.budget(Self.granted)), Self.pod("a", terminating: true), .podGone(uid: "a"), Self.pod("a"),
             Self.pod("a", terminating: true),
@@ -107,7 +109,7 @@ struct EvictionAuditorTests {
         #expect(judge(changes, evicted: ["shop/a", "shop/a"]).violations.count == 1)
     }
 
-    @Test func `a pod that is back under its name before the controller looks is granted anew`() {
+    @Test func `a pod recreated with the same name before the controller syncs gets a new grant`() {
         let again = PDBStatus(allowed: 0, healthy: 3, desired: 2, disrupted: ["a": "10:00:09"])
         let back = ClusterRecording.Event.pod(
             ObservedPod(uid: "a2", name: "a", workload: "shop/web", node: "n2", ready: true)
@@ -125,7 +127,7 @@ struct EvictionAuditorTests {
         #expect(judge.checkedCount == 2)
     }
 
-    @Test func `what happened in a gap, or by others' hands, is not judged`() {
+    @Test func `terminations during a watch gap or by other users are not checked`() {
         #expect(judge([Self.pod("a", terminating: true)], gap: 0...5).checkedCount == 0)
         #expect(judge([Self.pod("a", terminating: true)], evicted: []).checkedCount == 0)
     }

@@ -4,7 +4,7 @@ import Testing
 extension Conformance {
     /// What a new user types, with a kubeconfig and an SSH key.
     @Suite(.resetsLab) struct FirstPlanTests {
-        @Test func `three commands lead from a kubeconfig to a plan of one's own cluster`() async throws {
+        @Test func `init, doctor and plan lead from a kubeconfig to a first plan`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 let evenkeel = try EvenkeelExecutable()

@@ -8,7 +8,7 @@ extension Conformance {
         private static let tolerance = 1.0
         private static let maxOut = 2
 
-        @Test func `a campaign serves every node once, breaks no budget, and reports the downtime that was`()
+        @Test func `a run maintains every node once, violates no PDB, and reports the real downtime`()
             async throws
         {
             let lab = try LabCluster.required()

@@ -7,7 +7,7 @@ extension Conformance {
     @Suite(.resetsLab) struct InClusterRunTests {
         private static let pods = "/api/v1/namespaces/evenkeel/pods"
 
-        @Test func `it leaves its own node for last, and its next pod ends the run`() async throws {
+        @Test func `Evenkeel drains its own node last, and its replacement pod finishes the run`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 let marks = scratch.path("marks")

@@ -3,7 +3,7 @@ import Testing
 extension Conformance {
     /// The observer must see what happens, and must be able to see a broken budget, before its word counts for anything.
     struct IndependentClusterObserverTests {
-        @Test func `an observer sees a pod's end and its replacement`() async throws {
+        @Test func `the observer sees the termination of a pod and its replacement`() async throws {
             let lab = try LabCluster.required()
             let seen = try await IndependentClusterObserver.watching(lab) { observer in
                 let pods = try await settled(observer, "shop/solo")
@@ -20,7 +20,7 @@ extension Conformance {
             #expect(seen.violations.isEmpty)
         }
 
-        @Test func `an observer sees a budget broken by deletions that ask nobody`() async throws {
+        @Test func `the observer sees a PDB violated by direct pod deletions`() async throws {
             let lab = try LabCluster.required()
             let seen = try await IndependentClusterObserver.watching(lab) { observer in
                 let pods = try await settled(observer, "data/postgres")

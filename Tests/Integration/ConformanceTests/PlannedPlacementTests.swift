@@ -4,7 +4,7 @@ import Testing
 extension Conformance {
     /// The planner's word against the real scheduler and the real Eviction API, wave by wave and without the runner.
     @Suite(.resetsLab) struct PlannedPlacementTests {
-        @Test func `what the ledger allows is never refused, and what the witness places never stays Pending`()
+        @Test func `planned evictions are never refused, and pods with a planned placement never stay Pending`()
             async throws
         {
             let lab = try LabCluster.required()
@@ -28,7 +28,7 @@ extension Conformance {
         private static let waves = 5
 
         @Test(arguments: clusters)
-        func `random nodes leave workloads with random rules, and no pod stays Pending that has a place`(
+        func `with random nodes and placement rules, no pod with a planned placement stays Pending`(
             seed: UInt64
         )
             async throws

@@ -9,7 +9,7 @@ extension Conformance {
     @Suite(.resetsLab) struct ProbeTests {
         private static let interval = 1.0
 
-        @Test func `probes measure the downtime that was within an interval, and none where there was none`()
+        @Test func `probes measure downtime to within one interval, and report none if there was none`()
             async throws
         {
             let lab = try LabCluster.required()

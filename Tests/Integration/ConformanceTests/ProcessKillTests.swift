@@ -11,7 +11,7 @@ extension Conformance {
         static let seeds = 0..<max(1, Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 1)
 
         @Test(arguments: seeds)
-        func `a campaign that is killed at random instants does everything once, and loses nothing it acknowledged`(
+        func `a run that is killed at random times does each step once and loses no journal entry`(
             seed: Int
         ) async throws {
             let lab = try LabCluster.required()
@@ -73,7 +73,7 @@ extension Conformance {
             #expect(Array(journal.prefix(acknowledged.count)) == acknowledged, "seed \(seed)")
         }
 
-        @Test func `a machine that comes back after another took its campaign over stops before any write`()
+        @Test func `a machine that returns after a takeover of its run stops before any write`()
             async throws
         {
             let lab = try LabCluster.required()

@@ -42,7 +42,7 @@ extension Conformance {
             try outcome.get()
         }
 
-        @Test func `the documented role is enough for a campaign, and for a drain`() async throws {
+        @Test func `the documented role is enough for a run and for a drain`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 try await withRights(on: lab) {
@@ -106,8 +106,7 @@ extension Conformance {
             }
         }
 
-        @Test func `the documented role is enough to replace a node, whose labels and taints outlive it`() async throws
-        {
+        @Test func `the documented role is enough to replace a node and keep its labels and taints`() async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 try await withRights(on: lab) {
@@ -134,7 +133,7 @@ extension Conformance {
             }
         }
 
-        @Test func `the manifest for running in the cluster meets the level restricted`() async throws {
+        @Test func `the in-cluster manifest meets the restricted Pod Security Standard`() async throws {
             let lab = try LabCluster.required()
             let file = Project.file("docs/evenkeel-in-cluster.yaml")
             let documents = try String(contentsOf: file, encoding: .utf8).components(separatedBy: "\n---\n")
@@ -185,7 +184,12 @@ extension Conformance {
         ]
 
         @Test(arguments: missing)
-        func `a rule that is missing is named`(rule: String, other: String, clue: String, status: Int32) async throws {
+        func `the error names the missing RBAC rule`(
+            rule: String,
+            other: String,
+            clue: String,
+            status: Int32
+        ) async throws {
             let lab = try LabCluster.required()
             try await TestTempFolder.with { scratch in
                 try await withRights(on: lab, { $0.replacing(rule, with: other) }) {

@@ -16,7 +16,7 @@ extension Conformance {
         private static func log(_ line: String) { FileHandle.standardError.write(Data("\(line)\n".utf8)) }
 
         @Test(arguments: seeds)
-        func `no random campaign exceeds a budget by an eviction, or forgets a node`(seed: UInt64) async throws {
+        func `no random run violates a PDB by an eviction or misses a node`(seed: UInt64) async throws {
             let lab = try LabCluster.required()
             var scenario = RandomLabRun(seed: seed, on: lab)
             Self.log(

@@ -6,7 +6,7 @@ extension Conformance {
     @Suite(.resetsLab) struct RebalancingTests {
         private static let namespace = "random-uneven"
 
-        @Test func `after the last node, pods move from full nodes to emptier ones, and nobody notices`() async throws {
+        @Test func `after the last node, pods move to emptier nodes without violating a PDB`() async throws {
             let lab = try LabCluster.required()
             try await crowd(["node-5", "node-6"], on: lab)
             try await TestTempFolder.with { scratch in

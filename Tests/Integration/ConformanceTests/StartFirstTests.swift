@@ -8,7 +8,8 @@ extension Conformance {
         private static let deploymentPath = "/apis/apps/v1/namespaces/\(namespace)/deployments/solo"
         private static let pods = "/api/v1/namespaces/\(namespace)/pods"
 
-        @Test func `the only pod leaves when another one is ready, and no connection fails`() async throws {
+        @Test func `the only pod is removed after its replacement is ready, with no gap in the endpoints`() async throws
+        {
             let lab = try LabCluster.required()
             try await create(on: lab)
             try await TestTempFolder.with { scratch in
@@ -24,7 +25,7 @@ extension Conformance {
         }
 
         @Test(arguments: [0, 300, 900, 2000])
-        func `a run that is killed amid the move is taken up, and nothing is restarted twice`(
+        func `a run that is killed during the move resumes without a second restart`(
             milliseconds: Int
         ) async throws {
             let lab = try LabCluster.required()

@@ -9,7 +9,7 @@ extension Conformance {
         private static let node = "node-8"
         private static let namespace = "random-guarded"
 
-        @Test func `a webhook's no is waited out, whatever its code, until the operator has moved the pod`()
+        @Test func `a drain waits after a webhook denial with any status code until the operator moves the pod`()
             async throws
         {
             let lab = try LabCluster.required()

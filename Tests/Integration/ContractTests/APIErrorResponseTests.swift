@@ -116,7 +116,7 @@ extension Contract {
         ]
 
         @Test(arguments: cases)
-        func `a refusal has its code and its reason`(refused: RejectedRequest) async throws {
+        func `a rejected request has the expected status code and reason`(refused: RejectedRequest) async throws {
             let server = try APIServerUnderTest.required()
             let (method, path) = (refused.method, refused.path)
             let answer = try await server.send(method, path, type: refused.type, text: refused.body)
@@ -137,12 +137,12 @@ extension Contract {
             node + "/eviction", node + "/status/more", "/apis/nosuch.io", "/apis/example.com/v1/things",
             "/apis/apps/v2/deployments",
         ])
-        func `a path that leads nowhere is not found`(path: String) async throws {
+        func `an unknown path returns 404`(path: String) async throws {
             #expect(try await APIServerUnderTest.required().send("GET", path).status == 404)
         }
 
         @Test(arguments: ["nodes", "pods", "leases"])
-        func `a deletion may name the object and the version that it is for`(plural: String) async throws {
+        func `a deletion checks its UID and resource version preconditions`(plural: String) async throws {
             try await inNamespace { server, namespace in
                 let objects: [String: FakeAPIJSONValue] = [
                     "nodes": ManifestBuilder.node(namespace), "pods": ManifestBuilder.pod("a"),
@@ -162,7 +162,7 @@ extension Contract {
         }
 
         @Test(arguments: ["/api/v1/nodes", "/version", "/apis/policy"])
-        func `a bad token gives 401 everywhere, even where nobody need ask`(path: String) async throws {
+        func `a bad token gives 401 even on public paths`(path: String) async throws {
             let answer = try await APIServerUnderTest.required().send("GET", path, token: "nonsense")
             #expect(answer.status == 401)
             #expect(answer.reason == "Unauthorized")
@@ -177,7 +177,7 @@ extension Contract {
         ]
 
         @Test(arguments: forbiddenRequests)
-        func `who may not do it gets 403 with the rule that is missing`(
+        func `a user without the right gets a 403 that names the missing rule`(
             request: (method: String, path: String, clues: [String])
         ) async throws {
             let server = try APIServerUnderTest.required()
@@ -191,7 +191,7 @@ extension Contract {
         }
 
         @Test(arguments: ["/version", "/apis", "/apis/policy", "/api/v1"])
-        func `who may do nothing may still ask what is served`(path: String) async throws {
+        func `a user without any rights can still use API discovery`(path: String) async throws {
             let server = try APIServerUnderTest.required()
             #expect(try await server.send("GET", path, token: server.unprivileged?.token).status == 200)
         }

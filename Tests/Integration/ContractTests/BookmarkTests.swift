@@ -5,7 +5,7 @@ extension Contract {
     /// Bookmarks: how a watch of something quiet keeps up with the cluster.
     struct BookmarkTests {
         /// A real server sends one each minute, and shortly before the end of a watch with a time limit.
-        @Test func `before a watch with a time limit ends, a bookmark says how far it has come to who asks for it`()
+        @Test func `a watch that allows bookmarks gets one before it times out`()
             async throws
         {
             try await inNamespace { server, namespace in

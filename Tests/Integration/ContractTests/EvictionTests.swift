@@ -28,7 +28,7 @@ extension Contract {
             #expect(answer.headers["retry-after"] == nil, "nobody knows when it will do")
         }
 
-        @Test func `201 means admitted, not gone, and then the pod ends`() async throws {
+        @Test func `an eviction is admitted with 201, and the pod terminates afterwards`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace)
                 let answer = try await server.evict(namespace, "a")
@@ -43,7 +43,7 @@ extension Contract {
         ]
 
         @Test(arguments: spent)
-        func `a budget that allows nothing refuses, also a dry run, and its cause says so`(
+        func `a PDB that allows nothing refuses an eviction and a dry run, and names the cause`(
             rule: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
@@ -55,7 +55,7 @@ extension Contract {
             }
         }
 
-        @Test func `a budget of one lets one go and refuses the next`() async throws {
+        @Test func `a PDB that allows one disruption grants one eviction and refuses the next`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", "b", "c", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 1)
@@ -64,7 +64,7 @@ extension Contract {
             }
         }
 
-        @Test func `two budgets on one pod are a 500 without a reason that does not pass`() async throws {
+        @Test func `two PDBs on one pod cause a permanent 500 without a reason`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace)
                 for name in ["one", "two"] {
@@ -81,7 +81,7 @@ extension Contract {
         @Test(
             arguments: [["uid": "00000000-0000-0000-0000-000000000000"], ["resourceVersion": "1"]] as [FakeAPIJSONValue]
         )
-        func `an eviction for another pod of the name is a conflict, one for the pod itself is granted`(
+        func `an eviction with a wrong precondition is a conflict, and with the right UID is granted`(
             other: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
@@ -96,7 +96,7 @@ extension Contract {
         }
 
         @Test(arguments: [true, false])
-        func `a dry run spends nothing and ends nothing`(inBody: Bool) async throws {
+        func `a dry run neither counts against the PDB nor deletes the pod`(inBody: Bool) async throws {
             try await inNamespace { server, namespace in
                 let pods = try await createBarePods("a", "b", "c", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 1)
@@ -125,7 +125,7 @@ extension Contract {
             }
         }
 
-        @Test func `a policy v1beta1 body is taken by every version`() async throws {
+        @Test func `every server version accepts a policy v1beta1 body`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace)
                 let answer = try await server.evict(namespace, "a", version: "policy/v1beta1")
@@ -133,7 +133,9 @@ extension Contract {
             }
         }
 
-        @Test func `a pod with a finalizer is admitted, and again, and stays until that is taken away`() async throws {
+        @Test func `a pod with a finalizer can be evicted twice, and stays until the finalizer is removed`()
+            async throws
+        {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace, finalizers: ["example.com/hold"])
                 let path = server.path(namespace, "pods") + "/a"
@@ -149,7 +151,7 @@ extension Contract {
             }
         }
 
-        @Test func `a pending pod is let go past a budget that allows nothing, at once`() async throws {
+        @Test func `a Pending pod is evicted at once although its PDB allows nothing`() async throws {
             try await inNamespace { server, namespace in
                 let pod = ManifestBuilder.pod("a", spec: ManifestBuilder.spec(["nodeSelector": ["nosuch": "node"]]))
                 try await server.create(server.path(namespace, "pods"), pod)
@@ -161,7 +163,7 @@ extension Contract {
             }
         }
 
-        @Test func `grace 0 deletes at once`() async throws {
+        @Test func `a grace period of 0 deletes the pod at once`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace)
                 #expect(try await server.evict(namespace, "a", ["gracePeriodSeconds": 0]).status == 201)
@@ -178,7 +180,7 @@ extension Contract {
             }
         }
 
-        @Test func `a relaxed budget lets go what a tight one held`() async throws {
+        @Test func `relaxing a PDB allows an eviction that was refused`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", "b", on: server, namespace)
                 try await server.protect(namespace, ["minAvailable": 2], allows: 0)
@@ -192,7 +194,7 @@ extension Contract {
             }
         }
 
-        @Test func `in a namespace on its way out the eviction is refused for that`() async throws {
+        @Test func `an eviction in a terminating namespace is refused with that cause`() async throws {
             try await inNamespace { server, namespace in
                 try await createBarePods("a", on: server, namespace, finalizers: ["example.com/hold"])
                 _ = try await server.send("DELETE", "/api/v1/namespaces/\(namespace)")

@@ -5,7 +5,7 @@ extension Contract {
     /// Pods of Jobs, which have no scale that a budget could compare with.
     struct JobTests {
         @Test(arguments: [(minimum: 1, status: 201), (minimum: 2, status: 429)])
-        func `a minimum counts a Job's pods, as it needs no workload to compare with`(
+        func `an integer minAvailable works for the pods of a Job`(
             minimum: Int,
             status: Int
         ) async throws {
@@ -18,7 +18,7 @@ extension Contract {
         }
 
         @Test(arguments: [["maxUnavailable": 1], ["minAvailable": "50%"]] as [FakeAPIJSONValue])
-        func `a budget that must compare allows nothing for a Job's pods, which have no scale`(
+        func `a PDB that needs a scale allows no eviction of the pods of a Job`(
             rule: FakeAPIJSONValue
         ) async throws {
             try await inNamespace { server, namespace in
@@ -31,7 +31,7 @@ extension Contract {
             }
         }
 
-        @Test func `a Job's pod that has done its work leaves without a budget's word`() async throws {
+        @Test func `a succeeded Job pod is evicted regardless of the PDB`() async throws {
             try await inNamespace { server, namespace in
                 let pod = try await server.run("jobs", 1, in: namespace)[0].name
                 try await server.protect(namespace, ["minAvailable": 1], allows: 0)

@@ -33,7 +33,7 @@ extension Contract {
 
         /// A cluster has one lease.
         @Test(.serialized, arguments: BackendContract.allCases)
-        func `the client keeps the contract of all backends`(rule: BackendContract) async throws {
+        func `the client fulfills the backend contract`(rule: BackendContract) async throws {
             let time = AutoAdvancingClock(at: MonotonicWallClock().now, longest: .seconds(1))
             try await onNode { server, _, node in
                 try await connected(server.config, time: time) { one in
@@ -54,7 +54,7 @@ extension Contract {
             }
         }
 
-        @Test func `a cordon that somebody else makes after ours is theirs, though our name still stands there`()
+        @Test func `a later cordon by another user is external, although our annotation is still there`()
             async throws
         {
             try await withClient { server, client, name in
@@ -86,7 +86,7 @@ extension Contract {
             }
         }
 
-        @Test func `the steering mark is one taint among others, and goes without them`() async throws {
+        @Test func `the steering taint is added and removed without changing other taints`() async throws {
             let taints: [FakeAPIJSONValue] = [["key": "a", "value": "1", "effect": "NoSchedule"]]
             try await withClient({ ManifestBuilder.node($0, taints: taints) }) { server, client, name in
                 func keys() async throws -> [String] {
@@ -106,7 +106,7 @@ extension Contract {
             }
         }
 
-        @Test func `a node's heir gets what people gave it, also when it is deleted, and keeps what is its own`()
+        @Test func `a replacement node gets the custom metadata, even of a deleted node, and keeps its own`()
             async throws
         {
             let taints: [FakeAPIJSONValue] = [["key": "dedicated", "value": "gpu", "effect": "NoSchedule"]]
@@ -133,7 +133,7 @@ extension Contract {
             }
         }
 
-        @Test func `a big list is read whole, however it travels`() async throws {
+        @Test func `a large list is read completely`() async throws {
             try await inNamespace { server, namespace in
                 for index in 0..<2 {
                     var workload = ManifestBuilder.workload("deployments", 0, name: "app-\(index)")
@@ -148,7 +148,7 @@ extension Contract {
             }
         }
 
-        @Test func `every answer to an eviction has its meaning`() async throws {
+        @Test func `each eviction response maps to the right result`() async throws {
             try await inNamespace { server, namespace in
                 let pod = try await server.run("deployments", 2, in: namespace)[0]
                 let id = PodID(namespace: namespace, name: pod.name)
@@ -180,7 +180,7 @@ extension Contract {
             }
         }
 
-        @Test func `a snapshot has what was made`() async throws {
+        @Test func `a snapshot contains the created objects`() async throws {
             try await inNamespace { server, namespace in
                 try await server.run("deployments", 2, in: namespace)
                 try await server.protect(namespace, ["maxUnavailable": "50%"], allows: 1)
@@ -195,7 +195,7 @@ extension Contract {
             }
         }
 
-        @Test func `a bad token, and rights that are missing, are refusals that name themselves`() async throws {
+        @Test func `a bad token and missing rights cause errors that name the cause`() async throws {
             let server = try APIServerUnderTest.required()
             func expectRefusal(_ words: String..., body: () async throws -> Void) async {
                 let error = await #expect(throws: ClusterAPIError.self) { try await body() }

@@ -21,7 +21,7 @@ extension Contract {
             ],
         ]
 
-        @Test func `a second one of the name is refused as such`() async throws {
+        @Test func `creating a second Lease of the same name fails with AlreadyExists`() async throws {
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "leases")
                 try await server.create(path, Self.lease)
@@ -31,7 +31,8 @@ extension Contract {
             }
         }
 
-        @Test func `a write with the present version renews it, one with an old version is a conflict`() async throws {
+        @Test func `a write with the current version renews the Lease, and with an old one is a conflict`() async throws
+        {
             try await onLease { server, path, made in
                 var next = made
                 next["spec", "renewTime"] = "2026-11-25T10:00:10.000000Z"
@@ -74,7 +75,7 @@ extension Contract {
         }
 
         @Test(arguments: [0, -1])
-        func `a duration of nothing is invalid`(seconds: Int) async throws {
+        func `a duration of zero or less is invalid`(seconds: Int) async throws {
             try await onLease { server, path, made in
                 var next = made
                 next["spec", "leaseDurationSeconds"] = FakeAPIJSONValue(seconds)
@@ -84,7 +85,7 @@ extension Contract {
             }
         }
 
-        @Test func `it is left to nobody by an empty name`() async throws {
+        @Test func `an empty holder identity releases the Lease`() async throws {
             try await onLease { server, path, made in
                 var next = made
                 next["spec"] = FakeAPIJSONValue(["holderIdentity": ""]).with(["leaseDurationSeconds": 1])

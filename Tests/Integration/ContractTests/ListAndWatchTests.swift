@@ -24,7 +24,7 @@ extension Contract {
         }
 
         @Test(arguments: [1, 2, 3, 5, 10])
-        func `pages hold everything once, at one version`(limit: Int) async throws {
+        func `pages contain each object once, all at the same resource version`(limit: Int) async throws {
             try await onLeases { server, path in
                 var names: [String] = []
                 var versions: Set<String> = []
@@ -45,7 +45,7 @@ extension Contract {
             }
         }
 
-        @Test func `what is written between two pages is not seen in the second`() async throws {
+        @Test func `a write between two pages does not show in the second page`() async throws {
             try await onLeases { server, path in
                 let first = try await server.send("GET", "\(path)?limit=3").json
                 try await server.create(path, Self.lease(9))
@@ -56,7 +56,7 @@ extension Contract {
             }
         }
 
-        @Test func `how much is left is not said where there is a selector`() async throws {
+        @Test func `a list with a selector has no remainingItemCount`() async throws {
             try await onLeases { server, path in
                 let list = try await server.send("GET", "\(path)?limit=1&labelSelector=parity%3Deven").json
                 #expect(list["metadata", "continue"]?.string?.isEmpty == false)
@@ -75,7 +75,7 @@ extension Contract {
         ]
 
         @Test(arguments: selectors)
-        func `a selector chooses`(selector: String, chosen: [Int]) async throws {
+        func `label and field selectors filter a list`(selector: String, chosen: [Int]) async throws {
             try await onLeases { server, path in
                 let list = try await server.send("GET", "\(path)?\(selector)")
                 #expect(list.json["items"]?.array?.map(\.name) == chosen.map { "lease-\($0)" }, "\(list.text)")
@@ -84,7 +84,7 @@ extension Contract {
 
         // MARK: Watches
 
-        @Test func `a watch tells what was added, changed and deleted, with the whole object`() async throws {
+        @Test func `a watch reports additions, changes and deletions with the whole object`() async throws {
             try await onLeases(1) { server, path in
                 let version = try await server.send("GET", path).json.revision
                 try await server.create(path, Self.lease(1))
@@ -99,7 +99,7 @@ extension Contract {
             }
         }
 
-        @Test func `a watch is taken up from the last version seen, without a gap and without a repetition`()
+        @Test func `a watch resumes from the last seen version without gaps or duplicates`()
             async throws
         {
             try await onLeases(1) { server, path in
@@ -114,7 +114,7 @@ extension Contract {
         }
 
         @Test(arguments: [nil, "0"] as [String?])
-        func `a watch from nowhere begins with what there is`(version: String?) async throws {
+        func `a watch without a start version begins with the existing objects`(version: String?) async throws {
             try await onLeases(3) { server, path in
                 let events = try await server.events(path, from: version, first: 3)
                 #expect(events.allSatisfy { $0["type"] == "ADDED" })
@@ -122,7 +122,7 @@ extension Contract {
             }
         }
 
-        @Test func `the time limit ends a watch without a word`() async throws {
+        @Test func `a timeout ends a watch without an event`() async throws {
             try await onLeases(1) { server, path in
                 let version = try await server.send("GET", path).json.revision
                 #expect(try await server.events(path, from: version, seconds: 1).isEmpty)
@@ -133,7 +133,7 @@ extension Contract {
             ("label", "mine%3Dyes", ["ADDED lease-0", "DELETED lease-0"]),
             ("field", "metadata.name%3Dlease-1", ["MODIFIED lease-1", "MODIFIED lease-1"]),
         ])
-        func `a watch of a selection sees what comes and goes by its labels, and nothing else`(
+        func `a watch with a selector reports only objects that match, start to match or stop matching`(
             kind: String,
             selector: String,
             seen: [String]
@@ -149,7 +149,7 @@ extension Contract {
             }
         }
 
-        @Test func `a watch from before what the server remembers says 410 in its one event, and ends`() async throws {
+        @Test func `a watch from an expired version sends one 410 event and ends`() async throws {
             try await onLeases(1) { server, path in
                 let events = try await server.events(path, from: "1", seconds: 5)
                 // A server that has not compacted anything yet remembers everything.
@@ -161,7 +161,7 @@ extension Contract {
         }
 
         @Test
-        func `a page from before what the server remembers is refused with 410, and with a token for the present`()
+        func `an expired continue token is refused with 410 and a new token`()
             async throws
         {
             let server = try APIServerUnderTest.required()
@@ -185,7 +185,7 @@ extension Contract {
             #expect(try await server.send("GET", "/api/v1/nodes?limit=1&continue=\(fresh)").status == 200)
         }
 
-        @Test func `a list at a version that is still to come is refused for now`() async throws {
+        @Test func `a list at a future resource version fails with 504 and Retry-After`() async throws {
             let path = "/api/v1/nodes?resourceVersion=999999999"
             let answer = try await APIServerUnderTest.required().send("GET", path)
             #expect(answer.status == 504, "\(answer.text)")

@@ -5,7 +5,7 @@ extension Contract {
     /// Cordons and taints, as they are written.
     struct NodePatchTests {
         @Test(arguments: [PatchFormat.merge, .strategic, .json])
-        func `a cordon is written by any kind of patch, and its taint comes and goes by itself`(
+        func `any patch type can cordon a node, and a controller adds and removes the taint`(
             format: PatchFormat
         ) async throws {
             try await onNode { server, path, made in
@@ -31,7 +31,7 @@ extension Contract {
             }
         }
 
-        @Test func `false comes back absent`() async throws {
+        @Test func `unschedulable false is omitted from the response`() async throws {
             try await onNode { server, path, _ in
                 let answer = try await server.patch(path, ["spec": ["unschedulable": false]], .strategic)
                 #expect(answer.status == 200)
@@ -52,7 +52,7 @@ extension Contract {
             }
         }
 
-        @Test func `a patch with the present version is done, and the same again is a conflict`() async throws {
+        @Test func `a patch with the current version succeeds, and repeating it is a conflict`() async throws {
             try await onNode { server, path, _ in
                 let seen = try await server.send("GET", path).json
                 var change: FakeAPIJSONValue = ["resourceVersion": .string(seen.revision), "annotations": ["a": "1"]]
@@ -71,7 +71,8 @@ extension Contract {
         }
 
         @Test(arguments: [PatchFormat.merge, .strategic])
-        func `an annotation is set beside others, and taken away by null`(format: PatchFormat) async throws {
+        func `a patch adds an annotation without changing others, and null removes it`(format: PatchFormat) async throws
+        {
             try await onNode { server, path, _ in
                 for (key, value): (String, FakeAPIJSONValue) in [("x", "1"), ("y", "2"), ("x", .null)] {
                     let change = FakeAPIJSONValue.object(JSONObject([("evenkeel.io/\(key)", value)]))
@@ -125,7 +126,9 @@ extension Contract {
         ]
 
         @Test(arguments: taints)
-        func `taints are one list, of which only a JSON patch changes a part`(change: TaintCase) async throws {
+        func `merge patches replace all taints, and only a JSON patch changes a single one`(
+            change: TaintCase
+        ) async throws {
             let taints: [FakeAPIJSONValue] = [
                 ["key": "a", "value": "1", "effect": "NoSchedule"], ["key": "b", "effect": "PreferNoSchedule"],
             ]
@@ -140,7 +143,7 @@ extension Contract {
             }
         }
 
-        @Test func `a JSON patch with a version that is past changes nothing`() async throws {
+        @Test func `a JSON patch with a stale version changes nothing`() async throws {
             try await onNode { server, path, made in
                 let patch: FakeAPIJSONValue = [
                     ["op": "replace", "path": "/metadata/resourceVersion", "value": "1"],
@@ -165,7 +168,7 @@ extension Contract {
             }
         }
 
-        @Test func `a dry run answers as if, and changes nothing`() async throws {
+        @Test func `a dry run returns the patched object but changes nothing`() async throws {
             try await onNode { server, path, _ in
                 let answer = try await server.patch(path + "?dryRun=All", ["metadata": ["labels": ["x": "y"]]])
                 #expect(answer.status == 200, "\(answer.text)")

@@ -4,7 +4,7 @@ import Testing
 extension Contract {
     /// What becomes of a node whose kubelet says that it is not ready.
     struct NotReadyNodeTests {
-        @Test func `a node that is not ready lets no pod in, then drives those off that do not tolerate it`()
+        @Test func `a node that is not ready gets a NoSchedule taint and then a NoExecute taint`()
             async throws
         {
             try await onNode({ ManifestBuilder.node($0, unschedulable: true) }) { server, path, made in

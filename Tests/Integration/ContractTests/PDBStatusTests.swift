@@ -30,7 +30,7 @@ extension Contract {
         ]
 
         @Test(arguments: cases)
-        func `a budget is counted by its rule`(budget: PDBTestCase) async throws {
+        func `the status of a PDB follows from its rule`(budget: PDBTestCase) async throws {
             try await inNamespace { server, namespace in
                 let path = server.path(namespace, "poddisruptionbudgets")
                 let rule = FakeAPIJSONValue.object(JSONObject([(budget.rule, budget.value)]))
@@ -53,14 +53,14 @@ extension Contract {
         }
 
         @Test(arguments: ["statefulsets", "replicasets", "replicationcontrollers"])
-        func `percentages go by what the controller of the pods wants to have`(plural: String) async throws {
+        func `percentages refer to the desired replicas of the workload`(plural: String) async throws {
             try await inNamespace { server, namespace in
                 try await server.run(plural, 3, in: namespace)
                 try await server.protect(namespace, ["maxUnavailable": "50%"], allows: 2)
             }
         }
 
-        @Test func `a pod that is not ready is not healthy, and comes back into the count`() async throws {
+        @Test func `a PDB allows a disruption again once the replacement pod is ready`() async throws {
             try await inNamespace { server, namespace in
                 let pods = try await server.run("deployments", 3, in: namespace)
                 try await server.protect(namespace, ["maxUnavailable": 1], allows: 1)

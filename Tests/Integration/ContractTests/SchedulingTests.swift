@@ -20,7 +20,8 @@ extension Contract {
             VolumeCase(testDescription: "a claim without a volume", allowedNodes: []),
         ]
 
-        @Test(arguments: volumes) func `a pod follows its volume`(volume: VolumeCase) async throws {
+        @Test(arguments: volumes) func `a pod runs only where its volume is accessible`(volume: VolumeCase) async throws
+        {
             var testCase = SchedulingCase(
                 name: volume.testDescription,
                 labels: Self.zones,
@@ -58,21 +59,21 @@ extension Contract {
             }
         }
 
-        @Test(arguments: selection) func `a pod chooses its nodes`(testCase: SchedulingCase) async throws {
+        @Test(arguments: selection) func `the scheduler obeys node selectors and node affinity`(
+            testCase: SchedulingCase
+        ) async throws { try await check(testCase) }
+
+        @Test(arguments: taints) func `the scheduler obeys taints and cordons`(testCase: SchedulingCase) async throws {
             try await check(testCase)
         }
 
-        @Test(arguments: taints) func `a node chooses its pods`(testCase: SchedulingCase) async throws {
-            try await check(testCase)
-        }
+        @Test(arguments: capacityCases) func `the scheduler requires free capacity and free host ports`(
+            testCase: SchedulingCase
+        ) async throws { try await check(testCase) }
 
-        @Test(arguments: capacityCases) func `a pod needs room`(testCase: SchedulingCase) async throws {
-            try await check(testCase)
-        }
-
-        @Test(arguments: interPodCases) func `a pod chooses its company`(testCase: SchedulingCase) async throws {
-            try await check(testCase)
-        }
+        @Test(arguments: interPodCases) func `the scheduler obeys pod affinity, anti-affinity and topology spread`(
+            testCase: SchedulingCase
+        ) async throws { try await check(testCase) }
 
         /// Holds the scheduler to a case on three nodes that only the namespace's pods choose.
         private func check(

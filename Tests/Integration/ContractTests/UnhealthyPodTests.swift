@@ -31,7 +31,7 @@ extension Contract {
         ]
 
         @Test(arguments: cases)
-        func `a pod that is not ready leaves as the budget's policy says`(budget: UnhealthyPodCase) async throws {
+        func `the PDB's policy decides whether an unready pod can be evicted`(budget: UnhealthyPodCase) async throws {
             // Older servers drop the field without a word, and hold such pods by the plain count.
             guard try APIServerUnderTest.required().version >= Version(major: 1, minor: 27) else { return }
             try await inNamespace { server, namespace in

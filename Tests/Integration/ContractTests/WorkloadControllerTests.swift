@@ -5,7 +5,7 @@ extension Contract {
     /// What the controllers do when a pod leaves.
     struct WorkloadControllerTests {
         @Test(arguments: ["deployments", "replicasets", "replicationcontrollers"])
-        func `an evicted pod has a successor of another name and UID`(plural: String) async throws {
+        func `an evicted pod gets a replacement with another name and UID`(plural: String) async throws {
             try await inNamespace { server, namespace in
                 let before = try await server.run(plural, 2, in: namespace)
                 #expect(try await server.evict(namespace, before[0].name).status == 201)
@@ -47,7 +47,7 @@ extension Contract {
             }
         }
 
-        @Test func `a DaemonSet has a pod on each node it may use, and makes an evicted one anew right there`()
+        @Test func `a DaemonSet has a pod on each eligible node, and recreates an evicted pod there`()
             async throws
         {
             try await inNamespace { server, namespace in
@@ -71,7 +71,7 @@ extension Contract {
             }
         }
 
-        @Test func `a Job makes a lost pod anew`() async throws {
+        @Test func `a Job recreates an evicted pod`() async throws {
             try await inNamespace { server, namespace in
                 let before = try await server.run("jobs", 1, in: namespace, more: ["backoffLimit": 6])
                 #expect(try await server.evict(namespace, before[0].name).status == 201)

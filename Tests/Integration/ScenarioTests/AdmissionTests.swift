@@ -12,9 +12,11 @@ struct AdmissionTests {
             SinglePodWebhookCases.cases
         )
     )
-    func `no pod leaves unless the API server takes the next one`(_ example: PlanCase) throws { try example.check() }
+    func `no pod is evicted unless the API server would admit its replacement`(_ example: PlanCase) throws {
+        try example.check()
+    }
 
-    @Test func `a pod stays if the next one asks for more than the quota leaves`() throws {
+    @Test func `a pod is not evicted if its replacement requests more than the quota has left`() throws {
         let cluster = try ResourceQuotaCases.limited(["hard": ["cpu": "300m"]]).cluster()
         var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
         #expect(EvictionRiskFinder(cluster).risks(of: pod).isEmpty)
@@ -27,7 +29,7 @@ struct AdmissionTests {
         )
     }
 
-    @Test func `a quota counts also where only a part of the pods is seen`() throws {
+    @Test func `a quota also applies when only a part of the cluster is examined`() throws {
         let cluster = try ResourceQuotaCases.limited(["hard": ["pods": "2"]]).cluster()
         let pod = try #require(cluster.pod(PodID(namespace: "shop", name: "web-1")))
         let near = cluster.withPods([pod]).relevantPart(forDraining: ["w-1"])

@@ -5,7 +5,7 @@ import Testing
 
 struct AdviceTests {
     @Test(arguments: PlanCases.of(DurableFixCases.cases, SingleReplicaCases.cases, SealedVaultCases.cases))
-    func `who would be down is told, with advice that can be followed`(_ example: PlanCase) throws {
+    func `workloads that would be down are reported with a fix that works`(_ example: PlanCase) throws {
         try example.check()
     }
 }

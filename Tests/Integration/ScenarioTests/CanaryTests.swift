@@ -22,7 +22,7 @@ struct CanaryTests {
         }
     }
 
-    @Test func `a canary whose nodes cannot leave together takes several waves, and then wider ones begin`() throws {
+    @Test func `a canary whose nodes cannot be drained together takes several waves before larger ones`() throws {
         // The first node that can leave is alone in its zone.
         let situation = TestCluster().each(
             ["a": ["w-1"], "b": ["w-2", "w-3", "w-4", "w-5"]].sorted { $0.key < $1.key }

@@ -5,7 +5,7 @@ import Testing
 /// Devices that pods get by ResourceClaims, or by an extended resource that a driver serves.
 struct DeviceTests {
     @Test(arguments: cases)
-    func `a pod goes only where it gets its devices`(_ example: PlanCase) throws { try example.check() }
+    func `a pod moves only to a node that has its devices`(_ example: PlanCase) throws { try example.check() }
 
     /// `gpu-1` and `gpu-2` with devices of the given models, `cpu-1` without; `ai/infer-1` on `gpu-1` claims one.
     static func inference(

@@ -13,7 +13,9 @@ struct DisruptionBudgetCaseTests {
             LeaderWorkerSetCases.cases
         )
     )
-    func `no more pods are away than may be`(_ example: PlanCase) throws { try example.check() }
+    func `no more pods are unavailable than their PDB or the default budget allows`(_ example: PlanCase) throws {
+        try example.check()
+    }
 
     @Test func `the default budget counts whole groups`() throws {
         let leaders = WorkloadID(kind: "StatefulSet", namespace: "ai", name: "llm")

@@ -9,7 +9,7 @@ struct FakeSchedulerPlacementTests {
     private static let blocks = TestThoroughness.cases(1, of: 8)
 
     @Test(arguments: 0..<blocks)
-    func `no pod stays Pending that the witness placed`(block: Int) throws {
+    func `no pod stays Pending for which the plan has a placement`(block: Int) throws {
         var moves = 0
         for seed in 0..<TestThoroughness.cases(4, of: 25) {
             var replay = WaveReplay(seed: UInt64(1 + block + seed * Self.blocks))

@@ -5,7 +5,9 @@ import Testing
 
 struct ForbiddenEvictionTests {
     @Test(arguments: PlanCases.of(DoNotDisruptCases.cases, PodRecreationCases.cases, SlowShutdownCases.cases))
-    func `a pod stays that must not leave, or would not come back`(_ example: PlanCase) throws { try example.check() }
+    func `a pod is not evicted if that is forbidden, or if it would not be recreated`(_ example: PlanCase) throws {
+        try example.check()
+    }
 
     /// Who has cordoned the node, which run asks, and whether the pod holds the node.
     static let cordons: [(owner: String, run: String?, holds: Bool)] = [
@@ -13,7 +15,7 @@ struct ForbiddenEvictionTests {
     ]
 
     @Test(arguments: cordons)
-    func `a pod that does not end holds a node that others have cordoned`(
+    func `a pod stuck in Terminating blocks its node, unless this run has cordoned the node`(
         owner: String,
         run: String?,
         holds: Bool
@@ -35,7 +37,7 @@ struct ForbiddenEvictionTests {
         #expect(verifier.violations(of: plan).isEmpty != holds)
     }
 
-    @Test func `its own cordon is no obstacle to a run`() throws {
+    @Test func `a run's own cordon is not an obstacle`() throws {
         let cluster = try TestCluster(workers: 2).cordoned(by: "kim@bastion").cluster()
         let (campaign, now, run) = (PlanRequest(purpose: .maintenance), Instant(milliseconds: 0), "kim@bastion")
         let planner = Planner(

@@ -16,7 +16,7 @@ struct GoldenPlanTests {
     private static let simulatedRunCount = 4
 
     @Test(arguments: SampleClusters.names)
-    func `plans, findings and nights of a sample cluster are as recorded`(name: String) async throws {
+    func `plans, findings and simulated runs of a sample cluster match the golden file`(name: String) async throws {
         let cluster = try SampleClusters.cluster(name)
         var record = PlanTranscript(cluster)
         let service = record.plan(.maintenance, at: Self.now)

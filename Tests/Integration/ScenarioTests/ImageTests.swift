@@ -6,10 +6,10 @@ import Testing
 /// The scheduler does not know where an image runs, and puts a pod that asks for nothing anywhere.
 struct ImageTests {
     @Test(arguments: PlanCases.of(ArchitectureCases.cases, OperatingSystemCases.cases, NeverPulledImageCases.cases))
-    func `a pod goes only where its image can start`(_ example: PlanCase) throws { try example.check() }
+    func `a pod moves only to a node on which its image can start`(_ example: PlanCase) throws { try example.check() }
 
     @Test(arguments: ["kubernetes.io/os", "beta.kubernetes.io/os", "node.platform.os", "attribute:ecs.os-type"])
-    func `every orchestrator has its own word for the operating system of a node`(label: String) {
+    func `the operating system label of every orchestrator is recognized`(label: String) {
         #expect(Node(name: "a", labels: [label: "windows"], allocatable: .zero).isWindows)
         #expect(!Node(name: "b", labels: [label: "linux"], allocatable: .zero).isWindows)
     }

@@ -5,9 +5,9 @@ import Testing
 
 struct JobTests {
     @Test(arguments: PlanCases.of(JobFailureCases.cases, BatchWorkCases.cases))
-    func `work that has an end is not ended unawares`(_ example: PlanCase) throws { try example.check() }
+    func `batch work is not terminated without a finding`(_ example: PlanCase) throws { try example.check() }
 
-    @Test func `work that holds its node is not called a Job, which it may not be`() {
+    @Test func `the headline for running batch work does not call it a Job`() {
         let headline = FindingHeadline.of(.jobRunning, .obstacle)
         #expect(headline.text(2) == "2 pods have work that ends, and must not be evicted, as --jobs says")
     }

@@ -5,7 +5,9 @@ import Testing
 
 struct OperatorTests {
     @Test(arguments: PlanCases.of(LonghornCases.cases, RookCases.cases, KubeVirtCases.cases))
-    func `a plan goes by what an operator does with its pods`(_ example: PlanCase) throws { try example.check() }
+    func `a plan takes into account how an operator manages its pods`(_ example: PlanCase) throws {
+        try example.check()
+    }
 }
 
 /// What Longhorn keeps on its nodes, and how it lets them go.

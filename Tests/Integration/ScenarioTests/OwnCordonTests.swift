@@ -44,7 +44,7 @@ struct OwnCordonTests {
     }
 
     @Test(arguments: others.keys.sorted())
-    func `planner and verifier accept nothing else`(name: String) throws {
+    func `planner and verifier reject other cordons and holds`(name: String) throws {
         let situation = try #require(Self.others[name])
         #expect(try situation.plan(Self.campaign, Self.policy).nodes == [])
         let saved = try Self.cordoned(by: Self.kim).plan(Self.campaign, Self.policy)
@@ -52,7 +52,9 @@ struct OwnCordonTests {
     }
 
     @Test(arguments: [true, false])
-    func `a saved plan keeps the owner, also one of a release that wrote it only into the reason`(hasKey: Bool) throws {
+    func `a saved plan keeps the cordon owner, also in the old format that has it only in the reason`(
+        hasKey: Bool
+    ) throws {
         var plan = try Self.cordoned(by: Self.kim).plan(Self.campaign, Self.policy)
         if !hasKey { plan.policy.waivers[0].cordonOwner = nil }
         let data = try JSONEncoder().encode(PlanFile(plan))

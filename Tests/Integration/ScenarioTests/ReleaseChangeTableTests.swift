@@ -13,7 +13,7 @@ struct ReleaseChangeTableTests {
     }
 
     @Test(arguments: Array(stride(from: 0, to: facts.count, by: 40)))
-    func `an upgrade names what a release takes away`(first: Int) throws {
+    func `an upgrade reports what a release removes`(first: Int) throws {
         for fact in Self.facts.dropFirst(first).prefix(40) {
             guard let situation = fact.situation else { continue }
             let plan =
@@ -26,7 +26,7 @@ struct ReleaseChangeTableTests {
         }
     }
 
-    @Test func `only what no API shows has no condition that could be met`() {
+    @Test func `only changes that the API cannot show have no example cluster`() {
         let rest = ReleaseTable.kubernetes.facts.filter { $0.situation == nil }
         #expect(rest.allSatisfy { $0.kind == .etcd || $0.kind == .note || $0.when != nil }, "\(rest.map(\.name))")
         #expect(rest.count < 30)

@@ -5,10 +5,14 @@ import Testing
 
 struct ReplacementPodAndNodeTests {
     @Test(arguments: PlanCases.of(PodTemplateCases.cases, StatefulSetRevisionCases.cases))
-    func `what must fit elsewhere is what the controller makes`(_ example: PlanCase) throws { try example.check() }
+    func `the replacement pod that the controller creates must fit on another node`(_ example: PlanCase) throws {
+        try example.check()
+    }
 
     @Test(arguments: ReplacementNodeCases.cases)
-    func `a machine that takes a node's place has only some of it`(_ example: PlanCase) throws { try example.check() }
+    func `a replacement node gets only some properties of the old node`(_ example: PlanCase) throws {
+        try example.check()
+    }
 }
 
 private enum PodTemplateCases {

@@ -12,7 +12,9 @@ struct SchedulingTests {
             UnknownPodFieldCases.cases
         )
     )
-    func `a pod goes where the scheduler would take it`(_ example: PlanCase) throws { try example.check() }
+    func `a pod moves only to a node that the scheduler would accept`(_ example: PlanCase) throws {
+        try example.check()
+    }
 }
 
 /// Rules about other pods.

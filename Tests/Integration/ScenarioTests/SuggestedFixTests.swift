@@ -8,7 +8,7 @@ struct SuggestedFixTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)
 
     @Test(arguments: SampleClusters.names)
-    func `each waiver and each fix frees what it promises, and blocks nothing else`(name: String) throws {
+    func `each suggested waiver and fix removes its obstacle, and blocks no other node`(name: String) throws {
         let cluster = try SampleClusters.cluster(name)
         let before = plan(cluster, [])
         var tried: Set<String> = []

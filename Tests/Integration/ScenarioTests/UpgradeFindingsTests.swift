@@ -133,7 +133,7 @@ struct UpgradeFindingsTests {
     ]
 
     @Test(arguments: upgrades, [false, true])
-    func `an upgrade says what the new version does not take, and nothing else`(
+    func `an upgrade reports what the new version does not support, and nothing else`(
         _ upgrade: UpgradeExample,
         skipsMinors: Bool
     ) throws {

@@ -5,14 +5,14 @@ import Testing
 
 struct UpgradeVersionTests {
     @Test(arguments: PlanCases.of(VendorVersionCases.cases, KubeletVersionSkewCases.cases))
-    func `an upgrade goes by the versions that run`(_ example: PlanCase) throws { try example.check() }
+    func `an upgrade is planned from the versions that actually run`(_ example: PlanCase) throws { try example.check() }
 
     @Test(arguments: ReleaseNoteCases.cases)
-    func `an upgrade tells what the release notes ask of the cluster`(_ example: PlanCase) throws {
+    func `an upgrade reports what the release notes require of the cluster`(_ example: PlanCase) throws {
         try example.check()
     }
 
-    @Test func `an API server that behaves as an older version is at its own all the same`() throws {
+    @Test func `an API server that only emulates an older version counts as upgraded`() throws {
         var cluster = try KubeletVersionSkewCases.raised(to: "v1.36.2", server: "v1.36.2").cluster()
         let target = try #require(Version("1.36.2"))
         cluster.effectiveServerVersions["cp-1"] = Version("1.35")
@@ -20,7 +20,7 @@ struct UpgradeVersionTests {
         #expect(cluster.nodes.filter { cluster.satisfies(target, on: $0) }.map(\.name) == ["cp-1", "cp-3", "w-1"])
     }
 
-    @Test func `an API that somebody uses is named where the upgrade removes it`() throws {
+    @Test func `an API that is in use is reported if the upgrade removes it`() throws {
         var cluster = try TestCluster().nodes(["w-1"], version: "v1.31.4").cluster()
         cluster.upgradeCheckData.deprecatedAPIs = [
             DeprecatedAPI(name: "flowcontrol.apiserver.k8s.io/v1beta3 flowschemas", removedIn: "1.32"),

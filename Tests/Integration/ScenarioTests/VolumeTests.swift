@@ -5,10 +5,10 @@ import Testing
 
 struct VolumeTests {
     @Test(arguments: PlanCases.of(VolumeAttachmentCases.cases, SharedDiskCases.cases, VolumeProvisioningCases.cases))
-    func `a pod goes only where its volumes can follow`(_ example: PlanCase) throws { try example.check() }
+    func `a pod moves only to a node that can use its volumes`(_ example: PlanCase) throws { try example.check() }
 
     @Test(arguments: DataLossCases.cases)
-    func `no data is left behind unawares`(_ example: PlanCase) throws { try example.check() }
+    func `no data is lost or left on a node without a finding`(_ example: PlanCase) throws { try example.check() }
 }
 
 private let csi = "disk.csi.example"

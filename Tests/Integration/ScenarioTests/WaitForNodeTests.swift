@@ -5,10 +5,12 @@ import Testing
 /// Pods that can stand nowhere else while their node is out.
 struct WaitForNodeTests {
     @Test(arguments: PlanCases.of(WaitForNodeCases.cases, KafkaBrokerCases.cases))
-    func `a pod waits for its node as far as its budget bears that`(_ example: PlanCase) throws { try example.check() }
+    func `a pod waits for its node only as far as its PDB allows`(_ example: PlanCase) throws { try example.check() }
 
     @Test(arguments: BlockedNodeCases.cases)
-    func `the obstacles of a node are only what keeps it`(_ example: PlanCase) throws { try example.check() }
+    func `a node's obstacles are only the causes that really block it`(_ example: PlanCase) throws {
+        try example.check()
+    }
 }
 
 private enum WaitForNodeCases {

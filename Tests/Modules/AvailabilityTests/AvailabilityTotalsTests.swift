@@ -36,7 +36,7 @@ struct AvailabilityTotalsTests {
         #expect(tally.meanTimeToDetect?.milliseconds == count.meanTimeToDetect)
     }
 
-    @Test func `tallies of two things add up`() {
+    @Test func `the totals of two objects add up`() {
         let twice = HealthTimeline([step(0, 0, 1), step(10, 1, 1), step(50, 0, 1), step(60, 1, 1)])
         let one = AvailabilityTotals(own: twice, window: span(0, 100), maintenance: [span(45, 70)])
         let other = AvailabilityTotals(own: HealthTimeline([step(0, 1, 1)]), window: span(0, 300), maintenance: [])
@@ -52,7 +52,7 @@ struct AvailabilityTotalsTests {
     }
 
     @Test(arguments: 0..<1000)
-    func `two parts of a time have the planned and unplanned seconds of the whole`(seed: UInt64) {
+    func `the planned and unplanned seconds of two adjacent periods add up to the whole`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let own = HealthTimeline(RandomObservations.observer(&random))
         let budgets = (0..<random.below(3)).map { _ in HealthTimeline(RandomObservations.observer(&random)) }
@@ -70,7 +70,7 @@ struct AvailabilityTotalsTests {
         #expect(whole.plannedBelowBudget == first.plannedBelowBudget + second.plannedBelowBudget)
     }
 
-    @Test func `an outage that began in maintenance is planned up to the end of that`() {
+    @Test func `an outage that began in maintenance is planned until the maintenance ends`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(60, 1, 1)])
         let tally = AvailabilityTotals(own: timeline, window: span(0, 100), maintenance: [span(10, 20)])
         #expect(tally.plannedDown == .seconds(8))
@@ -105,7 +105,7 @@ struct AvailabilityTotalsTests {
         #expect(tally.plannedDown == .zero && tally.unplannedDown == .seconds(45))
     }
 
-    @Test func `an outage that was not seen to end is downtime, and no repair`() {
+    @Test func `an outage without an observed end counts as downtime, but not as a repair`() {
         let open = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(91, 0, 1, observed: false)])
         let tally = AvailabilityTotals(own: open, window: span(0, 1000), maintenance: [])
         #expect(tally.down == .seconds(1) && tally.outages == 1)
@@ -116,7 +116,7 @@ struct AvailabilityTotalsTests {
         #expect(both.unplannedMeanTimeToRepair == nil)
     }
 
-    @Test func `a thing of which nobody saw anything has no figures`() {
+    @Test func `an object that was never observed has no figures`() {
         let tally = AvailabilityTotals(own: nil, window: span(0, 100), maintenance: [])
         #expect(tally == AvailabilityTotals())
         #expect(tally.availability == nil)

@@ -69,7 +69,7 @@ struct HealthTimelineTests {
         TimelineCase("nobody ever looked", gapStart(0), gap: span(0, 100), up: nil),
     ]
 
-    @Test(arguments: cases) func `a timeline tells down, below and unobserved apart`(example: TimelineCase) {
+    @Test(arguments: cases) func `a timeline distinguishes down, degraded and unobserved time`(example: TimelineCase) {
         let timeline = HealthTimeline(example.steps)
         #expect(timeline.down(in: span(0, 100)) == example.down)
         #expect(timeline.belowWanted(in: span(0, 100)) == example.below)
@@ -98,7 +98,7 @@ struct PresenceTests {
         ("it was gone before", [step(-10, 1, 1), step(-5, 0, 0)], span(100, 100)),
         ("nobody saw it", [step(-10, 1, 1), step(-5, 1, 1, observed: false)], span(0, 100)),
     ])
-    func `a thing is there from when it came until it left for good`(
+    func `an object is present from its first appearance until its final removal`(
         example: String,
         steps: [HealthStep],
         expected: Interval
@@ -118,7 +118,8 @@ struct IntervalTests {
     @Test(arguments: [
         (span(0, 10), span(5, 20), span(5, 10)), (span(0, 10), span(10, 20), nil),
         (span(0, 10), span(2, 3), span(2, 3)), (span(0, 10), span(30, 40), nil),
-    ]) func `an intersection is what both have`(left: Interval, right: Interval, common: Interval?) {
+    ]) func `an intersection is the time that both intervals cover`(left: Interval, right: Interval, common: Interval?)
+    {
         #expect(left.intersection(right) == common)
         #expect(right.intersection(left) == common)
     }

@@ -6,7 +6,7 @@ import Testing
 struct ObservationSourceTests {
     /// A watcher that is killed and restarted, that loses the API, and that writes only what differs from what it wrote
     /// before: what it then knows is what was true while it looked, no second more and none twice.
-    @Test(arguments: 0..<300) func `interruptions neither lose nor invent nor double a second`(seed: UInt64) {
+    @Test(arguments: 0..<300) func `interrupted watching counts each observed second exactly once`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let truth = (0..<200).map { _ in random.below(6) }.map { $0 == 0 ? 0 : 1 }
         let spans = (0..<random.below(6)).map { _ in RandomObservations.interval(&random) }
@@ -25,7 +25,7 @@ struct ObservationSourceTests {
         #expect(HealthTimeline.merged([seen, seen]).down(in: window) == seen.down(in: window))
     }
 
-    @Test func `of two observers the newest word counts, and a gap of one is no gap`() {
+    @Test func `with two observers the newest value wins, and one fills the gap of the other`() {
         let run = HealthTimeline([step(10, 1, 1), step(20, 0, 1), step(30, 0, 1, observed: false)])
         let watch = HealthTimeline([step(0, 1, 1), step(22, 0, 1), step(40, 1, 1)])
         let both = HealthTimeline.merged([run, watch])
@@ -33,13 +33,13 @@ struct ObservationSourceTests {
         #expect(both.unobserved(in: span(0, 100)).isEmpty)
     }
 
-    @Test func `an observer who is a little late doubles no outage`() {
+    @Test func `a slightly delayed observer does not duplicate an outage`() {
         let watch = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(400, 2, 2)])
         let run = HealthTimeline([step(50, 2, 2), step(101, 1, 2), step(102, 0, 2), step(401, 2, 2)])
         #expect(HealthTimeline.counted(by: [watch, run]).down(in: span(0, 500)) == [span(100, 400)])
     }
 
-    @Test func `a short recovery counts if only one observer looked, and a longer one always does`() {
+    @Test func `a short recovery counts only with a single observer, and a longer one always counts`() {
         let short = HealthTimeline([step(0, 2, 2), step(100, 0, 2), step(101, 1, 2), step(102, 0, 2), step(110, 2, 2)])
         let later = HealthTimeline([step(200, 2, 2)])
         let once = HealthTimeline.counted(by: [short, later])
@@ -49,17 +49,17 @@ struct ObservationSourceTests {
         #expect(twice.down(in: span(0, 500)) == [span(100, 103), span(106, 110)])
     }
 
-    @Test func `no observer knows nothing`() {
+    @Test func `without observations the timeline is empty`() {
         #expect(HealthTimeline.merged([]).steps.isEmpty)
         #expect(HealthTimeline([]).restricted(to: [span(0, 10)]).steps.isEmpty)
     }
 
-    @Test func `a machine that was replaced was away, and one that stays away is not missed`() {
+    @Test func `a node that returns counts as down while absent, and a removed node does not`() {
         let replaced = HealthTimeline([step(0, 1, 1), step(10, 0, 0), step(50, 1, 1), step(80, 0, 0)]).countingAbsence
         #expect(replaced.down(in: span(0, 100)) == [span(10, 50)])
     }
 
-    @Test func `how long an outage went unnoticed is at most the gap before it`() {
+    @Test func `the detection delay of an outage is the observation gap before it`() {
         let timeline = HealthTimeline([
             step(0, 1, 1), step(10, 0, 1), step(20, 1, 1), step(30, 1, 1, observed: false), step(45, 0, 1),
         ])
@@ -85,7 +85,7 @@ struct ErrorBudgetTests {
         #expect((budget.spentShare ?? 0) > 0.4999 && (budget.spentShare ?? 0) < 0.5001)
     }
 
-    @Test func `a contract may leave maintenance out, of the downtime and of the time`() {
+    @Test func `an objective may exclude maintenance from the downtime and from the measured time`() {
         let objective = AvailabilityObjective(availability: 0.999, window: .seconds(1000), countsPlanned: false)
         let budget = ErrorBudget(objective, Self.tally, over: .seconds(1000))
         #expect(budget.spent == .seconds(1))
@@ -93,7 +93,7 @@ struct ErrorBudgetTests {
         #expect(budget.remaining < .zero)
     }
 
-    @Test func `where nothing was observed the budget is whole`() {
+    @Test func `the error budget is unspent if nothing was observed`() {
         let objective = AvailabilityObjective(availability: 0.999, window: .seconds(1000))
         let budget = ErrorBudget(objective, AvailabilityTotals(), over: .seconds(1000))
         #expect(budget.spentShare == 0)

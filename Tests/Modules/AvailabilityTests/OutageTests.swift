@@ -20,7 +20,7 @@ struct OutageTests {
         #expect(HealthTimeline(steps).outages(in: span(0, 100)) == outages)
     }
 
-    @Test func `one that ends after the window is over, and its repair belongs to the time when it ended`() throws {
+    @Test func `the repair time of an outage belongs to the window in which the outage ended`() throws {
         let timeline = HealthTimeline([step(0, 1, 1), step(90, 0, 1), step(130, 1, 1)])
         let first = try #require(timeline.outages(in: span(0, 100)).first)
         #expect(first.down == .seconds(10) && first.isOver && first.repairTime == nil)
@@ -29,14 +29,14 @@ struct OutageTests {
         #expect(timeline.outages(in: span(80, 130)).first?.repairTime == .seconds(40))
     }
 
-    @Test func `the mean time to repair is that of all outages of all things, but for those that go on`() {
+    @Test func `the mean time to repair covers all outages except ongoing ones`() {
         let over = [outage(0, 4, 4), outage(10, 20, 10), outage(30, 60, 1)]
         #expect(OutageMeanTimes.toRepair(over + [outage(90, 91, 1, isOver: false)]) == .seconds(5))
         #expect(OutageMeanTimes.toRepair([outage(90, 91, 1, isOver: false)]) == nil)
         #expect(OutageMeanTimes.toRepair([]) == nil)
     }
 
-    @Test func `the mean time between failures goes from start to start, within one thing`() {
+    @Test func `the mean time between failures is measured from start to start, per object`() {
         let one = [outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20)]
         #expect(OutageMeanTimes.betweenFailures([one]) == .seconds(20))
         let others = [[outage(5, 6, 1)], [outage(0, 1, 1), outage(50, 51, 1)]]

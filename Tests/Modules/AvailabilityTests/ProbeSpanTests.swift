@@ -20,28 +20,28 @@ struct ProbeSpanTests {
         return ProbeUpOrDownPeriod(start: start, end: end, isUp: isUp, sinceLastSuccess: .milliseconds(lead))
     }
 
-    @Test func `it is down from the first failed look to the first good one, and led in by the last good one`() {
+    @Test func `downtime runs from the first failed probe to the next success, with a lead from the last one`() {
         let spans = fold([(0, good), (1000, good), (2010, .failed), (3000, .failed), (4020, good), (5000, good)])
         #expect(spans == [span(0, 2010, true), span(2010, 4020, false, lead: 1010), span(4020, 5000, true)])
     }
 
-    @Test func `a look that comes later than two intervals leaves a gap, and no downtime`() {
+    @Test func `a probe that is more than two intervals late leaves a gap, not downtime`() {
         let spans = fold([(0, .failed), (1000, .failed), (3001, .failed), (4000, good)])
         #expect(spans == [span(0, 1000, false), span(3001, 4000, false), span(4000, 4000, true)])
         #expect(fold([(0, .failed), (2000, good)]).first == span(0, 2000, false))
     }
 
-    @Test func `a missed look breaks off what is known, and the next good one leads nothing in`() {
+    @Test func `a missed probe ends the span, and the next span has no lead`() {
         let spans = fold([(0, good), (1000, .missed), (2000, .failed), (3000, good)])
         #expect(spans == [span(0, 1000, true), span(2000, 3000, false), span(3000, 3000, true)])
     }
 
-    @Test func `a clock that is set back lives no second twice`() {
+    @Test func `no time is counted twice when the clock is set back`() {
         let spans = fold([(5000, good), (1000, .failed), (2000, .failed), (6000, good)])
         #expect(spans == [span(5000, 5000, true), span(5000, 6000, false, lead: 0), span(6000, 6000, true)])
     }
 
-    @Test func `looks that overlap count in the order in which they were begun`() {
+    @Test func `overlapping probes are recorded in the order in which they started`() {
         var queue = ProbeResultQueue()
         let numbers = (0..<4).map { queue.begin(at: moment(Int64($0))) }
         #expect(queue.end(numbers[1], .failed).isEmpty)
@@ -86,7 +86,7 @@ struct ProbeSpanTests {
         #expect(measured == .milliseconds(counted))
     }
 
-    @Test func `what two processes saw of one probe counts once`() {
+    @Test func `results of one probe from two processes count once`() {
         let id = ProbeID(workload: "a/b", name: "n", source: "http", interval: .seconds(1))
         let one = [span(0, 5000, true), span(5000, 8000, false, lead: 1000), span(8000, 9000, true)]
         let other = [span(4000, 5500, true), span(5500, 7500, false, lead: 1000), span(7500, 12_000, true)]
@@ -101,7 +101,7 @@ struct ProbeSpanTests {
 
 struct LatencyTests {
     @Test(arguments: UInt64(1)...100)
-    func `percentiles are those of the sorted times, and never flatter`(seed: UInt64) {
+    func `percentiles match the sorted latencies and never underestimate them`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let times = (0..<(1 + random.below(400))).map { _ in Int64(random.next() >> UInt64(24 + random.below(38))) }
         var histogram = LatencyHistogram()
@@ -118,7 +118,7 @@ struct LatencyTests {
         #expect(LatencyHistogram(text: histogram.text) == histogram)
     }
 
-    @Test func `sums are as if all had been counted by one`() {
+    @Test func `the sum of two histograms equals one histogram of all values`() {
         var (left, right, both) = (LatencyHistogram(), LatencyHistogram(), LatencyHistogram())
         for index in 0..<500 {
             let time = Duration.microseconds(index * index)
@@ -131,9 +131,9 @@ struct LatencyTests {
     }
 
     @Test(arguments: ["", "1", "x;1", "1;a", "1;-3", "1;1:0", "1;1:-1", "-1;1", "1;9999999999999"])
-    func `text that is no histogram is none`(text: String) { #expect(LatencyHistogram(text: text) == nil) }
+    func `invalid histogram text is rejected`(text: String) { #expect(LatencyHistogram(text: text) == nil) }
 
-    @Test func `an hour of looks at a tenth of a second takes some hundred bytes`() {
+    @Test func `the histogram of ten probes per second for an hour stays below 2500 bytes`() {
         var random = SplitMix(seed: 7)
         var histogram = LatencyHistogram()
         for _ in 0..<36_000 { histogram.record(.microseconds(1500 + random.below(9000))) }

@@ -5,7 +5,7 @@ struct ClusterChangesTests {
     private let node = Node(name: "a", allocatable: Resources(cpu: 1000))
     private let pod = Pod(id: PodID(namespace: "shop", name: "web-1"), uid: "1", node: "a")
 
-    @Test func `changes make the earlier picture into the later one`() throws {
+    @Test func `applying the computed changes turns one snapshot into the other`() throws {
         let earlier = Cluster(nodes: [node, Node(name: "b", allocatable: .zero)], pods: [pod])
         var moved = pod
         moved.node = "c"
@@ -30,7 +30,7 @@ struct ClusterChangesTests {
         #expect(later.changes(since: earlier) == [.quotas(later.quotas)])
     }
 
-    @Test func `what no change can say needs a new picture`() {
+    @Test func `a difference that no change can express requires a new snapshot`() {
         var other = Cluster(nodes: [node])
         other.apiHosts = ["a"]
         #expect(other.changes(since: Cluster(nodes: [node])) == nil)

@@ -34,7 +34,7 @@ struct ClusterTests {
         #expect(cluster.notes.map(\.message.description) == cluster.notes.map(\.message.description).sorted())
     }
 
-    @Test func `a budget expects the replicas of its workloads, and each other pod`() {
+    @Test func `a PDB expects the replicas of its workloads plus each other unfinished pod`() {
         var pods = ["p1", "p2"].map { Self.pod($0) }
         pods[0].workload = Self.web
         pods[1].workload = Self.web
@@ -52,7 +52,7 @@ struct ClusterTests {
         #expect(unknown.expectedPods(of: Self.budget) == 3)
     }
 
-    @Test func `the volumes of a pod are those of its claims that are known`() {
+    @Test func `a pod has the volumes of its known claims in its own namespace`() {
         var pod = Self.pod("p")
         pod.claims = ["x", "y"]
         let volume = Volume(claim: ClaimID(namespace: "a", name: "y"), binding: .waitsForPod)
@@ -60,7 +60,7 @@ struct ClusterTests {
         #expect(Cluster(nodes: [], volumes: [volume, foreign]).volumes(of: pod) == [volume])
     }
 
-    @Test func `changes come and go`() {
+    @Test func `changes add and remove objects, and are idempotent`() {
         var cluster = Cluster(nodes: [Self.node("n2")])
         let volume = Volume(claim: ClaimID(namespace: "a", name: "c"), binding: .unbound)
         let changes: [ClusterChange] = [
@@ -88,7 +88,7 @@ struct ClusterTests {
         #expect(cluster == Cluster(nodes: [Self.node("n2")]))
     }
 
-    @Test func `a pod that is gone does not take its successor of the same name along`() {
+    @Test func `deleting a pod does not remove its replacement of the same name`() {
         var cluster = Cluster(nodes: [], pods: [Self.pod("p", uid: "new")])
         cluster.apply(.podGone(PodID(namespace: "a", name: "p"), uid: "old"))
         #expect(cluster.pods.count == 1)

@@ -36,7 +36,7 @@ struct ControlPlaneTests {
         #expect(plane.members == ["a": .healthy])
     }
 
-    @Test func `a taint tells as much as a label`() {
+    @Test func `a taint identifies a control plane node like a label`() {
         let taint = Taint(key: "node-role.kubernetes.io/control-plane", effect: .noSchedule)
         let cluster = Cluster(nodes: [
             Node(name: "a", taints: [taint], allocatable: .zero), Node(name: "b", allocatable: .zero),
@@ -61,20 +61,21 @@ struct ControlPlaneTests {
         ("kube-system", "kube-apiserver", "etcd"), ("openshift-kube-apiserver", "kube-apiserver", "etcd"),
         ("kube-system", "kube-apiserver", "etcd-manager-main"), ("kube-system", "apiserver", "etcd-member"),
     ])
-    func `static pods tell it without any label`(namespace: String, server: String, member: String) {
+    func `static pods identify control plane nodes without any label`(namespace: String, server: String, member: String)
+    {
         let places = [(server, "a"), (member, "a"), (member, "b"), ("etcd-guard", "c")]
         let plane = plane([:], places.map { pod($0, on: $1, in: namespace) })
         #expect(plane.servers == ["a": .healthy])
         #expect(plane.members == ["a": .healthy, "b": .healthy])
     }
 
-    @Test func `pods of an etcd for somebody else are none of the cluster's`() {
+    @Test func `the etcd pods of an application do not belong to the control plane`() {
         var store = pod("etcd", on: "a")
         store.owner = OwnerReference(kind: "StatefulSet", name: "etcd")
         #expect(!plane([:], [store]).contains("a"))
     }
 
-    @Test func `a static pod may be called as people like if its labels tell`() {
+    @Test func `a static pod with any name is recognized by its labels`() {
         let plane = plane(
             [:],
             [pod("front", on: "a", ["component": "kube-apiserver"]), pod("store", on: "b", ["k8s-app": "etcd"])]
@@ -83,19 +84,19 @@ struct ControlPlaneTests {
         #expect(plane.members == ["b": .healthy])
     }
 
-    @Test func `an API server of some application is none of the cluster's`() {
+    @Test func `the API server of an application does not belong to the control plane`() {
         #expect(
             plane([:], [pod("apiserver", on: "a", in: "shop"), pod("kube-apiserver-proxy", on: "a")]).servers.isEmpty
         )
     }
 
-    @Test func `etcd in a namespace of its own is the cluster's only where nothing else tells of one`() {
+    @Test func `etcd in another namespace counts only if no other etcd is found`() {
         let pods = ["a", "b", "c"].map { pod("etcd", on: $0, in: "storage") } + [pod("kube-apiserver", on: "d")]
         #expect(plane([:], pods).members.keys.sorted() == ["a", "b", "c"])
         #expect(plane([:], pods + [pod("etcd", on: "d")]).members == ["d": .healthy])
     }
 
-    @Test func `a single pod of an unknown etcd does not say that the others lack theirs`() {
+    @Test func `a single pod of an unknown etcd does not mark the other members as missing`() {
         let plane = plane(["a": member, "b": member, "c": member], [pod("etcd", on: "a", in: "shop")])
         #expect(plane.members == ["a": .healthy, "b": .healthy, "c": .healthy])
     }
@@ -120,7 +121,7 @@ struct ControlPlaneTests {
         #expect(plane.servers == ["a": .healthy, "b": .healthy, "c": .healthy])
     }
 
-    @Test func `the addresses of the API tell which nodes serve it`() {
+    @Test func `the API server addresses identify the nodes that serve the API`() {
         var node = Node(name: "a", allocatable: .zero)
         node.addresses = ["10.0.0.1", "192.168.1.1"]
         var cluster = Cluster(nodes: [node, Node(name: "b", allocatable: .zero)])

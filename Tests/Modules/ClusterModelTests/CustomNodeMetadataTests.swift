@@ -18,7 +18,7 @@ import Testing
         ("cpu-model.node.kubevirt.io/Haswell", "true", false), ("katacontainers.io/kata-runtime", "true", false),
         ("amd.feature.node.kubernetes.io/gpu", "1", false),
     ])
-    func `a label goes over where people gave it`(key: String, value: String, isCopied: Bool) {
+    func `only user-defined labels are copied`(key: String, value: String, isCopied: Bool) {
         let traits = CustomNodeMetadata(labels: [key: value], taints: [], of: ["w-1", "10.0.0.1"])
         #expect(traits.labels == (isCopied ? [key: value] : [:]))
     }
@@ -31,7 +31,7 @@ import Testing
         ("DeletionCandidateOfClusterAutoscaler", false), ("karpenter.sh/disrupted", false),
         ("ebs.csi.aws.com/agent-not-ready", false), ("nvidia.com/gpu", true),
     ])
-    func `a taint goes over where people gave it`(key: String, isCopied: Bool) {
+    func `only user-defined taints are copied`(key: String, isCopied: Bool) {
         let taint = Taint(key: key, effect: .noSchedule)
         #expect(CustomNodeMetadata(labels: [:], taints: [taint], of: []).taints == (isCopied ? [taint] : []))
     }
@@ -43,7 +43,7 @@ import Testing
         ("evenkeel.io/cordoned-by", false), ("machineconfiguration.openshift.io/currentConfig", false),
         ("machine.openshift.io/machine", false), ("weave.works/kured-reboot-in-progress", false),
     ])
-    func `an annotation goes over where people gave it`(key: String, isCopied: Bool) {
+    func `only user-defined annotations are copied`(key: String, isCopied: Bool) {
         let traits = CustomNodeMetadata(labels: [:], taints: [], annotations: [key: "x"], of: [])
         #expect(traits.annotations == (isCopied ? [key: "x"] : [:]))
     }

@@ -11,13 +11,15 @@ struct DisruptionBudgetTests {
         #expect(try #require(CountOrPercent(text)).roundedUp(of: total) == count)
     }
 
-    @Test func `a hostile percentage does not overflow`() {
+    @Test func `a huge percentage does not overflow`() {
         #expect(CountOrPercent.percent(.max).roundedUp(of: 1000) == .max)
         #expect(DisruptionBudget.Rule.maxUnavailable(.percent(.max)).desiredHealthy(of: 1000) == 0)
     }
 
     @Test(arguments: ["", "%", "-1", "-5%", "1.5", "x", "5%%", "99999999999999999999"])
-    func `other texts are neither number nor percentage`(text: String) { #expect(CountOrPercent(text) == nil) }
+    func `text that is neither a count nor a percentage is rejected`(text: String) {
+        #expect(CountOrPercent(text) == nil)
+    }
 
     @Test(arguments: [
         (DisruptionBudget.Rule.minAvailable(.count(2)), 2, "minAvailable 2"),
@@ -25,12 +27,16 @@ struct DisruptionBudgetTests {
         (.maxUnavailable(.count(1)), 4, "maxUnavailable 1"), (.maxUnavailable(.count(9)), 0, "maxUnavailable 9"),
         (.maxUnavailable(.percent(50)), 2, "maxUnavailable 50%"),
     ])
-    func `a rule says how many of five must stay`(rule: DisruptionBudget.Rule, healthy: Int, text: String) {
+    func `a PDB rule computes how many of five pods must stay healthy`(
+        rule: DisruptionBudget.Rule,
+        healthy: Int,
+        text: String
+    ) {
         #expect(rule.desiredHealthy(of: 5) == healthy)
         #expect(rule.description == text)
     }
 
-    @Test func `a budget selects in its own namespace only, nil nothing, empty everything`() {
+    @Test func `a PDB selects in its namespace only; a nil selector matches no pod, an empty one all`() {
         var budget = DisruptionBudget(
             id: BudgetID(namespace: "a", name: "b"),
             selector: LabelSelector(),
@@ -47,7 +53,7 @@ struct DisruptionBudgetTests {
 }
 
 struct PodStateTests {
-    @Test func `finished pods hold nothing, terminating ones are not healthy`() {
+    @Test func `finished, terminating and unready pods are not healthy`() {
         var pod = Pod(id: PodID(namespace: "a", name: "p"))
         #expect(pod.isHealthy && !pod.isFinished && !pod.isDaemon)
         pod.terminating = true
@@ -66,7 +72,7 @@ struct PodStateTests {
         ("ReplicaSet", true), ("Job", true), ("StatefulSet", true), ("DaemonSet", true), ("Tenant", false),
         ("Node", false), ("CloneSet", true),
     ])
-    func `only known controllers make pods again`(kind: String, recreates: Bool) {
+    func `only known controllers recreate pods`(kind: String, recreates: Bool) {
         #expect(OwnerReference(kind: kind, name: "x").recreatesPods == recreates)
     }
 
@@ -77,7 +83,7 @@ struct PodStateTests {
             (["failure-domain.beta.kubernetes.io/zone": "old"], "old"), ([:], nil),
         ] as [(Labels, String?)]
     )
-    func `labels say where a node stands`(labels: Labels, zone: String?) {
+    func `the zone of a node is read from its labels`(labels: Labels, zone: String?) {
         #expect(Node(name: "n", labels: labels, allocatable: .zero).zone == zone)
     }
 }

@@ -72,7 +72,7 @@ struct ExternalMaintenanceDetectionTests {
     ]
 
     @Test(arguments: activeMarkers)
-    func `what others write on a node tells who is at work`(
+    func `markers on a node identify the tool that maintains it`(
         name: String,
         stage: ExternalMaintenance.State,
         markers: [NodeMarker]
@@ -91,9 +91,11 @@ struct ExternalMaintenanceDetectionTests {
     ]
 
     @Test(arguments: inactiveMarkers)
-    func `work that is done or has not begun is none`(markers: [NodeMarker]) { #expect(work(markers) == nil) }
+    func `finished or not yet started work is not external maintenance`(markers: [NodeMarker]) {
+        #expect(work(markers) == nil)
+    }
 
-    @Test func `locks of workloads and pods that upgrade a node tell it too`() {
+    @Test func `kured locks and upgrade pods also indicate external maintenance`() {
         var kured = Workload(id: WorkloadID(kind: "DaemonSet", namespace: "kube-system", name: "kured"))
         kured.lockedNodes = ["a"]
         let upgrade = Pod(

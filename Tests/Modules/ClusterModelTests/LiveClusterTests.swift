@@ -47,7 +47,8 @@ struct LiveClusterTests {
         }
     }
 
-    @Test(arguments: 1...UInt64(TestThoroughness.cases(6, of: 20))) func `every answer is that of the whole picture`(
+    @Test(arguments: 1...UInt64(TestThoroughness.cases(6, of: 20)))
+    func `every query gives the same answer as the full snapshot`(
         seed: UInt64
     ) {
         var random = SplitMix(seed: seed)
@@ -63,7 +64,7 @@ struct LiveClusterTests {
         }
     }
 
-    @Test func `a later heartbeat is kept, and is no news`() {
+    @Test func `a later heartbeat is stored but does not count as a change`() {
         func node(heartbeat: Int64) -> Node {
             var node = Node(name: "n-1", allocatable: .zero)
             node.heartbeat = Instant(milliseconds: heartbeat)

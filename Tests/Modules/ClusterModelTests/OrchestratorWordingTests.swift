@@ -4,7 +4,7 @@ import Testing
 
 struct OrchestratorWordingTests {
     /// So a plan can still be read once advice has got further words.
-    @Test func `a plan file keeps what people call things, and no advice`() throws {
+    @Test func `a plan file stores the orchestrator's terms but not its advice texts`() throws {
         var terms = OrchestratorWording()
         (terms.pod, terms.requests) = ("task", "the reservations of its service")
         let data = try JSONEncoder().encode(terms)

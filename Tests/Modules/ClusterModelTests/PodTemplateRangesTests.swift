@@ -23,14 +23,14 @@ struct PodTemplateRangesTests {
         return (answers, questions)
     }
 
-    @Test func `twins side by side are asked once`() {
+    @Test func `adjacent pods of one template are evaluated once`() {
         let (answers, questions) = Self.labels(in: Self.cluster)
         #expect(answers == ["web", "web", "web", "web"])
         #expect(questions == 3)
         #expect(Self.cluster.templateNumbers == [0, 0, 1, 2])
     }
 
-    @Test func `a pod that changes answers for itself`() {
+    @Test func `a changed pod is evaluated separately`() {
         var cluster = Self.cluster
         var changed = cluster.pods[1]
         changed.labels = ["app": "db"]
@@ -43,7 +43,7 @@ struct PodTemplateRangesTests {
         #expect(!cluster.hasPod { $0.labels["app"] == "db" })
     }
 
-    @Test func `other pods make other rows`() {
+    @Test func `the ranges are recomputed when the pods are replaced`() {
         let cluster = Self.cluster
         let fewer = cluster.withPods(Array(cluster.pods.dropFirst(2)))
         #expect(fewer.templateNumbers == [0, 1])

@@ -38,12 +38,12 @@ struct QuantityParserTests {
         "", " 1", "1 ", "one", "+", "-", ".", "1.2.3", "1K", "1ki", "1mi", "1KI", "1e", "1e+", "1E-", "1e1.5", "1ee3",
         "--1", "+-1", "0x10", "1m1", "m", "Ki", "1e3Ki", "\u{661}", "1,5", "∞", "NaN", "1e3m",
     ])
-    func `anything else is no quantity`(text: String) {
+    func `invalid quantities are rejected`(text: String) {
         #expect(QuantityParser.units(text) == nil)
         #expect(QuantityParser.milli(text) == nil)
     }
 
-    @Test func `an exponent below nothing rounds up to one`() {
+    @Test func `a tiny positive amount rounds up to one`() {
         #expect(QuantityParser.units("1e-99999999999999999999") == 1)
         #expect(QuantityParser.units("0e-5") == 0)
         #expect(QuantityParser.milli("5e-4") == 1)

@@ -14,7 +14,7 @@ struct RelevantClusterPartTests {
 
     private static let nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: Resources(cpu: 1000, pods: 10)) }
 
-    @Test func `of strangers on other nodes only the room that they take is left`() {
+    @Test func `unrelated pods on other nodes are dropped and only reduce the capacity`() {
         let pods = [
             Self.pod("web-1", of: "web", on: "a"), Self.pod("web-2", of: "web", on: "b"),
             Self.pod("cart-1", of: "cart", on: "b", cpu: 300), Self.pod("cart-2", of: "cart", on: "c", cpu: 300),
@@ -25,7 +25,7 @@ struct RelevantClusterPartTests {
         #expect(near.nodes.map(\.allocatable.pods) == [10, 9, 9])
     }
 
-    @Test func `whoever has a say in where the leaving pods may stand is left in the picture`() {
+    @Test func `pods that restrict the placement of evicted pods are kept`() {
         var (here, rival, unrelated) = (
             Self.pod("web-1", of: "web", on: "a"), Self.pod("cart-1", of: "cart", on: "b"),
             Self.pod("mail-1", of: "mail", on: "c")
@@ -37,7 +37,7 @@ struct RelevantClusterPartTests {
         #expect(near.pods.map(\.id.name) == ["cart-1", "web-1"])
     }
 
-    @Test func `single pods that serve together are left in the picture together`() {
+    @Test func `pods of the same service group are kept together`() {
         let pods = ["x", "y", "z"].map { Self.pod("\($0)-1", of: $0, on: $0 == "x" ? "a" : "b") }
         var cluster = Cluster(nodes: Self.nodes, pods: pods)
         let partners = pods.prefix(2).compactMap(\.workload)
@@ -45,7 +45,7 @@ struct RelevantClusterPartTests {
         #expect(cluster.relevantPart(forDraining: ["a"]).pods.map(\.id.name) == ["x-1", "y-1"])
     }
 
-    @Test func `who has ended takes no room`() {
+    @Test func `a finished pod uses no capacity`() {
         var finished = Self.pod("job-1", of: "job", on: "c")
         finished.phase = .succeeded
         let near = Cluster(nodes: Self.nodes, pods: [finished]).relevantPart(forDraining: ["a"])

@@ -16,7 +16,7 @@ struct LabelSelectorTests {
     }
 
     @Test(arguments: ["", ",", "app=web,", "a b", "=x", "!", "app in (a", "(a)", "a in b", "!=x", "a=b=c,!"])
-    func `what is no selector is refused`(text: String) { #expect(LabelSelector(text: text) == nil) }
+    func `an invalid selector is rejected`(text: String) { #expect(LabelSelector(text: text) == nil) }
 
     @Test(
         arguments: [
@@ -29,7 +29,7 @@ struct LabelSelectorTests {
             (.greaterThan, [], "10", false), (.greaterThan, ["7"], nil, false), (.lessThan, ["x"], "1", false),
         ] as [(LabelSelector.Requirement.Operator, [String], String?, Bool)]
     )
-    func `each operator judges one label`(
+    func `each operator matches a label value correctly`(
         operator: LabelSelector.Requirement.Operator,
         values: [String],
         value: String?,
@@ -40,7 +40,7 @@ struct LabelSelectorTests {
         #expect(requirement.matches(value.map { ["k": $0] } ?? [:]) == matches)
     }
 
-    @Test func `one without requirements selects everything`() {
+    @Test func `a selector without requirements selects everything`() {
         #expect(LabelSelector().isEmpty && LabelSelector().matches([:]))
         let selector = LabelSelector(
             matchLabels: ["app": "web"],
@@ -62,7 +62,7 @@ struct TaintTests {
         (Toleration(key: "gpu", exists: true, effect: .noExecute), false),
         (Toleration(key: nil, exists: true, effect: .preferNoSchedule), false),
     ])
-    func `a toleration meets key, value and effect`(toleration: Toleration, tolerates: Bool) {
+    func `a toleration must match key, value and effect`(toleration: Toleration, tolerates: Bool) {
         #expect(toleration.tolerates(Self.taint) == tolerates)
     }
 }
@@ -108,9 +108,11 @@ struct PlacementRuleTests {
         (volume(["failure-domain.beta.kubernetes.io/zone": ["a"]]), true),
         (volume(["failure-domain.beta.kubernetes.io/region": ["q"]]), false),
     ])
-    func `a volume's zones bind`(volume: Volume, allowed: Bool) { #expect(volume.allows(Self.node) == allowed) }
+    func `a volume allows only nodes in its zones`(volume: Volume, allowed: Bool) {
+        #expect(volume.allows(Self.node) == allowed)
+    }
 
-    @Test func `a volume binds by node affinity, and lets nobody in while it is not bound`() {
+    @Test func `a volume allows nodes by node affinity, and none while it is unbound`() {
         var volume = Self.volume(["topology.kubernetes.io/zone": ["b"]])
         #expect(volume.allows(Node(name: "bare", allocatable: .zero)))
         volume.topology = [:]
@@ -136,7 +138,7 @@ struct PlacementRuleTests {
             ([], LabelSelector(matchLabels: ["team": "x"]), "unlabelled", false), ([], nil, "a", false),
         ] as [([String], LabelSelector?, String, Bool)]
     )
-    func `a term on pods looks at namespaces by name or label`(
+    func `a pod affinity term selects namespaces by name or label`(
         names: [String],
         selector: LabelSelector?,
         namespace: String,

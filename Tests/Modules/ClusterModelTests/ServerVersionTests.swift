@@ -2,7 +2,7 @@ import ClusterModel
 import Testing
 
 struct ServerVersionTests {
-    @Test func `the stated version follows once the last API server is upgraded`() {
+    @Test func `the server version changes once the last API server is upgraded`() {
         let (old, new) = (Version(major: 1, minor: 33, patch: 4), Version(major: 1, minor: 34, patch: 3))
         let nodes = ["cp-1", "cp-2"].map {
             Node(

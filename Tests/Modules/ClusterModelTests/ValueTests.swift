@@ -24,7 +24,7 @@ struct ResourcesTests {
         #expect(small.maximum(Resources(extended: ["gpu": 7])).extended == ["gpu": 7])
     }
 
-    @Test func `sums stop at the largest number`() {
+    @Test func `sums saturate instead of overflowing`() {
         let most = Resources(cpu: .max, extended: ["gpu": .max])
         #expect((most + most).cpu == .max)
         #expect((most + most).extended == ["gpu": .max])
@@ -49,7 +49,7 @@ struct ResourcesTests {
         #expect(shortage?.free == free)
     }
 
-    @Test func `what is overdrawn but not requested does not count`() {
+    @Test func `an overcommitted resource does not matter unless it is requested`() {
         let overdrawn = Resources(cpu: 100, memory: -5, pods: 1, extended: ["gpu": -1])
         #expect(overdrawn.covers(Resources(cpu: 100, pods: 1)))
         #expect(!overdrawn.covers(Resources(memory: 1)))
@@ -81,7 +81,7 @@ struct VersionTests {
         ("1", nil), ("1.2.3.4", nil), ("v1.x", nil), ("", nil), ("1.-2", nil), ("1.2.-3", nil), ("a.b.c", nil),
         ("1.99999999999999999999", nil),
     ])
-    func `versions are read, with what a vendor adds`(text: String, version: Version?) {
+    func `versions are parsed with their vendor suffix`(text: String, version: Version?) {
         #expect(Version(text) == version)
         #expect(version.map { Version("\($0)") == $0 } ?? true)
     }
@@ -100,12 +100,12 @@ struct VersionTests {
     @Test(arguments: [
         ("1.30.4-eks-036c24b", "1.30.4-eks-7f9249a"), ("1.29.10+67d3387", "1.29.10"), ("1.33.1+k3s1", "1.33.1+rke2r1"),
     ])
-    func `what is no number makes no version newer`(one: String, other: String) throws {
+    func `a suffix without a release number does not order versions`(one: String, other: String) throws {
         let (one, other) = (try #require(Version(one)), try #require(Version(other)))
         #expect(!(one < other) && !(other < one))
     }
 
-    @Test func `versions order by number, and tell how far they are apart`() throws {
+    @Test func `versions order by number and report their distance in minor versions`() throws {
         let texts = ["1.9.9", "1.10", "1.10.1", "1.28.0", "2.0"]
         let versions = texts.compactMap { Version($0) }
         #expect(versions.sorted() == versions && versions.count == texts.count)
@@ -132,7 +132,7 @@ struct InstantTests {
             ("1900-03-01T00:00:00Z", -2_203_891_200_000), ("9999-12-31T23:59:59.9Z", 253_402_300_799_900),
         ] as [(String, Int64)]
     )
-    func `moments are read to the millisecond`(text: String, milliseconds: Int64) {
+    func `timestamps are parsed to the millisecond`(text: String, milliseconds: Int64) {
         #expect(Instant(text: text) == Instant(milliseconds: milliseconds))
     }
 
@@ -141,9 +141,9 @@ struct InstantTests {
         "2026-11-25T24:00:00Z", "2026-11-25T00:60:00Z", "99999999999999-01-01T00:00:00Z", "2026-11T00:00:00Z", "aTbZ",
         "2026-11-25T06:25:56.1.2Z", "2026-11-25T06:25:56.x1Z", "2026-11-25T06:25:56+01:00",
     ])
-    func `anything else is no moment`(text: String) { #expect(Instant(text: text) == nil) }
+    func `invalid timestamps are rejected`(text: String) { #expect(Instant(text: text) == nil) }
 
-    @Test func `moments are written as they are read, and differences are durations`() throws {
+    @Test func `timestamps round-trip, and their differences are durations`() throws {
         for milliseconds: Int64 in [0, -1, 951_825_600_001, -2_203_891_200_000, 1_795_587_956_123] {
             let instant = Instant(milliseconds: milliseconds)
             #expect(Instant(text: instant.description) == instant)
@@ -157,14 +157,14 @@ struct InstantTests {
 
 struct IdentifierTests {
     @Test(arguments: ["a/b", "kube-system/etcd-cp-1"])
-    func `names in namespaces read back as they are written`(text: String) {
+    func `namespaced names round-trip`(text: String) {
         #expect(PodID(text)?.description == text)
     }
 
     @Test(arguments: ["", "a", "/", "a/", "/b", "a/b/c"])
-    func `other texts are no names`(text: String) { #expect(PodID(text) == nil) }
+    func `invalid namespaced names are rejected`(text: String) { #expect(PodID(text) == nil) }
 
-    @Test func `workloads are kind and name`() {
+    @Test func `a workload ID is parsed from its kind and namespaced name`() {
         let id = WorkloadID(kind: "Deployment", namespace: "a", name: "b")
         #expect(WorkloadID("Deployment a/b") == id)
         #expect(WorkloadID("Deployment") == nil && WorkloadID("Deployment a") == nil && WorkloadID("x y a/b") == nil)

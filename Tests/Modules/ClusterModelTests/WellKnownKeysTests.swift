@@ -9,7 +9,7 @@ struct WellKnownKeysTests {
         ("shop.tree.hnc.x-k8s.io/depth", false), ("cluster.x-k8s.io/paused", true),
         ("topology.gke.io/zone", true), ("karpenter.sh/nodepool", true), ("gke.io.example/zone", false),
     ])
-    func `a key that people have named is not known, whatever its domain`(key: String, isKnown: Bool) {
+    func `a user-defined key is not well known, whatever its domain`(key: String, isKnown: Bool) {
         #expect(WellKnownKeys.contains(key) == isKnown)
     }
 }

@@ -13,12 +13,12 @@ import Testing
             "99999999999999999999s", "9999999999999999h", "9999999999999h", "8761h",
         ]
     )
-    func `anything else is none`(text: String) {
+    func `invalid durations are rejected`(text: String) {
         #expect(DurationText.parse(text) == nil)
     }
 
     @Test(arguments: [0, 1, 59, 60, 61, 3600, 3661, 5400, 86_400, 604_800])
-    func `what is written is read back`(seconds: Int) {
+    func `a formatted duration parses to the same value`(seconds: Int) {
         #expect(DurationText.parse(DurationText.format(.seconds(seconds))) == .seconds(seconds))
     }
 

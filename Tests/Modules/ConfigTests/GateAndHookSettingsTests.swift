@@ -23,7 +23,7 @@ struct GateAndHookSettingsTests {
         #expect(try gate(keys)?.kind == kind)
     }
 
-    @Test func `a gate has its places and times, and may look from a node, also from the one that comes back`() throws {
+    @Test func `a gate has positions and timeouts, and can be checked via a node or via $NODE`() throws {
         let kind = GateSettings.Kind.prometheus(query: "up", server: "http://p", below: 1.5, above: nil)
         let full = try gate(
             "prometheus: up, server: 'http://p', below: 1.5, stable: 10m, timeout: 11m, at: [nodes, end]"
@@ -59,7 +59,7 @@ struct GateAndHookSettingsTests {
               blocks: [{type: section, silent: false, rank: 3, share: 0.5, more: null, code: "007"}]
         """
 
-    @Test func `a body of one's own is filled, whatever the values hold, and stays JSON`() throws {
+    @Test func `a custom body stays valid JSON with any placeholder values`() throws {
         let template = try #require(try load(Self.chat).hooks.first?.body)
         let nasty = "disk \"a\" full\n\\ {{node}} \u{7}"
         let filled = template.filled(with: ["cluster": "shop", "text": nasty, "node": "worker-1"])
@@ -70,7 +70,7 @@ struct GateAndHookSettingsTests {
         #expect(block["more"] is NSNull && block["code"] as? String == "007")
     }
 
-    @Test func `what a message does not say leaves nothing`() throws {
+    @Test func `a missing value becomes empty, and an unclosed placeholder stays`() throws {
         let template = HookTemplate.text("{{event}} {{node}}.")
         #expect(template.filled(with: ["event": "halted"]) == .text("halted ."))
         #expect(HookTemplate.text("{{event").filled(with: ["event": "halted"]) == .text("{{event"))

@@ -11,7 +11,7 @@ import Testing
             ("[a]", "a", false), ("a.b", "axb", false), ("**a", "bca", true),
         ]
     )
-    func `the whole name must fit`(pattern: String, name: String, fits: Bool) {
+    func `a pattern must match the whole name`(pattern: String, name: String, fits: Bool) {
         #expect(GlobPattern(pattern).matches(name) == fits)
     }
 

@@ -17,14 +17,18 @@ import Testing
             (["web/$HOST"], "app", 1),
         ] as [([String], String, Int32)]
     )
-    func `HAProxy knows a host by the names of its servers`(_ servers: [String], _ host: String, _ code: Int32) throws {
+    func `a host is known to HAProxy only if its server names exist`(
+        _ servers: [String],
+        _ host: String,
+        _ code: Int32
+    ) throws {
         let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: servers)
         let answer = "cat >/dev/null\ncat <<'END'\n\(Self.table)\nEND\n"
         let known = try #require(settings.hasHostScript)
         #expect(try run(known, host, socat: answer).code == code)
     }
 
-    @Test func `HAProxy first keeps new users away from a host, then also those with a session there`() throws {
+    @Test func `the HAProxy scripts set a server to drain, then maint, then ready`() throws {
         let settings = LoadBalancerSettings(via: [], haproxy: "/run/admin.sock", servers: ["web/$HOST"])
         let states = try [settings.drainScript, #require(settings.disableScript), settings.enableScript].map { script in
             // What HAProxy is told comes back as a complaint.

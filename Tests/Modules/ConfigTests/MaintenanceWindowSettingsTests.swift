@@ -18,17 +18,17 @@ struct MaintenanceWindowSettingsTests {
         "", "Sat", "Sat 1:00-5:00", "Sat 01:00", "Sat 25:00-26:00", "Sat 01:60-02:00", "Someday 01:00-02:00",
         "Sat- 01:00-02:00", "Sat 01:00-02:00 UTC extra", "Sat 24:00-02:00", "Mon-Tue-Wed 01:00-02:00",
     ])
-    func `anything else is none`(text: String) { #expect(MaintenanceWindowSettings(text) == nil) }
+    func `invalid windows are rejected`(text: String) { #expect(MaintenanceWindowSettings(text) == nil) }
 
     @Test(arguments: [
         ("BST", false), ("IST", false), ("CST", false), ("KST", false), ("UTC", true), ("GMT", true),
         ("Europe/London", true), ("Japan", true),
     ])
-    func `a zone's name that means several is refused`(name: String, isClear: Bool) {
+    func `an ambiguous time zone name is rejected`(name: String, isClear: Bool) {
         #expect((TimeZoneParser.zone(name) != nil) == isClear)
     }
 
-    @Test func `a maintenance needs a playbook only, is called by its file, and passes windows on as they are read`()
+    @Test func `a maintenance entry needs only a playbook, is named after it, and its windows round-trip`()
         throws
     {
         let entry = try #require(try load("maintenance: [{playbook: patches.v2.yaml}]").maintenance.first)

@@ -36,7 +36,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells, [true, false])
-    func `while a script runs only those of other nodes begin, and what it leaves running does not keep the lock`(
+    func `a running script locks only its own node, and its background processes hold no lock`(
         shell: [String],
         hasFlock: Bool
     ) throws {
@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells, [true, false])
-    func `a script of a run that was taken over does not begin, and gives the lock back`(
+    func `a script of a run that was taken over does not start, and releases the lock`(
         shell: [String],
         hasFlock: Bool
     ) throws {
@@ -64,7 +64,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells, [true, false])
-    func `a script that ended well is not run again by whoever goes on with its run`(
+    func `a script that succeeded is not repeated when its run is resumed`(
         shell: [String],
         hasFlock: Bool
     ) throws {
@@ -88,7 +88,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells, [true, false])
-    func `a holder that was killed holds nothing`(shell: [String], hasFlock: Bool) throws {
+    func `the lock of a killed holder does not block a script`(shell: [String], hasFlock: Bool) throws {
         let node = try FakeNode(shell, hasFlock)
         // Its process is another one's now, or its boot is over.
         for holder in ["1 0 x", "4194304 7 x", ""] {
@@ -99,7 +99,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells)
-    func `of several that find a dead holder's lock at once only one takes it`(shell: [String]) throws {
+    func `only one of several concurrent scripts takes over a stale lock`(shell: [String]) throws {
         let node = try FakeNode(shell, false)
         try node.machine.write(node.text("mkdir ~/inside || touch ~/two; touch ~/ran; rmdir ~/inside"), to: "other")
         // A pipeline, as a shell waits for all of its programs by itself.
@@ -112,7 +112,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells)
-    func `a script goes on when nobody reads its output any more`(shell: [String]) throws {
+    func `a script continues after the reader of its output has closed`(shell: [String]) throws {
         let node = try FakeNode(shell, true)
         let text = try node.text("seq 1 100000; echo end >&2; touch ~/done")
         #expect(try node.machine.run(["sh", "-c", "\"$@\" -s | head -n 1", "sh"] + shell, input: text).text == "1\n")
@@ -120,7 +120,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells, [true, false])
-    func `a node that has no place for a lock runs scripts all the same`(shell: [String], hasFlock: Bool) throws {
+    func `a script still runs if the lock folder cannot be created`(shell: [String], hasFlock: Bool) throws {
         // Root has a second place, which all tests of this machine share.
         let (node, name) = (try FakeNode(shell, hasFlock), UUID().uuidString)
         try node.machine.write("no folder", to: ".evenkeel-locks")
@@ -129,7 +129,7 @@ import Testing
     }
 
     @Test(arguments: ["../../etc/passwd", "a b", "ü", String(repeating: "x", count: 300), ""])
-    func `a node's name is no path`(name: String) throws {
+    func `a node name is sanitized for the name of the lock file`(name: String) throws {
         let node = try FakeNode(["sh"], true)
         #expect(try node.run("echo ran", node: name) == "ran\n0")
         let files = try node.machine.run(["sh", "-c", "ls -A ~/.evenkeel-locks"]).text.split(separator: "\n")

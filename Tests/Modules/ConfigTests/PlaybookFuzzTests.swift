@@ -44,7 +44,7 @@ import Testing
         tryBoth(String(decoding: bytes, as: UTF8.self))
     }
 
-    @Test func `deep nesting and aliases of aliases end`() {
+    @Test func `deep nesting and an alias bomb do not hang the parser`() {
         tryBoth("name: a\nsteps: " + String(repeating: "[", count: 3_000))
         let bomb = (1..<30).map { "a\($0): &a\($0) [*a\($0 - 1),*a\($0 - 1)]" }.joined(separator: "\n")
         tryBoth("a0: &a0 [x]\n" + bomb)

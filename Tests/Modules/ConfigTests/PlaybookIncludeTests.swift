@@ -23,7 +23,7 @@ import Testing
         steps: [{name: first, run: greet}]
         """
 
-    @Test func `an included playbook comes first, and the own keys replace its keys`() throws {
+    @Test func `the steps of an included playbook come first, and the including file overrides its keys`() throws {
         let own =
             "name: p\ninclude: lib/base.yaml\nrequires: {programs: a|b}\ninputs: {A: {default: own}}\nsteps: [{name: second, run: x}]"
         let playbook = try resolve(own, ["lib/base.yaml": Self.base, "lib/f.sh": "greet() { :; }\r\n"]).playbook
@@ -34,7 +34,7 @@ import Testing
         #expect(playbook.functions.map(\.text) == ["greet() { :; }\n"])
     }
 
-    @Test func `included steps stand where the include stands`() throws {
+    @Test func `included steps are inserted at the position of the include`() throws {
         let own = "name: p\nsteps: [{name: a, run: x}, {include: s.yaml}, {name: d, run: x}]"
         let steps = "include: f.sh\ninputs: {N: {}}\nsteps: [{name: b, run: x}, {name: c, run: x}]"
         let playbook = try resolve(own, ["s.yaml": steps, "f.sh": "f() { :; }"]).playbook
@@ -46,7 +46,7 @@ import Testing
         "name: p\ninclude: lib/base.yaml", "{name: p, include: [lib/base.yaml]}\n...\n",
         "name: p\r\ninclude: lib/base.yaml\r\n",
     ])
-    func `the resolved text is the same playbook without any file`(own: String) throws {
+    func `the resolved text loads as the same playbook without the included files`(own: String) throws {
         let resolved = try resolve(own, ["lib/base.yaml": Self.base, "lib/f.sh": "greet() {\n\techo 안녕 \n}"])
         #expect(resolved.text.hasPrefix(own))
         #expect(try Playbook.load(file: "site/p.yaml", text: resolved.text) == resolved.playbook)
@@ -57,7 +57,7 @@ import Testing
         #expect(try resolve(own).text == own)
     }
 
-    @Test func `a plan keeps the library that it was made with`() throws {
+    @Test func `the resolved text keeps the library version that it was resolved with`() throws {
         let own = "name: p\ninclude: library/files.sh\nsteps: [{name: a, run: x}]"
         #expect(try resolve(own).playbook.functions.map(\.text) == [BuiltInPlaybooks.text(of: "library/files.sh")])
         let saved = try resolve(own, ["library/files.sh": "older() { :; }"]).text
@@ -101,12 +101,12 @@ import Testing
             ("steps: [{name: a, upload: {folder: a, file: b, to: /c}}]", [:], "`file` does not go with `folder`"),
         ] as [(String, [String: String], String)]
     )
-    func `a mistake is refused in the file that has it`(keys: String, files: [String: String], expected: String) {
+    func `an error names the file that contains the mistake`(keys: String, files: [String: String], expected: String) {
         let text = errorMessage("name: p\n\(keys)", files)
         #expect(text.contains(expected), "\(text)")
     }
 
-    @Test func `files that multiply their includes are refused at once`() {
+    @Test func `exponentially growing includes are rejected early`() {
         let files =
             (0..<30).map { ("\($0).yaml", "include: [\($0 + 1).yaml, \($0 + 1).yaml]") } + [
                 ("30.yaml", Self.base), ("f.sh", ":"),
@@ -118,7 +118,7 @@ import Testing
         )
     }
 
-    @Test func `the program has exactly the files of the folder`() throws {
+    @Test func `the built-in playbooks equal the files in the playbooks folder`() throws {
         let all = try FileManager.default.subpathsOfDirectory(atPath: Project.file("playbooks").path)
         let files = all.filter { $0 != "library" }.sorted()
         #expect(files == BuiltInPlaybooks.paths)
@@ -135,7 +135,7 @@ import Testing
             ("", nil),
         ] as [(String, OSFamily?)]
     )
-    func `a system is known by the name that its kubelet reports`(name: String, family: OSFamily?) {
+    func `the OS family is derived from the OS image that the kubelet reports`(name: String, family: OSFamily?) {
         #expect(OSFamily(system: name) == family)
     }
 }

@@ -12,13 +12,13 @@ import Testing
         stages: []
     )
 
-    @Test func `what is given wins over the default, and the rest is empty`() throws {
+    @Test func `a given input overrides the default, and an input without either is empty`() throws {
         let values = try playbook.resolveInputs(given: ["TOKEN": "t", "DIR": "/srv"])
         #expect(values == ["DIR": "/srv", "EMPTY": "", "TOKEN": "t"])
         #expect(try playbook.resolveInputs(given: ["TOKEN": "t"])["DIR"] == "/tmp")
     }
 
-    @Test func `every input that does not fit is named`() {
+    @Test func `the error names every invalid input`() {
         let error = #expect(throws: PlaybookInputError.self) {
             try playbook.resolveInputs(given: ["DIRR": "x", "EMPTY": "a\0b"])
         }

@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test(arguments: ShellSandbox.shells)
-    func `a text cut short runs nothing`(shell: [String]) throws {
+    func `a truncated script runs nothing`(shell: [String]) throws {
         let text = try RemoteScriptRenderer.render("echo ran", environment: ["A": "x'y"], timeout: .seconds(5))
         let ends = stride(from: 0, to: text.utf8.count - 1, by: 7).map { $0 } + [text.utf8.count - 2]
         for end in ends {
@@ -63,19 +63,19 @@ import Testing
         #expect(try run("cat; echo end").text == "end\n")
     }
 
-    @Test func `a script finds the administrator's folders`() throws {
+    @Test func `a script has the sbin folders in its PATH`() throws {
         let folders = try run("printf '%s' \"$PATH\"").text.split(separator: ":").map(String.init)
         #expect(folders == ["/usr/bin", "/bin", "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/sbin"])
     }
 
-    @Test func `no value stands in the arguments of a process`() throws {
+    @Test func `no value appears in the arguments of a process`() throws {
         let script = "tr '\\0' ' ' </proc/$$/cmdline; echo; tr '\\0' ' ' </proc/$PPID/cmdline"
         let result = try run(script, ["TOKEN": "hunter2"])
         #expect(result.text.contains("sh -ec tr"))
         #expect(!result.text.contains("hunter2"))
     }
 
-    @Test func `what no shell can hold is refused, and only its identifiers are names`() {
+    @Test func `invalid variable names, NUL characters and oversized texts are rejected`() {
         func refusal(_ script: String, _ environment: [String: String] = [:]) -> PlaybookScriptError? {
             do { _ = try RemoteScriptRenderer.render(script, environment: environment, timeout: .seconds(1)) } catch {
                 return error
@@ -90,13 +90,13 @@ import Testing
         #expect(refusal(long) == .tooLong("script", bytes: long.count))
     }
 
-    @Test func `the longest script and value that are taken also run`() throws {
+    @Test func `a script and a value of the maximum length run`() throws {
         let long = String(repeating: "'", count: RemoteScriptRenderer.maxTextBytes)
         let script = "printf %s \"${#A}\" #" + String(repeating: "x", count: RemoteScriptRenderer.maxTextBytes - 20)
         #expect(try run(script, ["A": long]).text == "\(RemoteScriptRenderer.maxTextBytes)")
     }
 
-    @Test func `root is reached without a password`() {
+    @Test func `sudo is invoked without a password prompt`() {
         #expect(RemoteScriptRenderer.invocation(.no) == ("sh -s", ""))
         #expect(RemoteScriptRenderer.invocation(.sudo) == ("sudo -n sh -s", ""))
     }

@@ -32,7 +32,7 @@ import Testing
 
     private func load(_ text: String) throws -> Playbook { try Playbook.load(file: "p.yaml", text: text) }
 
-    @Test func `every key is read, and is the same after it was encoded`() throws {
+    @Test func `every key is read and survives a JSON round trip`() throws {
         let playbook = try load(Self.full)
         #expect(playbook.name == "os-patch_1.2" && playbook.description == "the lot")
         #expect(playbook.rebootTimeout == .seconds(5400) && playbook.nodes?.map(\.name) == ["worker-1", "worker-2"])
@@ -60,7 +60,7 @@ import Testing
         #expect(playbook.steps(for: .worker) == [PlaybookStep(name: "restart", reboot: true, become: false)])
     }
 
-    @Test func `what is left out has its default`() throws {
+    @Test func `omitted keys have their defaults`() throws {
         let playbook = try load("name: a\nsteps: [{name: s, run: x}]")
         let step = PlaybookStep(name: "s", run: "x")
         #expect(playbook == Playbook(name: "a", stages: [PlaybookStepsForRoles(steps: [step])], file: "p.yaml"))
@@ -80,7 +80,7 @@ import Testing
         #expect(try load(text).steps(for: .controlPlane) == [PlaybookStep(name: "s", run: "x")])
     }
 
-    @Test func `a playbook allows the nodes that it names, or all, and tells those that the cluster lacks`() throws {
+    @Test func `a playbook allows its listed nodes, or all nodes, and reports unknown node names`() throws {
         let (any, some) = try (load("name: a\nsteps: [{name: s, run: x}]"), load(Self.full))
         #expect(any.unknownNodes(in: [String]()).isEmpty && any.allows(node: "x"))
         #expect(some.allows(node: "worker-1") && !some.allows(node: "worker-3"))

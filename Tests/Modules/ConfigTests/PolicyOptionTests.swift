@@ -21,19 +21,19 @@ struct PolicyOptionTests {
     }
 
     @Test(arguments: PolicyOption.table.filter { $0.flag != nil }.map(\.key))
-    func `a flag says what its key says`(key: String) throws {
+    func `a flag has the same effect as its settings key`(key: String) throws {
         let sample = try #require(Self.samples[key])
         let written = try policy("\(key): \(sample.written)")
         #expect(written != PolicySettings())
         #expect(try policy("", typed: sample.typed, for: key) == written)
     }
 
-    @Test func `a typed pool replaces that of the settings with the same labels, and leaves the others`() throws {
+    @Test func `a pool flag replaces the pool with the same labels and keeps the others`() throws {
         let pools = "pools: [{label: a=1, maxOut: 1}, {label: b=1, maxOut: 2}]"
         #expect(try policy(pools, typed: ["a=1=3"], for: "pools").pools.map(\.maxOut) == [.count(2), .count(3)])
     }
 
-    @Test func `a flag takes back the canary of the settings`() throws {
+    @Test func `a flag can disable the canary of the settings`() throws {
         #expect(try policy("canary: {nodes: 2}", typed: ["none"], for: "canary").canary == nil)
     }
 
@@ -41,7 +41,7 @@ struct PolicyOptionTests {
         ("maxOut", "0"), ("maxOut", "101%"), ("perZone", "x"), ("pools", "3"), ("defaultBudget", "0%"), ("canary", "0"),
         ("canary", "1:soon"), ("jobs", "wait"), ("maxFailures", "0"), ("pace", "fast"), ("drainAhead", "0"),
     ])
-    func `a value that means nothing is refused with what to write`(key: String, typed: String) {
+    func `an invalid value is rejected with a hint on what to write`(key: String, typed: String) {
         let refusal = #expect(throws: InvalidOptionValueError.self) { try policy("", typed: [typed], for: key) }
         #expect(refusal?.description.contains("write") == true)
     }

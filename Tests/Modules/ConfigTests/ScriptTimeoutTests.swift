@@ -7,8 +7,7 @@ import Testing
         ("cannot kill", #"[ "$1" != -k ] || exit 1; echo "limit $1"; shift; exec "$@""#, "limit 2\nran\n"),
         ("is ancient", #"[ "$1" = -t ] || exit 1"#, "ran\n"), ("is not there", nil, "ran\n"),
     ])
-    func `a script runs as well as it can with a timeout command that`(_: String, tool: String?, output: String) throws
-    {
+    func `a script runs with a limited or missing timeout command`(_: String, tool: String?, output: String) throws {
         let machine = try ShellSandbox(programs: tool.map { ["timeout": $0] } ?? [:])
         try machine.run(["ln", "-s", "/bin/sh", "/bin/true", "/bin/cat", "\(machine.folder)/bin"])
         let text = try RemoteScriptRenderer.render("echo ran", environment: [:], timeout: .milliseconds(1500))

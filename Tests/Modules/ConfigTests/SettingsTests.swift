@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct SettingsTests {
     @Test(arguments: ["", "# nothing\n", "cluster:\n", "ssh: {}\nnodes: []\n", "policy:\n  maxOut: ~\n"])
-    func `what is not given has its default`(text: String) throws {
+    func `omitted keys have their defaults`(text: String) throws {
         #expect(try load(text) == .default)
     }
 
@@ -86,7 +86,7 @@ import Testing
         #expect(settings == expected)
     }
 
-    @Test func `what a run does about trouble is read`() throws {
+    @Test func `the policy keys for failures, drift and pace are read`() throws {
         let keys = "maxFailures: 3, onFailure: undo, onDrift: halt, pace: eager, drainAhead: 3%, onWindowClose: pause"
         let policy = try load("policy: {\(keys)}").policy
         #expect(policy.maxFailures == 3 && policy.onFailure == .undo && policy.onDrift == .halt)
@@ -98,7 +98,7 @@ import Testing
         #expect(try load("policy: {canary: }").policy.canary == nil)
     }
 
-    @Test func `the first entry that matches and has a value gives it`() throws {
+    @Test func `each SSH setting comes from the first matching node entry that sets it`() throws {
         let settings = try load(
             """
             ssh: {user: ops, jump: [b]}
@@ -134,12 +134,12 @@ import Testing
         ("/etc/x", "/etc/x"), ("admin.conf", "/site/admin.conf"), ("../x", "/site/../x"),
         ("~/.kube/c", "/home/o/.kube/c"),
     ])
-    func `paths start from the file's folder or from home`(path: String, whole: String) {
+    func `paths are resolved against the file's folder or the home folder`(path: String, whole: String) {
         #expect(Settings.resolve(path, folder: "/site", home: "/home/o") == whole)
         #expect(Settings.resolve(path, folder: "/site/", home: "/home/o/") == whole)
     }
 
-    @Test func `every path of the settings is made whole`() throws {
+    @Test func `every path in the settings is made absolute`() throws {
         let written = try load(
             """
             kubernetes: {kubeconfig: a}

@@ -13,7 +13,7 @@ import Testing
         "set -euo pipefail",
         "for i in {1..3}; do :; done", "echo -e x", "IFS=$'\\n'", "(( 1 > 0 ))", "echo $RANDOM", "true && declare -A a",
     ])
-    func `syntax of bash is a warning in sh, and none after a first line for bash`(script: String) {
+    func `bash syntax is a warning unless the script has a bash shebang`(script: String) {
         #expect(warnings(script).count == 1 && warnings(script)[0].contains("needs bash"), "\(warnings(script))")
         #expect(warnings("#!/usr/bin/env bash\n\(script)") == [])
     }
@@ -29,7 +29,7 @@ import Testing
     ])
     func `correct scripts get no warning`(script: String) { #expect(warnings(script) == []) }
 
-    @Test func `a variable that nothing sets is named once, with its line and the one that may be meant`() {
+    @Test func `an undefined variable is reported once, with its line and a suggestion`() {
         #expect(
             warnings("true\nrm -rf \"/boot/$KERNAL\" $KERNAL") == [
                 "2: nothing sets `$KERNAL` (did you mean `$KERNEL`?)"

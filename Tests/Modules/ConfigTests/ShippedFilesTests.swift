@@ -28,7 +28,7 @@ extension Playbook {
     }
 
     @Test(arguments: playbooks)
-    func `a shipped playbook loads, and its scripts are shell that uses no variable that is not there`(
+    func `a shipped playbook loads, and its scripts are valid shell without undefined variables`(
         name: String
     ) throws {
         let playbook = try playbook(name)
@@ -67,7 +67,7 @@ extension Playbook {
         #expect(scripts.filter { $0.contains(/\b(apt|apt-get|dpkg|dnf|rpm|zypper) +[a-z-]/) } == [])
     }
 
-    @Test func `the example is the defaults, but for what there is none of by default`() throws {
+    @Test func `the example settings equal the defaults, except for keys without a default`() throws {
         var settings = try Settings.load(file: "e", text: Project.text(of: "docs/evenkeel.example.yaml"))
         #expect(settings.objectives.first == ObjectiveSettings(workload: GlobPattern("shop/web"), availability: 0.9995))
         #expect(settings.objectives.map(\.name) == ["shop/web", "shop/* (tier=gold)"])

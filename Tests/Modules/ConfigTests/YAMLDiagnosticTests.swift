@@ -48,12 +48,12 @@ import Testing
     ].map { InvalidFile(testDescription: $0, text: $1, expectedErrors: [$2]) }
 
     @Test(arguments: try InvalidFile.all(in: "playbooks.txt") + inlineCases)
-    func `a bad playbook is refused with the place and the fix`(bad: InvalidFile) {
+    func `an invalid playbook is rejected with the location and a fix`(bad: InvalidFile) {
         bad.expectErrors(by: Playbook.load)
     }
 
     @Test(arguments: try InvalidFile.all(in: "settings.txt"))
-    func `bad settings are refused with the place and the fix`(bad: InvalidFile) {
+    func `invalid settings are rejected with the location and a fix`(bad: InvalidFile) {
         bad.expectErrors(by: Settings.load)
     }
 

@@ -44,20 +44,20 @@ struct AWSCredentialTests {
 
     private let keys = ["AWS_ACCESS_KEY_ID": "E", "AWS_SECRET_ACCESS_KEY": "S"]
 
-    @Test func `the environment goes before the profile, unless that was asked for`() async throws {
+    @Test func `environment keys take precedence over the profile unless it was chosen explicitly`() async throws {
         let profile = "[profile work]\naws_access_key_id = P\naws_secret_access_key = S\n"
         #expect(try await identity(keys, profile: profile).credentials().keyID == "E")
         #expect(try await identity(keys, profile: profile, isChosen: true).credentials().keyID == "P")
     }
 
-    @Test func `a profile may name a program, and one that needs a login is left to the tool of AWS`() async throws {
+    @Test func `a profile can use credential_process, and an SSO profile uses the AWS CLI`() async throws {
         let own = identity(profile: "[profile work]\ncredential_process = vault read\n")
         #expect(try await own.credentials().keyID == "vault")
         let login = identity(profile: "[profile work]\nsso_session = corp\n")
         #expect(try await login.credentials().keyID == "aws")
     }
 
-    @Test func `a token for a role goes before the profile, unless that was asked for`() async throws {
+    @Test func `a web identity token takes precedence over the profile unless it was chosen explicitly`() async throws {
         let token = ["AWS_WEB_IDENTITY_TOKEN_FILE": "/var/run/token", "AWS_ROLE_ARN": "arn:role"]
         let profile = "[profile work]\naws_access_key_id = P\naws_secret_access_key = S\n"
         #expect(try await identity(token, profile: profile).credentials().keyID == "aws")
@@ -101,19 +101,19 @@ struct AWSCredentialTests {
         #expect(AWSRegion.endpoint(of: "ecs", in: region) == "https://ecs.\(region).\(domain)")
     }
 
-    @Test func `a program that fails is named`() async {
+    @Test func `a failing credential_process causes an error`() async {
         let broken = identity(profile: "[profile work]\ncredential_process = broken tool\n")
         await #expect(throws: ClusterAPIError.self) { try await broken.credentials() }
     }
 
-    @Test func `a container and a machine have services for it`() async throws {
+    @Test func `credentials come from the container endpoint or the instance metadata service`() async throws {
         let task = ["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "/v2/x"]
         #expect(try await identity(task, ["/v2/x": Self.answer]).credentials().token == "T")
         let machine = ["api/token": "t", "security-credentials/": "role", "security-credentials/role": Self.answer]
         #expect(try await identity([:], machine).credentials().keyID == "A")
     }
 
-    @Test func `where there are none, it says how to give them`() async {
+    @Test func `missing credentials cause an error`() async {
         await #expect(throws: ClusterAPIError.self) { try await identity().credentials() }
     }
 }

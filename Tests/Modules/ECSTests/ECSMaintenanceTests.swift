@@ -27,7 +27,7 @@ struct ECSMaintenanceTests {
         }
     }
 
-    @Test func `every host is serviced, and no service has less than its limits say`() throws {
+    @Test func `every host is maintained, and no service falls below its minimum`() throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         let plan = try #require(try harness.plan())
         #expect(plan.obstacles.isEmpty && plan.nodes.count == 3)
@@ -42,7 +42,7 @@ struct ECSMaintenanceTests {
 
     /// The developer guide rounds the least number up, and the greatest down.
     @Test(arguments: [(4, 50, 100, 2), (4, 100, 200, 4), (3, 34, 100, 2), (3, 100, 134, 3)])
-    func `a service keeps what its percentages say, rounded as ECS does`(
+    func `a service keeps its minimum of healthy tasks, rounded as in ECS`(
         _ desired: Int,
         _ least: Int,
         _ most: Int,
@@ -57,7 +57,7 @@ struct ECSMaintenanceTests {
     }
 
     @Test(arguments: 1...TestThoroughness.cases(1, of: 40))
-    func `a run that is ended again and again services each host once, and leaves nothing behind`(_ seed: Int) throws {
+    func `a run that is killed repeatedly maintains every host and leaves nothing behind`(_ seed: Int) throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         let plan = try #require(try harness.plan())
         let pauses = (0..<5).map { Duration.seconds((seed * 37 + $0 * 61) % 150 + 3) }
@@ -67,7 +67,7 @@ struct ECSMaintenanceTests {
         #expect(isCleanedUp(harness))
     }
 
-    @Test func `AWS asks to wait, and is waited for`() throws {
+    @Test func `a run succeeds although AWS throttles requests`() throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         harness.fakeECS.state.withLock { $0.throttles = 5 }
         let plan = try #require(try harness.plan())
@@ -75,7 +75,7 @@ struct ECSMaintenanceTests {
         #expect(isCleanedUp(harness))
     }
 
-    @Test func `a host that its group has replaced meanwhile is skipped`() throws {
+    @Test func `a host that its Auto Scaling group has replaced since planning is skipped`() throws {
         let harness = ECSRunHarness(Self.hosts + [FakeECS.FakeInstance(name: "i-4")], Self.shop)
         let plan = try #require(try harness.plan())
         harness.fakeECS.state.withLock { world in
@@ -93,7 +93,7 @@ struct ECSMaintenanceTests {
         (FakeECS.Service(name: "x", desired: 2, isDeploying: true), "a deployment of x is under way"),
         (FakeECS.Service(name: "x", desired: 2, hasFailed: true), "the last deployment of x has failed"),
     ])
-    func `a drain that would never end is told before anything is touched`(
+    func `a drain that could never finish is an obstacle in the plan`(
         _ service: FakeECS.Service,
         _ words: String
     ) throws {
@@ -102,14 +102,14 @@ struct ECSMaintenanceTests {
         #expect(plan.obstacles.contains { $0.message.contains(words) }, "\(plan.findings)")
     }
 
-    @Test func `no waiver is offered for a service whose tasks ECS never lets go`() throws {
+    @Test func `no waiver is offered for a service whose tasks ECS never stops`() throws {
         let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "x", desired: 1, maximumPercent: 150)])
         let plan = try #require(try harness.plan())
         #expect(plan.obstacles.map(\.rule) == [.evictionForbidden])
         #expect(plan.obstacles.first?.subject == nil)
     }
 
-    @Test func `tasks that take the same port of each host have nowhere to go`() throws {
+    @Test func `tasks that use the same host port on every host cannot move`() throws {
         let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "edge", desired: 3, port: 80)])
         let plan = try #require(try harness.plan())
         #expect(plan.nodes.isEmpty)
@@ -137,7 +137,7 @@ struct ECSMaintenanceTests {
         #expect(plan.obstacles.contains { $0.rule == .noCapacity && $0.message.contains("1 ENI") }, "\(plan.findings)")
     }
 
-    @Test func `of a host of unknown type only what it runs is known to fit, unless a person says more`() throws {
+    @Test func `an unknown instance type has no free network interface unless an attribute says so`() throws {
         let type = ["ecs.instance-type": "q1.large"]
         let plan = try #require(try Self.network(of: 3, tasks: 3, type).plan())
         #expect(plan.nodes.isEmpty)
@@ -148,7 +148,7 @@ struct ECSMaintenanceTests {
         #expect(other.nodes.count == 3 && other.obstacles.isEmpty, "\(other.findings)")
     }
 
-    @Test func `tasks move only to hosts that have what their definition asks for`() throws {
+    @Test func `tasks move only to hosts with the attributes that their definition requires`() throws {
         var hosts = Self.hosts
         for index in 0..<2 { hosts[index].attributes = ["ecs.capability.efs": "1"] }
         hosts[2].attributes = ["ecs.capability.external": "1"]
@@ -159,7 +159,7 @@ struct ECSMaintenanceTests {
         #expect(plan.nodes == ["i-3"], "\(plan.findings)")
     }
 
-    @Test func `a host that is registered twice is the one that has an agent`() throws {
+    @Test func `of two registrations of a host, the one with a connected agent is used`() throws {
         let old = FakeECS.FakeInstance(name: "i-2", isConnected: false, registration: "-old")
         let harness = ECSRunHarness(Self.hosts + [old], Self.shop)
         let plan = try #require(try harness.plan())
@@ -180,7 +180,7 @@ struct ECSMaintenanceTests {
         (2, 51, 149, 150, 50, "150 or more, or its minimumHealthyPercent to 50 or less"),
         (3, 90, 133, 134, 66, "134 or more, or its minimumHealthyPercent to 66 or less"),
     ])
-    func `a service whose tasks can never leave is told percentages with which they do`(
+    func `the fix for a service that blocks drains suggests percentages that work`(
         _ desired: Int,
         _ least: Int,
         _ most: Int,
@@ -197,7 +197,7 @@ struct ECSMaintenanceTests {
         for change in [(least, enough), (few, most)] { #expect(try plan(change.0, change.1).obstacles.isEmpty) }
     }
 
-    @Test func `the plan warns of a group that ends empty hosts`() throws {
+    @Test func `the plan warns about a capacity provider that terminates empty hosts`() throws {
         var hosts = Self.hosts
         hosts[0].provider = "spot"
         let plan = try #require(try ECSRunHarness(hosts, Self.shop).plan())
@@ -212,7 +212,7 @@ struct ECSMaintenanceTests {
         #expect(plan.obstacles.map(\.node) == ["i-12"], "\(plan.obstacles)")
     }
 
-    @Test func `a task without a service is waited for, or waived`() throws {
+    @Test func `a task without a service is an obstacle for its host`() throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         harness.fakeECS.state.withLock { $0.start(nil, on: "i-2") }
         let plan = try #require(try harness.plan())
@@ -222,7 +222,7 @@ struct ECSMaintenanceTests {
         #expect(kubernetesWords(in: texts).isEmpty, "\(texts)")
     }
 
-    @Test func `a host that somebody else drains is left to them`() throws {
+    @Test func `a host that another user drains is an obstacle and is not planned`() throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         harness.fakeECS.state.withLock { $0.hosts[0].status = "DRAINING" }
         let plan = try #require(try harness.plan())
@@ -234,7 +234,7 @@ struct ECSMaintenanceTests {
         arguments: [("run-1", ["DRAINING", "ACTIVE", "DRAINING"]), ("kim@desk", ["DRAINING", "ACTIVE", "ACTIVE"])]
             as [(String, [String])]
     )
-    func `the hosts of a run leave together, and those of a person one by one`(
+    func `the hosts of a run start draining together, and manually cordoned hosts one by one`(
         _ owner: String,
         _ expected: [String]
     ) throws {
@@ -251,7 +251,7 @@ struct ECSMaintenanceTests {
         #expect(states == expected)
     }
 
-    @Test func `a host that somebody else drains can be emptied with a waiver`() throws {
+    @Test func `tasks can be evicted from a host that another user drains`() throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         let outcome = try harness.play { () -> EvictionOutcome in
             let cluster = try await harness.connect()
@@ -263,7 +263,7 @@ struct ECSMaintenanceTests {
         #expect(outcome == .admitted)
     }
 
-    @Test func `a host with nothing but tasks of its own is closed by a drain, too`() throws {
+    @Test func `a drain also empties a host that has only daemon tasks`() throws {
         let harness = ECSRunHarness(Self.hosts, [FakeECS.Service(name: "agent", desired: 3, isDaemon: true)])
         #expect(try harness.drain("i-1") == .finished)
         let states = harness.fakeECS.state.withLock { $0.hosts.map(\.status) }
@@ -273,7 +273,7 @@ struct ECSMaintenanceTests {
     }
 
     @Test(arguments: BackendContract.allCases)
-    func `a cluster keeps the contract of all backends`(rule: BackendContract) async throws {
+    func `an ECS cluster fulfills the backend contract`(rule: BackendContract) async throws {
         let (harness, time) = (ECSRunHarness(Self.hosts, Self.shop), AutoAdvancingClock(at: ECSRunHarness.start))
         let (one, other) = (try await harness.connect(time: time), try await harness.connect(time: time))
         try await rule.check(at: BackendContract.ClientPair(one, other, node: "i-1", time: time))
@@ -284,7 +284,7 @@ struct ECSMaintenanceTests {
         ("AccessDeniedException", "AWS does not allow ecs:ListContainerInstances"),
         ("ExpiredTokenException", "AWS does not take the credentials"),
     ])
-    func `what AWS refuses is told in one line`(_ type: String, _ words: String) throws {
+    func `an AWS error is reported in one line`(_ type: String, _ words: String) throws {
         let harness = ECSRunHarness(Self.hosts, Self.shop)
         harness.fakeECS.state.withLock { $0.refusal = (400, type) }
         do {

@@ -32,7 +32,10 @@ struct ECSPlacementRulesTests {
             ("attribute:stack", nil), ("attribute:stack == ", nil), ("(attribute:ssd exists", nil),
         ] as [(String, Bool?)]
     )
-    func `an expression is judged as ECS does, or not at all`(_ text: String, _ holds: Bool?) {
+    func `a placement expression evaluates as in ECS, or to nil if it cannot be evaluated`(
+        _ text: String,
+        _ holds: Bool?
+    ) {
         #expect(PlacementExpression(text).matches(for: Self.host) == holds)
     }
 

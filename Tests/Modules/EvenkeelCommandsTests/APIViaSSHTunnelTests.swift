@@ -12,7 +12,7 @@ extension EndToEndTests {
             try site.scratch.replace(/kubernetes:.*/, with: line, in: "evenkeel.yaml")
         }
 
-        @Test(.thorough) func `a campaign is planned and run without a kubeconfig`() async throws {
+        @Test(.thorough) func `a plan is made and run without a local kubeconfig`() async throws {
             try await SSHClusterFixture.with { site in
                 try reach(site, via: "127.0.78.1")
                 try await site.plan()
@@ -24,7 +24,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a node that does not answer is passed over with a note, and --kubeconfig wins`() async throws {
+        @Test func `an unreachable tunnel node is skipped with a note, and --kubeconfig overrides the tunnel`()
+            async throws
+        {
             try await SSHClusterFixture.with { site in
                 let free = "no run is active on this cluster\n"
                 try reach(site, via: "127.0.78.99")
@@ -35,7 +37,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `what is wrong with the way is said in one line`() async throws {
+        @Test func `an error in the route to the API server is printed in one line`() async throws {
             let routes: [(via: String, kubeconfig: String?, clue: String)] = [
                 ("127.0.78.1", "/nothing", "127.0.78.1: there is no /nothing: is it a control-plane node?"),
                 ("127.0.78.1", "/etc", "127.0.78.1: /etc is there, but cannot be read even as root"),
@@ -69,7 +71,7 @@ extension EndToEndTests {
             echo "$NODE" >> "$SERVICED"
             """#
 
-        @Test func `a run goes on through the next node when the one that it goes through dies`() async throws {
+        @Test func `a run continues through the next node when its tunnel node dies`() async throws {
             try await SSHClusterFixture.with(script: Self.killTunnelHostScript) { site in
                 try await TestSSHServer.with(site.scratch.makeFolder("gate"), addresses: ["127.0.78.9"]) { sshd in
                     try site.scratch.write("\(sshd.id)\n", to: "gate.pid")

@@ -8,7 +8,7 @@ struct AgentFaultTests {
     /// A step that takes a second on the first node.
     private static let slow = #"\#(SSHClusterFixture.countingScript); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 1"#
 
-    @Test func `neither links, pipes and endless files nor a clock that was ahead lock the site out`() async throws {
+    @Test func `symlinks, pipes, huge files and a clock that was ahead do not block the agent for good`() async throws {
         let oddities = """
             cd orders && ln -s /dev/zero 1.order && ln -s /dev/zero 1.bundle && mkfifo 2.order && mkfifo 2.bundle &&
             truncate --size 1T 3.order && truncate --size 1T 3.bundle && mkdir 4.order
@@ -23,7 +23,7 @@ struct AgentFaultTests {
         }
     }
 
-    @Test func `a run goes on while the network is away, and is reported when it is back`() async throws {
+    @Test func `a run continues while the network is down, and is reported when it is back`() async throws {
         try await SSHClusterFixture.takingOrders(from: "box.git", script: Self.slow) { site in
             try await site.plan()
             try await site.order("work/1.order")
@@ -40,7 +40,7 @@ struct AgentFaultTests {
     }
 
     @Test(arguments: [SSHClusterFixture.pollOnce, "agent --state-dir state"])
-    func `an agent that has to end halts the run first, and the next one resumes it`(agent: String) async throws {
+    func `a terminated agent halts the run first, and the next agent resumes it`(agent: String) async throws {
         try await SSHClusterFixture.takingOrders(script: Self.slow) { site in
             try await site.plan()
             try await site.order("orders/1.order")
@@ -55,7 +55,8 @@ struct AgentFaultTests {
         }
     }
 
-    @Test func `an agent without its record follows no old order, and a new one has the site's secrets`() async throws {
+    @Test func `an agent that lost its state rejects old orders, and a new order gets the site's secrets`() async throws
+    {
         try await SSHClusterFixture.takingOrders(
             script: #"[ "$TOKEN" = wolves ] && \#(SSHClusterFixture.countingScript)"#
         ) { site in
@@ -72,7 +73,7 @@ struct AgentFaultTests {
         }
     }
 
-    @Test func `a plan that no longer holds is answered with the reason and a picture of the cluster`() async throws {
+    @Test func `an outdated plan is rejected with the reason and a snapshot of the cluster`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try await site.order("orders/1.order")

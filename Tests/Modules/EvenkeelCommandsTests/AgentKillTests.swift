@@ -26,7 +26,7 @@ extension EndToEndTests {
         }
 
         @Test(arguments: TestThoroughness.cases(4, among: Array(stride(from: 3, through: last, by: 3))))
-        func `an agent that is killed at any point loses no order, and follows none twice`(effect: Int) async throws {
+        func `an agent that is killed at any point loses no order and executes none twice`(effect: Int) async throws {
             try await SSHClusterFixture.takingOrders { site in
                 try await site.plan()
                 try await site.order("orders/0.order", signers: ["mallory"])
@@ -42,7 +42,8 @@ extension EndToEndTests {
         }
 
         @Test(arguments: TestThoroughness.cases(3, among: Array(stride(from: 3, through: 60, by: 3))))
-        func `an agent that is killed at any point of its renewal is renewed afterwards`(effect: Int) async throws {
+        func `an agent that is killed during its self-update completes the update afterwards`(effect: Int) async throws
+        {
             try await SSHClusterFixture.takingOrders { site in
                 try site.writeProgram()
                 try await site.orderSelfUpdate()

@@ -6,7 +6,7 @@ import Testing
 struct AgentSelfUpdateTests {
     private func starts(_ site: SSHClusterFixture) -> [String] { site.scratch.lines("next.log") }
 
-    @Test func `a program that reports takes the agent's place, and goes on with its orders`() async throws {
+    @Test func `a new program that reports back replaces the agent and continues with its orders`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try site.writeProgram()
@@ -21,7 +21,7 @@ struct AgentSelfUpdateTests {
     }
 
     @Test(arguments: [true, false])
-    func `a run that brings a program is carried out by it, or not at all`(isGood: Bool) async throws {
+    func `a run order with a new program is executed by that program or not at all`(isGood: Bool) async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try isGood ? site.writeProgram() : site.writeProgram("exit 3")
@@ -53,7 +53,7 @@ struct AgentSelfUpdateTests {
         }
     }
 
-    @Test func `a service goes on as the new program, and ends when it is told to`() async throws {
+    @Test func `the agent service continues as the new program, and stops on SIGTERM`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try site.writeProgram()
             try await site.orderSelfUpdate()
@@ -67,7 +67,7 @@ struct AgentSelfUpdateTests {
         }
     }
 
-    @Test func `a program that was changed on its way is never started`() async throws {
+    @Test func `a program that was modified in transit is never started`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try site.writeProgram()
             try await site.orderSelfUpdate()

@@ -5,7 +5,7 @@ import Testing
 
 /// `evenkeel agent`: a campaign at a site that nobody enters.
 struct AgentTests {
-    @Test func `a signed order is carried out once, and everything else is refused with its reason`() async throws {
+    @Test func `a signed order is executed once, and every invalid order is refused with its reason`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             try await site.plan()
             try site.configure("objectives: [{workload: shop/*, availability: 1%}]")
@@ -81,7 +81,7 @@ struct AgentTests {
         }
     }
 
-    @Test func `a standing order holds in each window until it is revoked, or its signers are`() async throws {
+    @Test func `a scheduled maintenance order applies in each window until it or a signer is revoked`() async throws {
         try await SSHClusterFixture.takingOrders { site in
             let patches = "maintenance: [{playbook: count.yaml, selector: role!=bystander}]\n"
             try site.scratch.write(patches, to: "patches.yaml")
@@ -108,7 +108,7 @@ struct AgentTests {
 
     /// With serial 1, two people have made their orders at once.
     @Test(arguments: [7, 1])
-    func `an order to pause stops a campaign that is on its way`(serial: Int) async throws {
+    func `a pause order stops an active run`(serial: Int) async throws {
         try await SSHClusterFixture.takingOrders(
             script: #"\#(SSHClusterFixture.countingScript); test "$(wc -l < "$SERVICED")" -gt 1 || sleep 3"#
         ) {

@@ -164,7 +164,7 @@ struct BadInputTests {
         + cases(failures: otherFailures, usage: otherUsage)
 
     @Test(arguments: all)
-    func `bad input is one clear line`(entry: BadInputCase) async throws {
+    func `bad input causes one clear error line`(entry: BadInputCase) async throws {
         try await SmallShopSnapshot.with { scratch in
             try scratch.makeFolder("hollow")
             for (name, text) in Self.files { try scratch.write(text, to: name) }
@@ -204,7 +204,7 @@ struct BadInputTests {
         }
     }
 
-    @Test func `a result for which there is no room is one line and a failure`() async throws {
+    @Test func `output to a full disk fails with one error line`() async throws {
         try await SmallShopSnapshot.with { scratch in
             try await scratch.tool.shell(#""$0" playbook show patch.yaml > /dev/full"#).ends(.exited(1))
                 .complains("No space left on device")
@@ -212,7 +212,7 @@ struct BadInputTests {
     }
 
     @Test(arguments: [["--pace", "wave"], []])
-    func `nodes are not drained ahead where waves wait for each other`(pace: [String]) throws {
+    func `drain-ahead is refused with the wave pace`(pace: [String]) throws {
         var settings = Settings.default
         if pace.isEmpty { settings.policy.pace = .wave }
         let options = try RunExecutionOptions.parse(pace + ["--drain-ahead", "2"])

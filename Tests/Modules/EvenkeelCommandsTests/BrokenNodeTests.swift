@@ -20,7 +20,7 @@ extension EndToEndTests {
             return (broken, result)
         }
 
-        @Test func `the probe pod keeps the node cordoned, and the run goes on after the repair`() async throws {
+        @Test func `the probe pod keeps the node cordoned, and the run continues after the repair`() async throws {
             try await SSHClusterFixture.with(script: SSHClusterFixture.waiting) { site in
                 let (node, result) = try await breakFirstNode(of: site)
                 result.omits("uncordoned")

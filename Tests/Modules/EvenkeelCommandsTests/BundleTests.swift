@@ -54,7 +54,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a file that is not the signed one gets into no bundle, and to no node`() async throws {
+        @Test func `a file that differs from the signed one is neither bundled nor uploaded`() async throws {
             try await Self.with { site in
                 try site.scratch.write("other\n", to: "vendor/packages.tar")
                 try await site.run("bundle 1.order --file 2.bundle", exits: 1).says("has changed")

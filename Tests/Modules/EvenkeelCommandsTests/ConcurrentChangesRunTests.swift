@@ -12,7 +12,7 @@ extension EndToEndTests {
         // MARK: Webhooks and operators
 
         @Test(arguments: TestThoroughness.cases(1, among: [500, 403, 429, 400, 422]))
-        func `a webhook's no is waited out, whatever its code`(code: Int) async throws {
+        func `a run waits after a webhook denial with any status code`(code: Int) async throws {
             try await SSHClusterFixture.planned { site in
                 let veto = FakeAPIFaults.WebhookDenial(code: code, message: "a checkout is going on")
                 await site.server.withCluster { $0.faults.evictionDenials["cart"] = veto }
@@ -25,7 +25,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test(.thorough) func `an operator that lifts its budget after the cordon gets its chance`() async throws {
+        @Test(.thorough) func `a run waits for an operator that relaxes its PDB after the cordon`() async throws {
             let primary = ["cnpg.io/cluster": "postgres", "cnpg.io/instanceRole": "primary"]
             try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster(database: primary)) { site in
                 func budget(_ spec: FakeAPIJSONValue) async {
@@ -71,7 +71,7 @@ extension EndToEndTests {
         // MARK: Autoscalers
 
         @Test(arguments: ["replan", "halt"])
-        func `autoscalers cause no drift, and are kept from a node in work`(policy: String) async throws {
+        func `autoscalers cause no drift, and cannot scale down a node in maintenance`(policy: String) async throws {
             try await SSHClusterFixture.planned { site in
                 var sizes = [4, 2, 5, 3]
                 let result = try await site.follow("\(run) --on-drift \(policy)") { line in
@@ -108,7 +108,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `later nodes that colleagues delete or cordon are passed by and named`() async throws {
+        @Test func `pending nodes that other users delete or cordon are skipped and reported`() async throws {
             try await withSpareCapacity { site in
                 var later: [String] = []
                 let result = try await site.intervene(with: run, at: ": cordoned") { line in
@@ -124,7 +124,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a node that is deleted right before its cordon is passed by and named`() async throws {
+        @Test func `a node that is deleted right before its cordon is skipped and reported`() async throws {
             try await withSpareCapacity { site in
                 let waves = try FakeAPIJSONValue(parsing: site.scratch.text("plan.json")).at("waves.nodes")
                 let first = try #require(waves.items.first?.strings.first)
@@ -135,7 +135,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a later node that a colleague upgrades by hand is passed by and named`() async throws {
+        @Test func `a pending node that another user upgrades is skipped and reported`() async throws {
             try await SSHClusterFixture.with { site in
                 await site.setServerVersion(Version(major: 1, minor: 36, patch: 2))
                 try await site.run(
@@ -157,7 +157,8 @@ extension EndToEndTests {
 
         // MARK: Before any node leaves service
 
-        @Test func `nodes are prepared while all are in service, where one with nothing to do stays`() async throws {
+        @Test func `nodes are prepared before the first cordon, and a node that needs nothing is skipped`() async throws
+        {
             let more = """
                 needed: test "$NODE" != worker-2
                 prepare: [{name: fetch, run: 'echo "$NODE" >>"$(dirname "$SERVICED")/fetched"'}]

@@ -22,7 +22,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a machine is emptied without it once the operator says it is off, and not before`() async throws {
+        @Test func `a dead node is drained only after the user confirms that its machine is off`() async throws {
             let refusals = [
                 ("--powered-off worker-2", "is not the node to drain"),
                 ("--off-check 'echo on; false'", "is not proven off by `echo on; false`"),
@@ -51,7 +51,9 @@ extension EndToEndTests {
         }
 
         @Test(arguments: [true, false])
-        func `a dead node can be deleted, which is the only way without the taint`(knowsTaint: Bool) async throws {
+        func `a dead node can be deleted, which is required if the server lacks the out-of-service taint`(
+            knowsTaint: Bool
+        ) async throws {
             try await withDeadNode { site, _ in
                 if !knowsTaint {
                     await site.setServerVersion(Version(major: 1, minor: 20))
@@ -64,7 +66,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `what cannot be emptied in time keeps no taint`() async throws {
+        @Test func `the taint is removed if the drain times out`() async throws {
             try await withDeadNode { site, pods in
                 await site.hold(pods[0])
                 try await site.run("\(drain) --timeout 2s", exits: 4).says(pods[0])
@@ -84,7 +86,8 @@ extension EndToEndTests {
             try site.configure("nodes: [{match: {name: worker-1}, ssh: {host: \(host)}}]")
         }
 
-        @Test func `only a machine that is silent is off, whatever its BMC says`() async throws {
+        @Test func `a machine counts as off only if it is also unreachable, whatever the off-check says`() async throws
+        {
             try await withDeadNode { site, _ in
                 let drain = #"drain worker-1 --off-check 'test "$NODE" = worker-1'"#
                 // Nothing listens on port 9 of 127.0.78.1, and a refusal comes from a machine that runs.
@@ -141,7 +144,9 @@ extension EndToEndTests {
             await site.patch("worker-1", ["spec": ["taints": [taint]]])
         }
 
-        @Test func `uncordon removes a killed drain's taint, cordon or not, and names that of others`() async throws {
+        @Test func `uncordon removes a killed drain's taint even without a cordon, and reports another's taint`()
+            async throws
+        {
             try await APIOnlyFixture.with { site in
                 try await leaveMarked(site)
                 try await site.run("doctor", exits: nil).prints("out-of-service-taint")

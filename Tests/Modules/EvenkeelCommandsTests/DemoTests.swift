@@ -4,7 +4,7 @@ import Testing
 
 /// The first thing that people try.
 struct DemoTests {
-    @Test(.thorough) func `the demo keeps its promise, and leaves only the record that was asked for`() async throws {
+    @Test(.thorough) func `the demo succeeds and leaves only the requested record folder`() async throws {
         try await ScratchFolder.with { scratch in
             try await scratch.run("demo --keep record")
                 .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
@@ -13,7 +13,7 @@ struct DemoTests {
         }
     }
 
-    @Test func `a folder whose run is still open is refused before a cluster begins`() async throws {
+    @Test func `a folder with an unfinished run is refused before the fake cluster starts`() async throws {
         try await ScratchFolder.with { scratch in
             let paused = Project.file("Tests/Fixtures/Released/aedf5816/paused")
             try FileManager.default.copyItem(atPath: paused.path, toPath: scratch.path("record"))

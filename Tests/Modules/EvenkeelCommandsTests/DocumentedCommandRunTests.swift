@@ -147,7 +147,7 @@ import Testing
     }
 
     @Test(arguments: try MarkdownPage.all().map(\.path).filter { try !parts(of: MarkdownPage(path: $0)).isEmpty })
-    func `the command lines of a page do what it says`(path: String) async throws {
+    func `every command line of a documentation page succeeds`(path: String) async throws {
         for part in Self.parts(of: try MarkdownPage(path: path)) {
             try await HandbookFixture.with { site in
                 for line in part { try await Self.type(line, at: site) }

@@ -7,7 +7,7 @@ import Testing
 
 /// What the pages, the playbooks and `--help` tell people to type.
 struct DocumentedCommandTests {
-    @Test func `the program's parser takes the command lines of the pages and of the playbooks`() throws {
+    @Test func `the parser accepts the command lines in the documentation and the playbooks`() throws {
         let lines = try Self.linesOfPages() + Self.linesOfPlaybooks()
         #expect(lines.count > 80)
         // A debug build takes up to two seconds to parse a line, so after each change one line of each command is parsed, the
@@ -25,7 +25,7 @@ struct DocumentedCommandTests {
         }
     }
 
-    @Test func `every option that a text names is one of its command`() throws {
+    @Test func `every documented option exists for its command`() throws {
         let examples = HelpTests.entries.flatMap { entry in
             let lines = entry.command.configuration.discussion.split(separator: "\n").filter { $0.hasPrefix("  ") }
             return CommandLineText.all(in: lines.map { (entry.golden, String($0)) })

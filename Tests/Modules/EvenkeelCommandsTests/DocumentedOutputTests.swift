@@ -9,7 +9,7 @@ struct DocumentedOutputTests {
     /// With `EVENKEEL_RECORD=1` the pages get what it prints now, and the test fails so that nobody forgets it.
     private static let isRecording = ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1"
 
-    @Test func `every screen of the pages is what the program prints`() async throws {
+    @Test func `every sample output in the documentation is what the program prints`() async throws {
         try await APIOnlyFixture.with(cluster: .demo(seed: 1, startingAt: SSHClusterFixture.now)) { site in
             let tool = try Self.reader(at: site)
             // Some pages show the same screen.
@@ -60,7 +60,7 @@ struct DocumentedOutputTests {
     }
 
     /// So that no screen is written by hand. `architecture.md` has a drawing.
-    @Test func `all other blocks of the pages are commands and files`() throws {
+    @Test func `all other code blocks in the documentation are commands or files`() throws {
         let programs = [
             "aws", "chmod", "evenkeel", "export", "git", "kubectl", "ls", "make", "sha256sum", "ssh", "sudo",
             "systemctl",

@@ -48,7 +48,7 @@ extension EndToEndTests {
             return figures
         }
 
-        @Test func `it takes no longer than kubectl, and asks the API server less`() async throws {
+        @Test func `evenkeel drain takes no longer than kubectl drain and sends fewer requests`() async throws {
             let ours = try await drain { try await $0.run("drain \(Self.node)") }
             let theirs = try await drain { site in
                 let home = site.scratch.folder

@@ -9,7 +9,7 @@ extension EndToEndTests {
     struct DrainTests {
         @Test
         func
-            `a dry run tells each pod's fate, and a drain leaves an empty node in the person's name and whole workloads`()
+            `a dry run predicts each eviction, and a drain empties and cordons the node for the user`()
             async throws
         {
             try await APIOnlyFixture.with { site in
@@ -39,7 +39,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a report lists a drain by hand as work, and how long the node was out of service`() async throws {
+        @Test func `a report lists a manual drain as a run, and how long the node was out of service`() async throws {
             try await SSHClusterFixture.with { site in
                 for line in ["drain worker-2", "uncordon worker-2", "cordon worker-3", "uncordon worker-3"] {
                     try await site.run("\(line) --state-dir state")
@@ -52,7 +52,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `an obstacle is named before anything is touched, and a waiver answers for it`() async throws {
+        @Test func `an obstacle is reported before any change, and a waiver overrides it`() async throws {
             let bare: FakeAPIJSONValue = [
                 "apiVersion": "v1", "kind": "Pod", "metadata": ["name": "debug", "namespace": "shop"],
                 "spec": ["nodeName": "worker-1", "containers": [["name": "c", "image": "i"]]],
@@ -79,7 +79,8 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a drain that cannot end gives the node back and says which pod holds it, and why`() async throws {
+        @Test func `a drain that times out uncordons the node and names the blocking pod and the reason`() async throws
+        {
             try await withHeldPod { site, pod in
                 let last = try await site.run("drain worker-1 --timeout 3s", exits: 4).errorLines.last ?? ""
                 #expect(last.contains(pod) && last.contains("example.com/hold"), "\(last)")
@@ -87,7 +88,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a cordon is undone by its owner only, and one that a drain finds stays nobody's`() async throws {
+        @Test func `only its owner undoes a cordon, and a drain does not take over an existing cordon`() async throws {
             try await APIOnlyFixture.with { site in
                 await site.cordon("worker-1")
                 try await site.run("drain worker-1")
@@ -106,7 +107,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `while another run has the cluster nothing is changed, until its lock is broken`() async throws {
+        @Test func `nothing is changed while another run holds the lock, until the lock is broken`() async throws {
             let now = "\(SSHClusterFixture.now)".replacing("Z", with: "000Z")
             let lease: FakeAPIJSONValue = [
                 "apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": ["name": "evenkeel"],

@@ -53,7 +53,7 @@ extension EndToEndTests {
             try scratch.write("name: count\nsteps: [{\(step)}]\n", to: "count.yaml")
         }
 
-        @Test func `instances are serviced over SSH, by a run that is killed and resumed`() async throws {
+        @Test func `instances are maintained over SSH by a run that is killed and resumed`() async throws {
             let script = """
                 export AWS_ACCESS_KEY_ID=key AWS_SECRET_ACCESS_KEY=secret
                 "$0" plan maintenance --playbook count.yaml --save plan.json || exit

@@ -6,7 +6,7 @@ import Testing
 extension EndToEndTests {
     /// Requests to AWS ECS, as moto's server takes them: its models are those of the real service.
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil)) struct ECSMotoServerTests {
-        @Test func `instances are read, drained and given back`() async throws {
+        @Test func `instances are listed, drained and uncordoned`() async throws {
             let parts = Project.file("Tests/Lab/parts")
             _ = try await Subprocess.run(
                 .name("python3"),

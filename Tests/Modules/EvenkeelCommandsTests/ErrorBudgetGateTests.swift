@@ -31,7 +31,7 @@ struct ErrorBudgetGateTests {
         }
     }
 
-    @Test func `a budget that burns too fast closes the gate, with the numbers`() async throws {
+    @Test func `an error budget that burns too fast closes the gate, and the reason has the numbers`() async throws {
         // 99.95 % allows 1.8 s in an hour: 50 s are 27.78 times as much.
         #expect(
             try await Self.obstacle(down: 50)
@@ -40,12 +40,12 @@ struct ErrorBudgetGateTests {
         )
     }
 
-    @Test func `a budget that lasts leaves it open`() async throws {
+    @Test func `a burn rate below the limit leaves the gate open`() async throws {
         #expect(try await Self.obstacle(down: 20) == nil)
         #expect(try await Self.obstacle(down: 20, below: 5) != nil)
     }
 
-    @Test func `a workload that nobody has seen is no proof that all is well`() async throws {
+    @Test func `a workload that was never observed closes the gate`() async throws {
         let reason = try await Self.obstacle(down: 0, workload: "shop/queue")
         #expect(reason == "nobody has seen a workload of the objective shop/queue in the last 1h")
     }

@@ -19,7 +19,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a control-plane node leaves etcd through the others, once its member is silent`() async throws {
+        @Test func `a dead control plane node is removed from etcd through the others once its member is down`()
+            async throws
+        {
             try await withMembers { site, etcd in
                 try await site.run(drain, exits: 1).says("that machine is not off")
                 try await etcd.kill(3)
@@ -33,7 +35,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a campaign that replaces it takes its member out first, and tells of it`() async throws {
+        @Test func `a run that replaces a control plane node removes its etcd member and records that`() async throws {
             try await withMembers { site, etcd in
                 try await etcd.kill(3)
                 try await site.savePlan("replace cp-3 --delete-node")
@@ -44,7 +46,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `without a majority a member and its node stay, unless etcd is left to others`() async throws {
+        @Test func `without a quorum the member and its node stay, unless member removal is disabled`() async throws {
             try await withMembers { site, etcd in
                 try await etcd.kill(3)
                 // The second machine is out of reach, so nobody knows how its member is.

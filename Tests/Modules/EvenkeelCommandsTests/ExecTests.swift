@@ -83,7 +83,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a command that outlives its time is given up, and Ctrl-C says what it broke off`() async throws {
+        @Test func `a command is stopped at its timeout, and Ctrl-C reports the interrupted machines`() async throws {
             try await withHosts { machines in
                 try await machines.run("\(machines.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
                     .says("evenkeel: 3 of 3 failed")
@@ -98,7 +98,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `new servers are trusted only on request, and held to their key from then on`() async throws {
+        @Test func `unknown host keys are accepted only on request, and a changed key is rejected`() async throws {
             try await withHosts { machines in
                 let (strict, accepting) = (
                     "\(machines.exec) -- true", "\(machines.exec) --accept-new-host-keys -- true"
@@ -116,14 +116,14 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `an encrypted key that nobody can be asked about is one clear line`() async throws {
+        @Test func `an encrypted key without a passphrase prompt causes an error about the passphrase`() async throws {
             try await withHosts { machines in
                 try await machines.shell("ssh-keygen -q -p -P '' -N 'open sesame' -f client_key")
                 try await machines.run("\(machines.exec) -- true", exits: 1).says("passphrase")
             }
         }
 
-        @Test func `the ssh configuration gives what nobody else does`() async throws {
+        @Test func `the ssh configuration supplies the values that no option or setting gives`() async throws {
             try await withHosts { machines in
                 let config = """
                     Host m2

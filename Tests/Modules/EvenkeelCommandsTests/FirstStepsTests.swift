@@ -23,7 +23,7 @@ struct FirstStepsTests {
         }
     }
 
-    @Test func `the doctor finds nothing where all is well, and names what is broken with a fix`() async throws {
+    @Test func `doctor finds nothing in a healthy cluster, and reports each problem with a fix`() async throws {
         try await APIOnlyFixture.with { site in
             let report = try await site.run("doctor --output json").json
             #expect(report.at("nodes") == 5 && report.at("checksPassed").doubleOrNaN > 0)
@@ -45,7 +45,7 @@ struct FirstStepsTests {
         }
     }
 
-    @Test func `what is broken is red on a terminal, and a file has no colours`() {
+    @Test func `broken findings are red on a terminal, and uncolored otherwise`() {
         let text = "1 thing is broken.\n  BROKEN  w-1 is not Ready\n  NOTE  BROKEN  stays plain here"
         let colored = DoctorCommand.colored(text, color: true).split(separator: "\n")
         #expect(colored[0] == "1 thing is broken.")

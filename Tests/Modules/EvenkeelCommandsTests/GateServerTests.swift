@@ -25,7 +25,7 @@ extension EndToEndTests {
         }
 
         @Test(arguments: [(200, true), (302, true), (404, false), (503, false)])
-        func `an HTTP gate is open where the page answers well`(status: Int, isOpen: Bool) async throws {
+        func `an HTTP gate is open for a success or redirect status`(status: Int, isOpen: Bool) async throws {
             try await TestWebServer.serve { server in
                 server.answer(status: status)
                 let obstacle = try await Self.obstacle(.http("\(server.url)/healthz"))
@@ -35,7 +35,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a TCP gate is open while somebody listens, and says that nobody does`() async throws {
+        @Test func `a TCP gate is open while the port accepts connections, and reports a refusal`() async throws {
             var port = 0
             try await TestWebServer.serve { server in
                 port = server.port
@@ -68,7 +68,9 @@ extension EndToEndTests {
         ]
 
         @Test(arguments: answers)
-        func `a Prometheus gate goes by the values of its query`(answer: PrometheusGateCase) async throws {
+        func `a Prometheus gate compares the values of its query with its limits`(
+            answer: PrometheusGateCase
+        ) async throws {
             try await TestWebServer.serve { server in
                 server.answer(answer.body)
                 let (query, url) = ("sum(rate(http_5xx[5m])) + 0", server.url)
@@ -103,7 +105,7 @@ extension EndToEndTests {
             return notes.withLock { $0 }
         }
 
-        @Test func `a webhook is told once more until it has understood, in JSON`() async throws {
+        @Test func `a webhook receives the event as JSON, and is retried until it succeeds`() async throws {
             let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 500 : 204) }
             try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(triggers: [.halted], target: .webhook("\(server.url)/hook"), retries: 3)
@@ -120,7 +122,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a webhook gets the receiver's own shape, and gets it again`() async throws {
+        @Test func `a webhook uses its custom body template, also in a retry`() async throws {
             let script: TestWebServer.ResponseScript = { .text("", status: $0.number == 0 ? 503 : 200) }
             try await TestWebServer.serve(script) { server async throws in
                 let hook = HookSettings(
@@ -138,14 +140,14 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `what a hook was not told by the end is named`() async throws {
+        @Test func `events that were not delivered by the end of the run are reported`() async throws {
             let hook = HookSettings(triggers: [.nodeFailed, .halted], target: .command("sleep 60"))
             let failed = RunEvent.nodeFailed(node: "n1", phase: .inMaintenance, reason: "exit 3")
             let notes = try await notify(hook, failed, Self.halted, time: AutoAdvancingClock())
             #expect(notes == ["evenkeel: a hook was not notified in time of nodeFailed (n1), halted"])
         }
 
-        @Test func `a webhook that never understands costs the run nothing but a note`() async throws {
+        @Test func `a webhook that always fails causes only a message`() async throws {
             try await TestWebServer.serve { server in
                 server.answer(status: 500)
                 let hook = HookSettings(triggers: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)

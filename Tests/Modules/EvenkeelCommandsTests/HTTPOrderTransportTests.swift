@@ -47,7 +47,7 @@ struct HTTPOrderTransportTests {
         }
     }
 
-    @Test func `a snapshot that is too large for the server holds up no report`() async throws {
+    @Test func `a snapshot that is too large for the server does not block reports`() async throws {
         try await with(refusing: "snapshot") { site, _ in
             try await site.order("web/in/1.order", "--action check", for: "--reports \(Self.reports)")
             try site.scratch.write("1.order\n", to: "web/in/orders.txt")
@@ -69,7 +69,7 @@ struct HTTPOrderTransportTests {
         }
     }
 
-    @Test func `a bundle whose download was broken off is gone on with`() async throws {
+    @Test func `an interrupted bundle download is resumed`() async throws {
         try await with { site, web in
             try site.writeProgram()
             try await site.order("1.order", "--action renew --program next", for: "--site \(Self.reports)")

@@ -58,7 +58,7 @@ struct HelpTests {
     }
 
     @Test(arguments: entries)
-    func `help has the names of the manual`(entry: CommandEntry) {
+    func `help uses the same terms as the documentation`(entry: CommandEntry) {
         for wrong in ForbiddenWords.wrongNames(in: entry.text.split(whereSeparator: \.isWhitespace).map(String.init)) {
             Issue.record("\u{201C}\(wrong.found)\u{201D}: say \(wrong.right)")
         }

@@ -20,14 +20,14 @@ extension EndToEndTests {
         ]
 
         @Test(arguments: moments.prefix(TestThoroughness.cases(2, of: moments.count)))
-        func `a run that was killed goes on and does nothing twice`(text: String, count: Int) async throws {
+        func `a killed run resumes and does nothing twice`(text: String, count: Int) async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await site.kill("run plan.json --verbose", at: text, count: count)
                 try await site.finish("run plan.json")
             }
         }
 
-        @Test(.thorough) func `a run that is killed over and over comes to its end`() async throws {
+        @Test(.thorough) func `a run that is killed repeatedly still finishes`() async throws {
             let texts = [
                 ": cordoned", " leaves", "drained", ": done", ": uncordoned", "checked on the live cluster", " leaves",
             ]
@@ -59,7 +59,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a step that outlives its killed run is not begun beside itself`() async throws {
+        @Test func `a step that outlives its killed run is not started a second time`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 let gate = try StepGate(site.scratch)
                 let killed = try await site.tool.run(["run", "plan.json"]) { line in
@@ -108,7 +108,7 @@ extension EndToEndTests {
         static let moments = [": cordoned", " leaves", "drained", "count: done", ": verified", ": uncordoned"]
 
         @Test(arguments: moments, ["--state a", "--from-cluster --state b"])
-        func `a run that died amid a node is finished, from its folder or from the cluster`(
+        func `a run killed during a node is finished from its state folder or from the cluster`(
             text: String,
             from: String
         ) async throws {

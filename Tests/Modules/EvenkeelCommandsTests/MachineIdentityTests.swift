@@ -4,7 +4,7 @@ import Testing
 extension EndToEndTests {
     /// One sshd stands for all machines of a site, and yet each is itself.
     struct MachineIdentityTests {
-        @Test func `a machine has its node's ids, and its sessions have input, exit codes and files`() async throws {
+        @Test func `a fake machine has its node's IDs, and supports stdin, exit codes and SFTP`() async throws {
             try await SSHClusterFixture.with { site in
                 let login = "-F none -o Port=\(site.port) -o IdentityFile=client_key -o UserKnownHostsFile=known_hosts"
                 let ids = "cat /proc/sys/kernel/random/boot_id; cat '/etc/machine-id'"

@@ -41,7 +41,7 @@ extension EndToEndTests {
             return String(format: "daily %02d:00-%02d:59", hour, hour)
         }
 
-        @Test func `a window ends with one outcome, which the hooks and status both tell`() async throws {
+        @Test func `a window ends with one outcome, which both the hooks and status report`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.maintainAlways()
                 for _ in 1...2 { try await site.finish("maintain --once") }
@@ -54,7 +54,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a selector that matches nothing is a failed window, and its notice waits for a hook that is down`()
+        @Test func `a selector that matches nothing fails the window, and the notification is retried`()
             async throws
         {
             try await SSHClusterFixture.with { site in
@@ -73,7 +73,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `needed gets its secret in the plan too, and a missing one is told`() async throws {
+        @Test func `the needed check gets its secret during planning, and a missing secret is reported`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.requireToken("sesame")
                 try site.scratch.replace("steps:", with: "needed: test ${#TOKEN} = 6\nsteps:", in: "count.yaml")
@@ -132,7 +132,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a new pod knows the window of the old one, also if the nodes still say that they are needed`()
+        @Test func `a new pod does not repeat a finished window, even if the nodes still need maintenance`()
             async throws
         {
             try await SSHClusterFixture.with { site in
@@ -144,7 +144,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a new pod leaves a failed run to a person, who can give it up from the cluster's copy`()
+        @Test func `a new pod leaves a failed run to the user, who can abort it from the cluster`()
             async throws
         {
             try await SSHClusterFixture.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in

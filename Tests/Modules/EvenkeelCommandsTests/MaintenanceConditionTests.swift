@@ -24,7 +24,8 @@ extension EndToEndTests {
             return cluster
         }
 
-        @Test func `nodes show their maintenance while it lasts, and workloads why their pods move`() async throws {
+        @Test func `nodes have conditions during maintenance, and workloads get events about moved pods`() async throws
+        {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting, cluster: Self.cluster) { site in
                 try await site.whileStepWaits { node in
                     // The conditions are written beside the run.
@@ -45,7 +46,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a killed run's conditions are gone once it has gone on to its end`() async throws {
+        @Test func `the conditions of a killed run are removed when the resumed run finishes`() async throws {
             try await SSHClusterFixture.planned(cluster: Self.cluster) { site in
                 try await site.kill("run plan.json --verbose", at: ": uncordoned")
                 #expect(await !site.conditions().isEmpty)
@@ -54,7 +55,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a node drained by hand says so until it is uncordoned`() async throws {
+        @Test func `a manually drained node has the Drained condition until it is uncordoned`() async throws {
             try await APIOnlyFixture.with(cluster: Self.cluster) { site in
                 try await site.run("drain worker-1")
                 #expect(await site.conditions(onlyTrue: false) == ["worker-1": ["Drained"]])

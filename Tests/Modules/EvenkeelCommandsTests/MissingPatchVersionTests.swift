@@ -43,7 +43,7 @@ struct MissingPatchVersionTests {
         #expect(error?.description.hasSuffix(end) == true)
     }
 
-    @Test func `a way with all patches is accepted`() async throws {
+    @Test func `an upgrade path with all patch numbers is accepted`() async throws {
         try await check(plan(to: "1.36.2", through: ["1.35.6", "1.36.2"]))
     }
 }

@@ -62,7 +62,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run that dies amid the handover goes on, and by default the old node is kept`() async throws {
+        @Test func `a run killed after the metadata copy resumes, and by default keeps the old node`() async throws {
             try await withGPU { site in
                 try await site.savePlan("replace gpu-1 --with spare-1")
                 _ = try await site.tool.run(run.unwrapped) { $0.contains("spare-1 has its labels") }
@@ -73,7 +73,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a machine that comes back under its name gets what was deleted with its node`() async throws {
+        @Test func `a machine that rejoins under its name can get the metadata of its deleted node`() async throws {
             try await withGPU(isDead: true) { site in
                 try await site.run("drain gpu-1 --powered-off gpu-1 --delete-node --state-dir state")
                 try await history(site).prints("its machine is off, by the word of ops@", "model-")
@@ -86,7 +86,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a machine that is off is replaced by a campaign, once somebody has said so`() async throws {
+        @Test func `a run replaces a dead node once the user confirms that its machine is off`() async throws {
             try await withGPU(isDead: true) { site in
                 try await site.savePlan("replace gpu-1 --with spare-1 --delete-node")
                 let writes = await site.writes()
@@ -99,7 +99,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run that dies while a dead node is emptied goes on, and leaves no taint there`() async throws {
+        @Test func `a run killed while it drains a dead node resumes and leaves no taint`() async throws {
             try await withGPU(isDead: true) { site in
                 let pod = try #require(await site.pods(on: "gpu-1").first)
                 await site.hold(pod)
@@ -118,7 +118,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `taints that would end what runs on the new node are not handed over`() async throws {
+        @Test func `taints that would evict pods from the new node are not copied`() async throws {
             let taint: FakeAPIJSONValue = ["key": "sealed", "effect": "NoExecute"]
             let cluster = SSHClusterFixture.cluster().adding([
                 .node(name: "sealed-1", taints: [taint], address: "127.0.78.8")

@@ -46,7 +46,7 @@ extension EndToEndTests {
         // MARK: Stopping a run
 
         @Test(arguments: [Signal.interrupt, .terminate, .terminalClosed])
-        func `a signal gives back what is only drained, and resume goes on`(signal: Signal) async throws {
+        func `a signal uncordons nodes that are only drained, and resume continues`(signal: Signal) async throws {
             try await SSHClusterFixture.planned { site in
                 let stopped = try await site.tool.run("run plan.json --verbose".unwrapped, with: signal) {
                     $0.contains(" leaves")
@@ -57,7 +57,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `under nohup a run goes on without its terminal`() async throws {
+        @Test func `under nohup a run continues without its terminal`() async throws {
             try await SSHClusterFixture.planned { site in
                 let start = #"nohup "$0" run plan.json --verbose 2>log &"#
                 try await site.shell("\(start) until grep -q leaves log; do :; done; kill -HUP $!; wait $!")
@@ -65,7 +65,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run that is to end after a wave leaves all nodes in service, and resume goes on`() async throws {
+        @Test func `a run with until-wave stops with all nodes in service, and resume continues`() async throws {
             try await SSHClusterFixture.planned { site in
                 try await site.run("run plan.json --until-wave 1").says("wave 1 is done, and the run was to end there")
                 #expect(await site.cordoned().isEmpty)

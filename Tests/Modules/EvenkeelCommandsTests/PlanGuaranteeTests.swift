@@ -28,7 +28,7 @@ extension EndToEndTests {
 
         /// - Parameter annotation: what a colleague writes on the node after the plan was made.
         @Test(arguments: ["example.com/note", Node.cordonOwnerAnnotation, MaintenanceHold.annotation])
-        func `a run accepts the author's cordon, and no later cordon or hold of a colleague`(
+        func `a run accepts the planning user's cordon, but no later cordon or hold of another user`(
             annotation: String
         ) async throws {
             try await SSHClusterFixture.with { site in

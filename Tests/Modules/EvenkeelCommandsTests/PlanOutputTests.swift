@@ -54,7 +54,7 @@ struct PlanOutputTests {
         ("zone=a", "topology.kubernetes.io/zone"),
         ("topology.kubernetes.io/zone=a,kubernetes.io/hostname=worker-3", "no node matches all"),
     ])
-    func `a selector that matches no node gives an empty plan, and names labels that there are`(
+    func `a selector that matches no node gives an empty plan, and suggests existing labels`(
         selector: String,
         clue: String
     ) async throws {
@@ -64,12 +64,12 @@ struct PlanOutputTests {
         #expect(result.prints("\"waves\" : [").says(clue).errorLines.count == 1)
     }
 
-    @Test func `a stop that no node makes is told of`() async throws {
+    @Test func `an intermediate version that no node needs is reported`() async throws {
         let line = "plan upgrade --snapshot shop.json --to 1.36.2 --through 1.35.6"
         try await SmallShopSnapshot.with { try await $0.run(line).says("--through 1.35.6", "passes through v1.36.2") }
     }
 
-    @Test func `obstacles in the way of every node are exit code 3`() async throws {
+    @Test func `the exit code is 3 if obstacles block every node`() async throws {
         let line = "\(plan) shop.json --selector kubernetes.io/hostname=worker-3"
         let result = try await SmallShopSnapshot.with { try await $0.run(line, exits: 3) }
         #expect(result.prints("license-server").errors == "")

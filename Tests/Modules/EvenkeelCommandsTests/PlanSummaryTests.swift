@@ -25,7 +25,7 @@ struct PlanSummaryTests {
         return Set(plan.at("waves.nodes").items.flatMap(\.strings))
     }
 
-    @Test func `nodes that have had their turn are skipped, also if one of them is gone`() async throws {
+    @Test func `already maintained nodes are skipped, even if one of them no longer exists`() async throws {
         try await ScratchFolder.with { scratch in
             try FileManager.default.copyItem(atPath: Self.snapshot.path, toPath: scratch.path("all.json"))
             let all = try await Self.plannedNodes("all.json", in: scratch)
@@ -34,7 +34,7 @@ struct PlanSummaryTests {
         }
     }
 
-    @Test func `the last lines hold the verdict and the fix that frees most nodes, and it frees those that it names`()
+    @Test func `the last lines show the result and the best fix, which unblocks the nodes that it names`()
         async throws
     {
         try await ScratchFolder.with { scratch in

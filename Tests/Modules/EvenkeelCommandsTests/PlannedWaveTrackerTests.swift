@@ -37,7 +37,7 @@ struct PlannedWaveTrackerTests {
         )
     }
 
-    @Test func `a node that is given back before its maintenance ends no wave`() {
+    @Test func `a node that is uncordoned before its maintenance does not end a wave`() {
         let events: [RunEvent] = [.cordoned(node: "c"), .drained(node: "c"), .uncordoned(node: "c")]
         #expect(Self.waveEvents(of: PlannedWaveTracker(Self.plan), events) == ["2 starts"])
     }

@@ -28,7 +28,8 @@ extension EndToEndTests {
 
             """
 
-        @Test func `a check tells everything that is wrong with its place, or that all is good`() async throws {
+        @Test func `playbook check reports every problem with its location, or that the playbook is good`() async throws
+        {
             try await ScratchFolder.with { scratch in
                 try scratch.write(Self.good, to: "a.yaml")
                 try scratch.write("name: b\nsteps:\n  - name: s\n    rum: true\n    timeout: 5\n", to: "b.yaml")
@@ -72,7 +73,7 @@ struct ByteCountTests {
     func `bytes are read`(text: String, bytes: Int) { #expect(ByteCount.parse(text) == bytes) }
 
     @Test(arguments: ["", "k", "-1", "-1M", "1.5M", "M5", "9999999999999G"])
-    func `what is no number of bytes is none`(text: String) { #expect(ByteCount.parse(text) == nil) }
+    func `invalid byte counts are rejected`(text: String) { #expect(ByteCount.parse(text) == nil) }
 
     @Test(arguments: [
         (0, "0 B"), (999, "999 B"), (1_000, "1.0 kB"), (52_428_800, "52.4 MB"), (2_040_000_000, "2.0 GB"),

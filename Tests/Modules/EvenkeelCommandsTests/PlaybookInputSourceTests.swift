@@ -46,7 +46,7 @@ struct PlaybookInputSourceTests {
         }
     }
 
-    @Test func `a file gives secrets, and the last word on the others`() async throws {
+    @Test func `an input file provides secrets and overrides other inputs`() async throws {
         let text = "# for the registry\n\nTOKEN='a=b # c'\nMIRROR=http://file\n"
         let work = try await work(file: text, "--input MIRROR=http://line")
         #expect(work.inputs == ["TOKEN": "a=b # c", "MIRROR": "http://file"])
@@ -58,7 +58,7 @@ struct PlaybookInputSourceTests {
         #expect(work.inputs == ["TOKEN": "a'b", "MIRROR": "http://\"x\""])
     }
 
-    @Test func `the site's own file gives the secrets that nobody else gives, and no more`() async throws {
+    @Test func `the secrets file in the settings provides only secrets that are not given otherwise`() async throws {
         try await ScratchFolder.with { scratch in
             let text = "TOKEN=kept\nMIRROR=http://kept\nOTHER=of another playbook\n"
             let site = Settings(secrets: try scratch.write(text, to: "secrets", mode: 0o600))
@@ -76,7 +76,7 @@ struct PlaybookInputSourceTests {
         #expect(error?.description.contains("chmod 600") == true)
     }
 
-    @Test func `a line that is no pair is told by its number, not by what may be a secret`() async {
+    @Test func `an invalid line is reported by its number, without its content`() async {
         let error = await #expect(throws: UserError.self) { try await work(file: "MIRROR=a\n\nhunter2\n") }
         #expect(error?.description.contains("secrets:3") == true)
         #expect(error?.description.contains("hunter2") == false)
@@ -91,7 +91,7 @@ struct PlaybookInputSourceTests {
         #expect(error?.description.contains("hunter2") == false)
     }
 
-    @Test func `a secret that nobody gave is asked for once, and only that`() throws {
+    @Test func `only a missing secret is prompted for, and only once`() throws {
         var asked: [String] = []
         let work = try PlaybookWithInputs(plan(), options()) { input in
             asked.append(input.name)
@@ -101,7 +101,7 @@ struct PlaybookInputSourceTests {
         #expect(work.inputs == ["TOKEN": "typed", "MIRROR": "http://own"])
     }
 
-    @Test func `where nobody can be asked, the missing secret is named with the way to give it`() throws {
+    @Test func `without a prompt, the error names the missing secret and the option for it`() throws {
         let error = #expect(throws: UserError.self) { try PlaybookWithInputs(plan(), options(), ask: nil) }
         #expect(error?.description.contains("TOKEN") == true)
         #expect(error?.description.contains("--input-file") == true)
@@ -114,7 +114,7 @@ struct PlaybookInputSourceTests {
         #expect(throws: UserError.self) { try PlaybookWithInputs(plan(undoable), options(), abortsRun: true, ask: nil) }
     }
 
-    @Test func `an edited playbook is told of, with the way to use it`() async throws {
+    @Test func `an edited playbook is reported, with instructions to use the new version`() async throws {
         try await ScratchFolder.with { scratch in
             try scratch.write(Self.text, to: "patch.yaml")
             let attached = AttachedPlaybook(file: "patch.yaml", in: scratch.folder, text: Self.text)
@@ -129,7 +129,7 @@ struct PlaybookInputSourceTests {
         }
     }
 
-    @Test func `a file that changes between two nodes is told of once`() {
+    @Test func `an upload file that changes between two nodes is reported once`() {
         func hand(_ files: [String: String]?) -> RunEvent {
             .takenUp(by: RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: files))
         }
@@ -145,7 +145,7 @@ struct PlaybookInputSourceTests {
         )
     }
 
-    @Test func `nodes that are out and have got the old file are named, with the way out`() throws {
+    @Test func `out-of-service nodes that got the old file are reported with a fix`() throws {
         let hand = RunSession(user: "ops@a", process: 1, release: "1", plan: "", steps: [], files: ["a.deb": "1"])
         let report = StepReport(name: "bring", outcome: .done)
         let events: [RunEvent] = [

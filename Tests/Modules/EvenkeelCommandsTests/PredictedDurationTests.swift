@@ -16,7 +16,7 @@ struct PredictedDurationTests {
     private static let script =
         #"sleep "$(($(od -An -N1 -tu1 /dev/urandom) % 9 + 4))"; echo "$NODE" >> "$SERVICED""#
 
-    @Test func `nine in ten real runs end in the time that a rehearsal foretells`() async throws {
+    @Test func `real run durations agree with the predicted median and 90th percentile`() async throws {
         let runs = try await withThrowingTaskGroup(of: [DurationSample].self) { group in
             for _ in 1...Self.sites { group.addTask { try await Self.runs() } }
             return try await group.reduce(into: []) { $0 += $1 }

@@ -37,7 +37,8 @@ extension EndToEndTests {
                 run: test "$NODE" != worker-3 || report_warning clock "the clock is late" "start chrony"
             """
 
-        @Test func `all defects of all machines come at once, each cause once with its nodes and its fix`() async throws
+        @Test func `all problems of all machines are reported together, grouped by cause with nodes and fix`()
+            async throws
         {
             try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(Self.defects)
@@ -66,7 +67,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run that could do no machine does not begin`() async throws {
+        @Test func `a run does not start if every machine fails its checks`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.addToPlaybook(#"preflight: [{name: mirror, run: 'test -e "$SERVICED.ok"'}]"#)
                 try await site.plan()
@@ -105,7 +106,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a machine without an answer, and a check that does not end, are unknown and never good`()
+        @Test func `an unreachable machine and a check that times out are unknown, and count as obstacles`()
             async throws
         {
             try await SSHClusterFixture.with(machines: 3) { site in
@@ -117,7 +118,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a needed without an answer is unknown, and an obstacle where no node has answered`() async throws {
+        @Test func `a failed needed check is unknown, and is an obstacle if it fails on every node`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.addToPlaybook("needed: test $NODE = worker-1 && exit 2")
                 let line = "plan maintenance --playbook count.yaml --only-needed --selector"
@@ -128,7 +129,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a missing program and the missing interpreter of a first line are obstacles`() async throws {
+        @Test func `a missing program and a missing shebang interpreter are obstacles`() async throws {
             try await SSHClusterFixture.with(script: "#!/usr/bin/env no-shell\ntrue") { site in
                 try site.addToPlaybook("requires: {programs: [no-tool|sh, no-tool]}")
                 let found = try await site.machineFindings(exits: 3).filter { $0.hasPrefix("worker-1") }
@@ -140,7 +141,7 @@ extension EndToEndTests {
             "#!/bin/bash\nnames=(\"$NODE\"); [[ $BASH_VERSION ]]; count \"${names[0]}\"",
             "#!/usr/bin/env perl\nopen(my $file, '>>', $ENV{SERVICED}) or die; print $file \"$ENV{NODE}\\n\";",
         ])
-        func `a script runs in the program of its first line, and a saved plan has its functions`(
+        func `a script runs with its shebang interpreter, and a saved plan keeps its included functions`(
             script: String
         ) async throws {
             try await SSHClusterFixture.with(script: script) { site in
@@ -152,7 +153,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a folder is checked from a temporary copy, and only the run puts it in its place`() async throws {
+        @Test func `an upload folder is checked from a temporary copy, and only the run uploads it to its target`()
+            async throws
+        {
             try await SSHClusterFixture.with { site in
                 for name in ["a.deb", "images/b c.tar", "._a.deb"] {
                     try site.scratch.write("\(name)\n", to: "carried/\(name)")
@@ -181,7 +184,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test(.timeLimit(.minutes(1))) func `the machines are checked side by side`() async throws {
+        @Test(.timeLimit(.minutes(1))) func `the machines are checked in parallel`() async throws {
             try await SSHClusterFixture.with { site in
                 // No check can end before all four have begun.
                 try site.addToPlaybook(

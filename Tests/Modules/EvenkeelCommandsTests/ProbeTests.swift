@@ -41,7 +41,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a web server is judged by its status and its body, and a redirect is not followed`() async throws {
+        @Test func `an HTTP probe checks the status and the body, and follows no redirect`() async throws {
             let check = SingleProbeCheck()
             let (page, port) = try await TestWebServer.serve { web async throws -> (Target, Target) in
                 #expect(try await check(Self.port(web.port)) == .good)
@@ -98,7 +98,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `through a node the same is seen, and a node that is away is missed, not down`() async throws {
+        @Test func `probes through a node give the same results, and an unreachable node counts as missed`()
+            async throws
+        {
             try await withNodes { shell, nodes, _ in
                 let check = SingleProbeCheck(prober: LiveWorkloadProber(tunnels: ProbeTunnels(shell, nodes: nodes)))
                 try await TestWebServer.serve { web async throws in
@@ -117,7 +119,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a gate looks from a node, and the command sees which one comes back`() async throws {
+        @Test func `a gate can be checked from a node, and its command gets the node's name`() async throws {
             try await withNodes { shell, nodes, port in
                 let gates = LiveGateChecker(nodes: OnNodeGateChecker(shell, nodes: nodes))
                 let (host, own) = ("127.0.78.1", GateSettings.currentNodePlaceholder)
@@ -140,7 +142,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a watch with probes tells a server's outage from its own sleep`() async throws {
+        @Test func `a watch with probes reports downtime only for the failing probe`() async throws {
             try await SSHClusterFixture.with { site in
                 try await TestWebServer.serve { web in
                     let probes = """

@@ -16,7 +16,7 @@ extension EndToEndTests {
             return try ChildProcess("/bin/sh", ["-c", script])
         }
 
-        @Test func `a Prometheus scrapes watchers that are killed, and tells a report of them`() async throws {
+        @Test func `Prometheus scrapes watchers that are killed, and a report uses its data`() async throws {
             try await SSHClusterFixture.with { site in
                 let (metrics, own) = ("127.0.0.1:\(FreePort.take())", "127.0.0.1:\(FreePort.take())")
                 let prometheus = try scraper(of: metrics, at: own, in: site.scratch)

@@ -31,7 +31,7 @@ extension EndToEndTests {
         }
 
         @Test
-        func `each step holds until the next, the lowest series counts, and where there is no value nobody looked`()
+        func `a sample holds until the next, the lowest series counts, and gaps are unobserved`()
             async throws
         {
             try await TestWebServer.serve { web in
@@ -50,7 +50,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a refusal of the query, another server and none at all are told in one line`() async throws {
+        @Test func `a rejected query, a non-Prometheus server and an unreachable server each cause an error`()
+            async throws
+        {
             try await TestWebServer.serve { web in
                 web.answer(#"{"status":"error","errorType":"bad_data","error":"parse error"}"#)
                 await Self.expect("parse error", asking: Self.probe(web.url))

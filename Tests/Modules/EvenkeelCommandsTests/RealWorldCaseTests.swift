@@ -6,7 +6,7 @@ import Testing
 /// What people really have, and what must come out.
 struct RealWorldCaseTests {
     @Test(arguments: RealWorldScenario.names)
-    func `what comes out of a situation from the field is right`(name: String) async throws {
+    func `each real-world case gives the expected result`(name: String) async throws {
         let situation = try RealWorldScenario(named: name)
         #expect(!situation.runs.isEmpty)
         try await ScratchFolder.with { scratch in

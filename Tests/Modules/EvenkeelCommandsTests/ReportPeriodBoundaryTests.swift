@@ -73,7 +73,7 @@ struct ReportPeriodBoundaryTests {
         }
     }
 
-    @Test func `two parts of a period have the planned and unplanned seconds of the whole`() async throws {
+    @Test func `planned and unplanned downtime of two adjacent periods add up to that of the whole`() async throws {
         var planned = 0.0
         for seed in 0..<UInt64(TestThoroughness.cases(20, of: 300)) {
             var random = SplitMix(seed: seed)
@@ -114,7 +114,7 @@ struct ReportPeriodBoundaryTests {
         }
     }
 
-    @Test func `a period that begins amid a move knows how many pods there were before`() async throws {
+    @Test func `a period that begins during a pod move uses the pod count from before the move`() async throws {
         try await ScratchFolder.with { scratch in
             let run = RunFixture(evictions: [3600], end: 3640)
             let healthy = [(0, 2), (3602, 0), (3900, 2), (4200, 0), (4260, 2)]
@@ -125,7 +125,7 @@ struct ReportPeriodBoundaryTests {
         }
     }
 
-    @Test func `an outage that several runs saw is whole, whichever of them the period touches`() async throws {
+    @Test func `an outage that spans several runs has its full length, whichever run the period covers`() async throws {
         try await ScratchFolder.with { scratch in
             let runs = [
                 (healthy: [(100, 3), (400, 0)], end: 1000), (healthy: [(8000, 0)], end: 8100),

@@ -7,7 +7,7 @@ import Testing
 extension EndToEndTests {
     /// `evenkeel report`, `watch`, `history export` and `import` as processes.
     struct ReportTests {
-        @Test func `a killed watcher vouches for no time but what it wrote`() async throws {
+        @Test func `only the time that a killed watcher has saved counts as observed`() async throws {
             try await SSHClusterFixture.with { site in
                 let watch = "watch --config evenkeel.yaml --state-dir state"
                 for _ in 0..<2 { try await site.kill(watch, at: "watching 3 workloads and 5 nodes") }
@@ -55,7 +55,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a record that a refused run left empty is no second cluster to choose from`() async throws {
+        @Test func `an empty journal does not count as a second cluster`() async throws {
             try await ScratchFolder.with { scratch in
                 for name in ["customer-a", "customer-b"] {
                     let journal = try SQLiteJournal.open(path: scratch.path("state/evenkeel/\(name)/journal.sqlite"))

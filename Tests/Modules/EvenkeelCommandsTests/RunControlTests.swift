@@ -5,7 +5,7 @@ import Testing
 extension EndToEndTests {
     /// A run seen and steered from a second terminal, and taken up again.
     struct RunControlTests {
-        @Test func `another terminal sees a run at work, cannot take it up, and pauses it`() async throws {
+        @Test func `a second terminal sees an active run, cannot start it again, and can pause it`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 let first = try await site.whileStepWaits(exits: 130) { _ in
                     try await site.run("run plan.json --quiet", exits: 1).says("at work already")
@@ -26,7 +26,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a second Ctrl-C stops after the present step, and resume goes on behind it`() async throws {
+        @Test func `a second Ctrl-C stops after the current step, and resume continues from there`() async throws {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 let gate = try StepGate(site.scratch)
                 var cues = ["drained", "Ctrl-C again", "present step"]
@@ -44,7 +44,7 @@ extension EndToEndTests {
 
         // MARK: Abort
 
-        @Test func `a halted run keeps other plans out, and its abort leaves a node to give back`() async throws {
+        @Test func `a halted run blocks other plans, and aborting it leaves the failed node cordoned`() async throws {
             try await SSHClusterFixture.planned(script: "exit 3") { site in
                 try site.scratch.copy("evenkeel.yaml", to: "prod.yaml")
                 try await site.run("run plan.json --quiet --config prod.yaml", exits: 4)
@@ -69,7 +69,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `an abort does not call a node cordoned that somebody has uncordoned by hand`() async throws {
+        @Test func `abort does not report a node as cordoned after the user uncordoned it manually`() async throws {
             try await SSHClusterFixture.planned(script: "exit 3") { site in
                 try await site.run("run plan.json --quiet", exits: 4)
                 let node = try #require(await site.cordoned().first)
@@ -79,7 +79,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `an abort gives back what was drained but not begun`() async throws {
+        @Test func `abort uncordons nodes whose maintenance has not started`() async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await site.kill("run plan.json --verbose", at: " leaves")
                 #expect(try await site.status().at("state") == "brokenOff")
@@ -111,7 +111,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `of twelve nodes one hangs: one command ends its step, and the others are done`() async throws {
+        @Test func `skip ends the hanging step of one node, and the other eleven nodes finish`() async throws {
             try await withHangingNode { site in
                 try await site.intervene(with: "run plan.json", at: "`evenkeel skip worker-3`", exits: 4) { line in
                     #expect(line.contains("worker-3: ") && line.contains("still waiting"), "\(line)")
@@ -125,7 +125,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `who pauses a run that hangs is told what it waits for, and how to end that`() async throws {
+        @Test func `pausing a hanging run prints which step it waits for and how to skip it`() async throws {
             try await withHangingNode { site in
                 var isPaused = false
                 try await site.follow("run plan.json", exits: 130) { line in

@@ -6,7 +6,7 @@ import Testing
 extension EndToEndTests {
     /// `evenkeel run` as a process against the practice API and a real sshd.
     struct RunTests {
-        @Test func `every node is serviced once and given back, as events, history and reports tell`() async throws {
+        @Test func `every node is maintained once and uncordoned, as events, history and reports show`() async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 let result = try await site.finish("run plan.json --output json")
                 #expect(
@@ -49,7 +49,7 @@ extension EndToEndTests {
             #expect(page.output.hasPrefix("<!doctype html>\n<html lang=\"ko\">"))
         }
 
-        @Test func `a plan reckons with what earlier runs took, also where their history is carried`() async throws {
+        @Test func `a plan uses the durations of earlier runs, also from an imported history`() async throws {
             try await SSHClusterFixture.with { site in
                 func reckoning(_ options: String = "") async throws -> String {
                     let plan = try await site.run(
@@ -78,7 +78,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `neither a run that died at its end nor a cluster of the same name is in the way`() async throws {
+        @Test func `neither a run killed at its end nor another cluster of the same name blocks a new run`()
+            async throws
+        {
             try await SSHClusterFixture.planned { site in
                 // The line is written before the lease is given back; which of the two the kill meets does not matter.
                 _ = try await site.tool.run(["run", "plan.json"]) { $0.hasSuffix("finished") }
@@ -94,7 +96,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `without a run, a login or the plan's own cluster, a command says so and stops`() async throws {
+        @Test func `a command fails clearly without a run, without a working login, or on the wrong cluster`()
+            async throws
+        {
             try await SSHClusterFixture.planned { site in
                 for command in ["resume", "abort", "pause", "status", "history"] {
                     try await site.run(command, exits: 1).complains("no run")
@@ -149,7 +153,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run goes on in the background, and status names what is drained by hand later`() async throws {
+        @Test func `a detached run finishes in the background, and status shows a later manual drain`() async throws {
             try await SSHClusterFixture.planned { site in
                 try await site.run("run plan.json --detach").says("continues in the background")
                 #expect(try await site.finish("status --wait").output.hasPrefix("DONE"))
@@ -161,7 +165,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `evenkeel maintain serves each node once in a window, unless it is paused`() async throws {
+        @Test func `evenkeel maintain maintains each node once per window, unless it is paused`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.configure("maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: []}]")
                 try await site.run("maintain --once", exits: 64).says("name a window")

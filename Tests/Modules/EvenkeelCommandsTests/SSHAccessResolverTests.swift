@@ -91,7 +91,7 @@ struct SSHAccessResolverTests {
         }
     }
 
-    @Test func `two places for one password are wrong usage`() {
+    @Test func `two sources for the sudo password are a usage error`() {
         #expect(throws: (any Error).self) {
             try SudoOptions.parse(["--ask-sudo-password", "--sudo-password-file", "x"])
         }
@@ -105,7 +105,7 @@ struct SSHAccessResolverTests {
         return try SSHConfig(file: "config", surroundings).host("w1")
     }
 
-    @Test func `without any key the login is not tried, machine by machine`() async throws {
+    @Test func `a missing SSH key is one error before any login`() async throws {
         try await ScratchFolder.with { scratch in
             let host = try host("", home: scratch.folder)
             var loader = SSHCredentialLoader(SSHSettings(), agentSocket: nil, ask: nil)
@@ -115,7 +115,7 @@ struct SSHAccessResolverTests {
         }
     }
 
-    @Test func `key files that are not there are passed over, and certificates beside the others count`() async throws {
+    @Test func `missing key files are skipped, and certificates next to existing keys are used`() async throws {
         try await ScratchFolder.with { scratch in
             try await scratch.shell("ssh-keygen -q -t ed25519 -N '' -f second && cp second.pub second-cert.pub")
             let folder = scratch.folder

@@ -42,7 +42,7 @@ extension SSHClusterFixture {
 extension EndToEndTests {
     /// Standing orders, the orders that stop them, and what the desk hears of both.
     struct ScheduledMaintenanceOrderTests {
-        @Test func `each signed pause holds, and a late revocation with a used number stops a resumed run`()
+        @Test func `each signed pause takes effect, and a late revocation with a used serial stops a resumed run`()
             async throws
         {
             try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gatedScript) { site in
@@ -63,7 +63,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a revocation stops the run at work, and counts for nothing against a newer standing order`()
+        @Test func `a revocation stops the active run, but does not affect a newer scheduled order`()
             async throws
         {
             try await SSHClusterFixture.takingOrders(script: SSHClusterFixture.gatedScript) { site in
@@ -84,7 +84,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run that comes together with its abort never begins`() async throws {
+        @Test func `a run whose abort order arrives at the same time never starts`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 try await site.plan()
                 try await site.order("orders/1.order")
@@ -94,7 +94,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a standing order ends at its date`() async throws {
+        @Test func `a scheduled maintenance order expires at its end date`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 try site.writeEntry()
                 let make =
@@ -117,7 +117,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `the desk hears of a failed window and of a cluster that is away, and can still revoke`()
+        @Test func `reports show a failed window and an unreachable cluster, and revoking still works`()
             async throws
         {
             try await SSHClusterFixture.takingOrders { site in
@@ -134,7 +134,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `what a standing order cannot do is refused at the desk`() async throws {
+        @Test func `a scheduled order with aliases, unknown inputs or local uploads is rejected`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 let make =
                     "order make patches.yaml --action maintain --reports \(SSHClusterFixture.reports) --file x.order"
@@ -166,7 +166,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a report replaces the one before, unless that has something to tell`() async throws {
+        @Test func `a report replaces the previous one, unless that one contains news`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 let first = try site.scratch.text("\(SSHClusterFixture.reports)/00000001.json")
                 for _ in 1...2 { try await site.pollOnce() }
@@ -179,14 +179,14 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a look without news makes no commit`() async throws {
+        @Test func `a poll without changes makes no Git commit`() async throws {
             try await SSHClusterFixture.takingOrders(from: "box.git") { site in
                 for _ in 1...2 { try await site.pollOnce() }
                 try await site.shell(#"test "$(git -C box.git rev-list --count reports)" = 1"#)
             }
         }
 
-        @Test func `with signers the desk believes only reports that their own site has signed`() async throws {
+        @Test func `with --signers, only reports signed by their own site are trusted`() async throws {
             try await SSHClusterFixture.takingOrders { site in
                 let key = try site.scratch.text("kim.pub")
                 try site.scratch.write("customer-a \(key)", to: "sites")

@@ -16,7 +16,7 @@ struct ScriptedLoadBalancerTests {
         )
     }
 
-    @Test func `a host is shut only once it serves nobody`() async throws {
+    @Test func `a host is closed to traffic only once it is idle`() async throws {
         try await ScratchFolder.with { scratch in
             let shut = "touch '\(scratch.path("shut"))'"
             let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)
@@ -28,7 +28,7 @@ struct ScriptedLoadBalancerTests {
         }
     }
 
-    @Test func `whoever comes before the host is shut is served to the end`() async throws {
+    @Test func `a connection that arrives just before the host is closed is waited for`() async throws {
         try await ScratchFolder.with { scratch async throws in
             let shut = "touch '\(scratch.path("served"))-'\"$HOST\""
             let balancer = ShellCommandLoadBalancer(settings(in: scratch, shut: shut), machines: [], shell: nil)

@@ -15,7 +15,7 @@ struct ShellAssignmentTests {
     ]
 
     @Test(arguments: sameAsShell)
-    func `a value is the one that sh gives`(line: String, value: String) async throws {
+    func `a value is parsed as sh parses it`(line: String, value: String) async throws {
         let assignment = try #require(try EnvFileAssignment(line: line[...]))
         #expect(assignment.name == "A" && assignment.value == value, "\(assignment)")
         let script = line + "\nprintf %s \"$A\""
@@ -24,7 +24,7 @@ struct ShellAssignmentTests {
     }
 
     @Test(arguments: ["two words", "a&b", "it's", #"hunter2 "of" wolves"#, "https://host/?a=1&b=(2)"])
-    func `a value that is no single word for a shell is taken as it stands`(value: String) throws {
+    func `a value that is not a single shell word is taken literally`(value: String) throws {
         #expect(try EnvFileAssignment(line: "A=\(value)")?.value == value)
     }
 
@@ -33,7 +33,7 @@ struct ShellAssignmentTests {
         "A = wolves", "A= wolves", "A=wolves;", "A=wolves B=2", #"A="wolves"#, "A='a' wolves", "A=~/wolves",
         #"A=a"b #wolves""#, "export wolves", "A=wolves # or sheep",
     ])
-    func `a line with two meanings is refused by its number, and is not shown`(line: String) throws {
+    func `an ambiguous line is rejected with its line number, and its text is not shown`(line: String) throws {
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
         defer { try? FileManager.default.removeItem(atPath: file) }
         let text = Data("  # a comment\r\n\r\n\(line)\r\n".utf8)

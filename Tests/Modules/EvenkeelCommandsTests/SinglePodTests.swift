@@ -21,7 +21,9 @@ extension EndToEndTests {
         }
 
         @Test(arguments: [true, false])
-        func `only a single pod's image is pulled ahead, unless the policy says no`(pulls: Bool) async throws {
+        func `only the image of a single-pod workload is pre-pulled, unless the policy disables it`(
+            pulls: Bool
+        ) async throws {
             // The step takes long enough for a pull beside it.
             let (script, cluster) = (
                 "sleep 1; \(SSHClusterFixture.countingScript)",

@@ -5,7 +5,7 @@ import Testing
 struct SnapshotCommandTests {
     private let plan = "plan maintenance --max-out 2 --output json"
 
-    @Test func `an anonymous snapshot gives the plan of the live cluster but for the names`() async throws {
+    @Test func `an anonymous snapshot gives the same plan as the live cluster, except for names`() async throws {
         try await APIOnlyFixture.with { site in
             let live = try await site.run(plan).prints("nodeUIDs")
             let taken = try await site.run("snapshot --anonymous --names names.tsv -o site.json.gz")
@@ -24,7 +24,7 @@ struct SnapshotCommandTests {
         }
     }
 
-    @Test func `a snapshot that people have already is made small and anonymous too`() async throws {
+    @Test func `an existing snapshot file can be reduced and anonymized too`() async throws {
         try await SmallShopSnapshot.with { scratch in
             let whole = try await scratch.run("\(plan) --snapshot shop.json")
             for options in ["", "--anonymous --names names.tsv"] {

@@ -30,7 +30,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `stage brings every file once, wherever the plan is used, and places none`() async throws {
+        @Test func `stage uploads each file once, from any working folder, and installs none`() async throws {
             try await withFiles { site in
                 let first = try await site.run("stage plan.json --output json --parallel 2 --rate 50M")
                 let nodes = try first.says("worker-1: worker-1: 500.0 kB of 500.0 kB").json
@@ -59,7 +59,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a run brings the files before the first cordon, and stops where one is missing`() async throws {
+        @Test func `a run uploads the files before the first cordon, and stops if one is missing`() async throws {
             try await withFiles { site in
                 try site.scratch.move("bundle/worker-3", to: "aside")
                 for command in ["run", "stage"] {
@@ -86,7 +86,7 @@ extension EndToEndTests {
         }
 
         @Test(arguments: TestThoroughness.cases(1, among: ResumeLocation.allCases))
-        func `a broken run is taken up in another folder, and its files are found`(
+        func `an interrupted run resumes in another folder and finds its files`(
             by location: ResumeLocation
         ) async throws {
             try await withFiles { site in

@@ -5,7 +5,7 @@ import Testing
 
 /// Commands that are printed for people to type next.
 struct SuggestedCommandsTests {
-    @Test func `what goes on with a run has the options that it was started with`() throws {
+    @Test func `suggested commands repeat the options that the run was started with`() throws {
         var origin = SavedRunOptions(
             try AbortCommand.parse(["--config", "site.yaml", "--state-dir", "runs"]),
             try RunExecutionOptions.parse(["--window", "daily 01:00-05:00 UTC"])
@@ -17,7 +17,7 @@ struct SuggestedCommandsTests {
         #expect(elsewhere.abort == "cd '/srv/upgrade of may' && evenkeel abort --config site.yaml --state-dir runs")
     }
 
-    @Test func `what goes on with a run on a swarm names its managers again`() throws {
+    @Test func `suggested commands for a Swarm run repeat its managers`() throws {
         let origin = SavedRunOptions(
             try AbortCommand.parse(["--swarm-via", "m1,m2"]),
             try RunExecutionOptions.parse([])

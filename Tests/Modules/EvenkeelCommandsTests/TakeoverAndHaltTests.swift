@@ -23,7 +23,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a full disk stops the run in one line, and resume goes on once there is room`() async throws {
+        @Test func `a full disk halts the run with a one-line error, and resume continues once space is free`()
+            async throws
+        {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 // Files may not grow past some hundred blocks of 512 bytes: the journal fills up amid the run.
                 try await site.tool.shell(#"ulimit -f 300; exec "$0" run plan.json --quiet"#).ends(.exited(4))
@@ -32,7 +34,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `a gate waits for a person and halts with its own code, and hooks are told`() async throws {
+        @Test func `an approval gate halts the run with its own exit code, and hooks are notified`() async throws {
             let settings = """
                 gates: [{name: approved, at: [campaign], approval: yes-please, timeout: 1s}]
                 hooks:

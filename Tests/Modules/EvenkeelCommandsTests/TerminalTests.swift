@@ -6,7 +6,8 @@ extension EndToEndTests {
     @Suite(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_PROGRAMS"] != nil))
     struct TerminalTests {
         @Test(arguments: [80, 100, 200])
-        func `plan, run, status and report fit the screen, and a run leaves only its lines`(width: Int) async throws {
+        func `plan, run, status and report fit the screen, and a run erases its progress table`(width: Int) async throws
+        {
             try await SSHClusterFixture.with { site in
                 let plan = try await Self.show(
                     "plan maintenance \(SSHClusterFixture.selection) --save plan.json",

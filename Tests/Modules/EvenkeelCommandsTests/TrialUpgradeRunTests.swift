@@ -39,7 +39,7 @@ extension EndToEndTests {
             await site.setServerVersion(Self.new, as: Self.old)
         }
 
-        @Test func `a trial that a server holds up ends at one version, and can be rolled back`() async throws {
+        @Test func `a trial that fails on one server can be resumed, and only then rolled back`() async throws {
             let script = #"[ "$NODE" != worker-2 ] || [ -e "$(dirname "$SERVICED")/mended" ] || exit 1"#
             try await withTrial(before: script) { site in
                 try await site.run("run plan.json", exits: 4)
@@ -55,7 +55,9 @@ extension EndToEndTests {
             }
         }
 
-        @Test func `what cannot be promised is refused, and the confirmation upgrades every node`() async throws {
+        @Test func `a trial without a safe rollback is rejected, and --finish-upgrade upgrades every node`()
+            async throws
+        {
             let refusals = [
                 ("1.37.1", "leads over one minor"), ("1.36", "needs the patch too"),
                 ("1.36.2 --selector a=b", "remove --selector"),
@@ -98,7 +100,9 @@ extension EndToEndTests {
             return end.status == .exited(0) ? end : end.says("has come to its end")
         }
 
-        @Test(.thorough) func `however often it is killed, each server changes once, there and back`() async throws {
+        @Test(.thorough) func `despite repeated kills, each server changes once in the trial and once in the rollback`()
+            async throws
+        {
             try await withTrial { site in
                 _ = try await killAndResume("run plan.json", site)
                 try await endTrial(site)
@@ -109,7 +113,7 @@ extension EndToEndTests {
             }
         }
 
-        @Test(.thorough) func `a gate that closes keeps the confirmation out, and not the way back`() async throws {
+        @Test(.thorough) func `a closed gate blocks --finish-upgrade, but not --rollback`() async throws {
             try await withTrial { site in
                 let good = try site.scratch.write("", to: "good")
                 try site.configure("gates: [{name: errors, at: [campaign], command: test -e \(good), timeout: 1s}]")

@@ -20,7 +20,7 @@ struct ChaosTests {
     private static let count = requestedCount ?? (isLong ? 200 : UInt64(TestThoroughness.cases(2, of: 5)))
     static let seeds: [UInt64] = Array(1...count)
 
-    @Test(arguments: seeds) func `whatever happens, the campaign stands in a documented state`(seed: UInt64) throws {
+    @Test(arguments: seeds) func `after any random fault, the run is in a documented state`(seed: UInt64) throws {
         var random = SplitMix(seed: seed ^ 0xC0FFEE)
         var simulation = RunSimulation(
             seed: seed,

@@ -17,7 +17,7 @@ struct CrashRecoveryTests {
         return voyage
     }
 
-    @Test func `a death at any instant costs nothing`() throws {
+    @Test func `a run recovers from a crash at any point`() throws {
         var crashes = 0
         for seed in 1...4 as ClosedRange<UInt64> {
             for crashPoint in TestThoroughness.instants(
@@ -31,7 +31,7 @@ struct CrashRecoveryTests {
         #expect(crashes >= TestThoroughness.cases(40, of: 700), "\(crashes)")
     }
 
-    @Test func `a death while nodes are prepared costs nothing, and one with nothing to do stays in service`() throws {
+    @Test func `a run recovers from a crash during preparation, and skips a node that needs no work`() throws {
         func preparing() -> RunSimulation {
             makeSimulation { $0.preparations = [PlaybookStep(name: "images", run: "pull")] }
         }
@@ -47,7 +47,7 @@ struct CrashRecoveryTests {
         #expect(other.events.contains(.skipped(node: "n001", because: .notNeeded)))
     }
 
-    @Test func `a death while pods move to emptier nodes costs nothing, and no workload loses too much`() throws {
+    @Test func `a run recovers from a crash during rebalancing, and no workload loses too many pods`() throws {
         var moved = 0
         for seed in 1...6 as ClosedRange<UInt64> {
             /// The pods that have moved, which is said once.
@@ -69,15 +69,17 @@ struct CrashRecoveryTests {
     }
 
     @Test(arguments: [(900, RunConclusion.finished), (7200, .halted(reason: "connection refused"))])
-    func `a run outlives a reboot of the only control plane, but not its loss`(seconds: Int, end: RunConclusion) throws
-    {
+    func `a run survives a reboot of the only control-plane node, but halts if the node stays down`(
+        seconds: Int,
+        end: RunConclusion
+    ) throws {
         var voyage = RunSimulation(seed: 2, workers: 1, apps: 2)
         voyage.stepDuration = .seconds(seconds + 300)
         voyage.change { $0.faults.serverAway = RunSimulation.seconds(120...120 + seconds) }
         #expect(try voyage.runProcess() == end)
     }
 
-    @Test func `an abort after a death at any instant forgets no cordon`() throws {
+    @Test func `an abort after a crash at any point reports every node that stays cordoned`() throws {
         for crashPoint in TestThoroughness.instants(to: 160, by: 11) {
             let voyage = try makeSimulation().crash(at: crashPoint)
             #expect(try voyage.runProcess(aborts: true) == .aborted)
@@ -86,7 +88,7 @@ struct CrashRecoveryTests {
         }
     }
 
-    @Test func `a death at any instant of an abort leaves no step out when the run is resumed`() throws {
+    @Test func `after a crash at any point of an abort, the resumed run skips no step`() throws {
         func dead(at crashPoint: Int) throws -> RunSimulation {
             try self.makeSimulation { $0.allowUndo() }.crash(at: crashPoint)
         }
@@ -109,7 +111,7 @@ struct CrashRecoveryTests {
         #expect(crashes > 10)
     }
 
-    @Test func `a campaign whose processes die again and again comes to its end`() throws {
+    @Test func `a run finishes although its processes crash repeatedly`() throws {
         var crashes = 0
         for seed in 0..<UInt64(TestThoroughness.cases(5, of: 30)) {
             var random = SplitMix(seed: seed)
@@ -125,7 +127,7 @@ struct CrashRecoveryTests {
 
     /// The machine's clock was set forward or back between two processes.
     @Test(arguments: [-400 * 86_400, -7200, -60, 60, 7200, 400 * 86_400])
-    func `a clock that jumps costs nothing, and the journal's time does not go back`(seconds: Int) throws {
+    func `a run survives a clock jump, and journal timestamps never go back`(seconds: Int) throws {
         for crashPoint in stride(from: 20, through: 180, by: 20) {
             let voyage = try makeSimulation().crash(at: crashPoint)
             voyage.setClock(by: .seconds(seconds))
@@ -164,13 +166,13 @@ struct CrashRecoveryTests {
         }
     }
 
-    @Test func `a new plan for the rest does not drop a node that has been begun with`() throws {
+    @Test func `replanning the remaining nodes does not drop a node that is already in maintenance`() throws {
         let broken = try crashedRuns(thenJudgedBy: OneNodePerWaveValidator())
         #expect(broken.count > 5)
         for (voyage, begun) in broken { try voyage.finish("\(begun)") }
     }
 
-    @Test func `a node that has been begun with does not wait for the proof of others`() throws {
+    @Test func `a node that is already in maintenance does not wait for the proof of other nodes`() throws {
         for (voyage, begun) in try crashedRuns(thenJudgedBy: AlwaysRejectValidator(reason: "no room")) {
             _ = try voyage.runProcess()
             #expect(voyage.state.hosts[begun]?.done == ["patch": 1, "reboot": 1], "\(begun)")

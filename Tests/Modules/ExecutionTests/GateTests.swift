@@ -32,7 +32,7 @@ struct GateTests {
         return voyage
     }
 
-    @Test func `a gate that opens in time only holds the run up`() throws {
+    @Test func `a gate that opens before its timeout only delays the run`() throws {
         let gates = ScriptedGates { $0 % 3 == 0 }
         let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"], end: ["errors"])
         let events = try makeSimulation(names, gates).finish().events
@@ -42,7 +42,7 @@ struct GateTests {
         #expect(gates.checkCount.withLock { $0 } >= 15)
     }
 
-    @Test func `a gate that stays closed halts the run before anything is cordoned, and resume looks again`() throws {
+    @Test func `a gate that stays closed halts the run before any cordon, and resume checks it again`() throws {
         var voyage = makeSimulation(GateNames(waves: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted?.contains("too many errors") == true)
         #expect(voyage.events.allSatisfy { !$0.isCordon })
@@ -50,7 +50,7 @@ struct GateTests {
         try voyage.finish()
     }
 
-    @Test func `a node whose gate stays closed is not given back, and is once it opens`() throws {
+    @Test func `a node stays cordoned until its gate opens`() throws {
         var voyage = makeSimulation(GateNames(nodes: ["errors"]), ScriptedGates { _ in false })
         #expect(try voyage.runProcess()?.whyHalted != nil)
         #expect(voyage.cordoned.contains("n001"))
@@ -58,14 +58,14 @@ struct GateTests {
         try voyage.finish()
     }
 
-    @Test func `a gate must be open on end for as long as it says`() throws {
+    @Test func `a gate must stay open without interruption for its stable time`() throws {
         let gates = ScriptedGates { $0 != 3 }
         try makeSimulation(GateNames(start: ["errors"]), gates, stable: .seconds(20)).finish()
         // Two looks, the closed one, and then every five seconds for twenty.
         #expect(gates.checkCount.withLock { $0 } == 8)
     }
 
-    @Test func `a death while a gate is looked at costs nothing`() throws {
+    @Test func `a run recovers from a crash during a gate check`() throws {
         let names = GateNames(start: ["errors"], waves: ["errors"], nodes: ["errors"])
         for death in stride(from: 1, through: 120, by: 9) {
             try makeSimulation(names, ScriptedGates { $0 % 2 == 0 }).crash(at: death).finish("death at \(death)")
@@ -83,7 +83,7 @@ struct GateTests {
     }
 
     @Test(arguments: NextWaveStartPolicy.allCases)
-    func `a node with a member waits until the other members are well`(pace: NextWaveStartPolicy) throws {
+    func `a node with an etcd member waits until the other members are healthy`(pace: NextWaveStartPolicy) throws {
         var voyage = RunSimulation(seed: 3, workers: 3, apps: 2)
         let member = TemporarilyDownEtcdMember(time: voyage.stage)
         (voyage.outline.pace, voyage.quorum) = (pace, member)

@@ -6,7 +6,7 @@ import Testing
 
 struct HealthSamplerTests {
     /// That the cluster is silent shows only after a while.
-    @Test func `a gap begins with the cluster's last word, and takes nothing back that was seen after it`() {
+    @Test func `a watch gap starts at the last response, and does not override later samples`() {
         let (web, cart) = (Pod.only(of: "web", on: "a"), Pod.only(of: "cart", on: "a"))
         func at(_ seconds: Int64) -> Instant { Instant(milliseconds: seconds * 1000) }
         var meter = HealthSampler()

@@ -39,20 +39,20 @@ struct LiveWaveValidatorTests {
         return proof.earlyStarts(for: request, in: cluster(loads)).map(\.node)
     }
 
-    @Test func `all whose pods have a place start together, and fewer where the room is enough for some only`() {
+    @Test func `nodes start together if all their pods fit, and fewer start if capacity is short`() {
         #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 1000, 1000]) == ["n-1", "n-2"])
         // One more pod has a place on each of the last two.
         #expect(guests(["n-1", "n-2"], loads: [1000, 1000, 3000, 3000]) == ["n-1", "n-2"])
         #expect(guests(["n-1", "n-2", "n-3"], loads: [1000, 1000, 3000, 3000]).count < 3)
     }
 
-    @Test func `more than may be out at once start only where nodes are drained ahead`() {
+    @Test func `more nodes than maxOut start only if nodes are drained ahead`() {
         let idle: [Int64] = [100, 100, 100, 100, 100, 100]
         #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], loads: idle).isEmpty)
         #expect(guests(["n-4", "n-5"], beside: ["n-1", "n-2", "n-3"], ahead: 1, loads: idle) == ["n-4"])
     }
 
-    @Test func `who has no room for its pods lets the others pass, also where one place is left`() {
+    @Test func `a node whose pods do not fit lets later nodes start, even if only one slot is left`() {
         #expect(guests(["n-1", "n-2"], loads: [3900, 500, 3000, 3000]) == ["n-2"])
         #expect(guests(["n-1", "n-2"], beside: ["n-5", "n-6"], loads: [3900, 500, 3000, 3000, 0, 0]) == ["n-2"])
     }
@@ -91,7 +91,7 @@ struct LiveWaveValidatorTests {
     }
 
     /// The plan has judged it together with the steps for the nodes, which deal with it.
-    @Test func `a proof does not ask again what the new version does not take`() {
+    @Test func `validating a wave does not check the version notes again`() {
         var cluster = Cluster(nodes: [node("cp", at: "1.36.3"), node("w-1", at: "1.34.2")])
         cluster.upgradeCheckData.isKubeadm = true
         let target = Version(major: 1, minor: 36, patch: 3)
@@ -134,14 +134,14 @@ struct LiveWaveValidatorTests {
     }
 
     @Test(arguments: [false, true])
-    func `a worker that is cordoned or down during an upgrade comes last, and the others go on`(isDown: Bool) {
+    func `a worker that is cordoned or down during an upgrade comes last, and the others continue`(isDown: Bool) {
         let verdict = verdict(at: ("1.35.4", "1.36.2"), to: Self.target, ["n-2", "n-1", "n-3"], isDown: isDown)
         let waves: [PlannedWave] = if case .replaced(_, let waves) = verdict { waves } else { [] }
         #expect(Set(waves.dropLast().flatMap(\.nodes)) == ["n-1", "n-3"] && waves.last?.nodes == ["n-2"], "\(verdict)")
         #expect(waves.allSatisfy { $0.version == "v1.36.2" })
     }
 
-    @Test func `a worker that the next version of the control plane would leave too far behind is waited for`() {
+    @Test func `the run waits for a worker that the next control-plane version would leave too far behind`() {
         // A kubelet at 1.32 may serve under an API server at 1.35, and not at 1.36.
         let rest = ["n-2", "n-3", "cp", "n-1", "n-2", "n-3"]
         let verdict = verdict(at: ("1.32.9", "1.35.4"), to: Version(major: 1, minor: 35), rest, isDown: false)

@@ -42,7 +42,7 @@ struct MaintenanceConditionsTests {
     private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]
     private let drained = "drained: all pods that can move have left (run-1)"
 
-    @Test func `each node says when its turn comes, and what is done to it from then on`() {
+    @Test func `each node shows its planned start time, and then its current phase`() {
         var run = RunWithConditions()
         func turn(_ hour: String) -> [String] { ["planned: begins at about 2027-01-15T\(hour)Z or earlier (run-1)"] }
         #expect(run.show([Self.start]) == ["a": turn("08:00"), "b": turn("09:00")])
@@ -54,7 +54,7 @@ struct MaintenanceConditionsTests {
         #expect(run.show([.uncordoned(node: "a")])["a"] == [])
     }
 
-    @Test func `a drain names the pod that it waits for, until that leaves`() {
+    @Test func `a drain names the pod that it waits for, until that pod is evicted`() {
         var run = RunWithConditions()
         let pod = PodID(namespace: "shop", name: "web-1")
         let no = RunEvent.evictionRefused(
@@ -69,7 +69,7 @@ struct MaintenanceConditionsTests {
         #expect(run.show([.evictionAdmitted(node: "a", pod: pod, uid: "u")])["a"]?.last?.contains("leave") == true)
     }
 
-    @Test func `a run that stops takes back what it planned, and says why a node stays cordoned`() {
+    @Test func `a halted run clears its planned conditions, and shows why a node stays cordoned`() {
         var run = RunWithConditions()
         _ = run.show(draining + [.drained(node: "a")])
         let end = run.show([
@@ -79,7 +79,7 @@ struct MaintenanceConditionsTests {
         #expect(end["a"]?.first == "inMaintenance: the node stays cordoned: exit status 3 (run-1)")
     }
 
-    @Test func `what a process that died has left is put right by the next one`() {
+    @Test func `the next process corrects the conditions that a crashed process left`() {
         var run = RunWithConditions(past: draining, leftovers: ["b", "z"])
         let shown = run.show([Self.start, .resumed])
         #expect(shown["a"]?.last?.hasPrefix("draining") == true)
@@ -87,7 +87,7 @@ struct MaintenanceConditionsTests {
         #expect(shown["z"] == [], "an earlier run had planned it")
     }
 
-    @Test func `a node that has left for good stays drained`() {
+    @Test func `a permanently removed node keeps the drained condition`() {
         var run = RunWithConditions(returns: false)
         let shown = run.show(draining + [.drained(node: "a"), .verified(node: "a"), .retired(node: "a")])
         #expect(shown["a"] == [drained])

@@ -42,7 +42,7 @@ struct MaintenanceWindowTests {
 
     private func instant(_ text: String) throws -> Instant { try #require(Instant(text: text + ":00Z")) }
 
-    @Test(arguments: rows) func `nothing starts that would not end inside`(row: WindowExample) throws {
+    @Test(arguments: rows) func `work starts only if it would end inside the window`(row: WindowExample) throws {
         let now = try instant(row.now)
         let zone = try #require(TimeZoneTable(systemZone: row.zone, from: now))
         let clock = row.hours.split { !$0.isNumber }.compactMap { Int($0) }
@@ -53,12 +53,12 @@ struct MaintenanceWindowTests {
         if let start { #expect(schedule.closing(after: start).map { $0 > start } == true) }
     }
 
-    @Test func `a zone that nobody knows is none`() {
+    @Test func `an unknown time zone is rejected`() {
         #expect(TimeZoneTable(systemZone: "Asia/Soul", from: RunSimulation.start) == nil)
     }
 
     @Test(arguments: ["Europe/Berlin", "America/New_York", "Australia/Lord_Howe", "Asia/Seoul", "Africa/Casablanca"])
-    func `every minute of two years is in at most one opening a day, and inside its hours`(name: String) throws {
+    func `over two years, a daily window opens once a day and has a plausible length`(name: String) throws {
         let start = try instant("2026-01-01T00:00")
         let zone = try #require(TimeZoneTable(systemZone: name, from: start))
         let schedule = WindowSchedule([MaintenanceWindow(days: Self.everyDay, start: 60, end: 300, zone: zone)])
@@ -72,7 +72,7 @@ struct MaintenanceWindowTests {
         #expect(openings >= 719 && openings <= 721)
     }
 
-    @Test func `a plan's waves lie in the openings that the run will use`() throws {
+    @Test func `the calendar assigns the waves of a plan to window openings`() throws {
         let schedule = WindowSchedule([MaintenanceWindow(days: [6], start: 60, end: 300, zone: .utc)])
         let (hour, now) = (Duration.seconds(3600), try instant("2026-12-17T08:00"))
         let waves = (1...5).map { (number: $0, time: hour, soak: $0 == 1 ? hour : Duration.zero) }
@@ -85,7 +85,7 @@ struct MaintenanceWindowTests {
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC
 
-    @Test func `a campaign of three nights starts nothing outside of its windows`() throws {
+    @Test func `a run that takes three nights starts nothing outside its windows`() throws {
         var voyage = RunSimulation(seed: 5, workers: 6, apps: 3)
         let seoul = try #require(TimeZoneTable(systemZone: "Asia/Seoul", from: RunSimulation.start))
         // Two waves fit into an opening of 90 minutes: after the second, less than 80 are left.
@@ -98,7 +98,7 @@ struct MaintenanceWindowTests {
         #expect(voyage.holds.count { $0.contains("maintenance window") } == 3, "\(voyage.holds)")
     }
 
-    @Test func `between its windows a run keeps nobody from the cluster, and waits for whoever is there`() throws {
+    @Test func `between windows, a run releases the Lease, and waits if another user holds it`() throws {
         var voyage = RunSimulation(seed: 5, workers: 4, apps: 3)
         voyage.setWindows(daily: 60..<150, maintenanceSeconds: 5100)
         // A colleague comes ten minutes before the first window, which opens at 01:00, and stays for half an hour.
@@ -147,12 +147,12 @@ struct MaintenanceWindowTests {
         voyage.state.journal.reduce(into: [:]) { if case .rebooting(let node, _, _) = $1.event { $0[node] = $1.at } }
     }
 
-    @Test func `nodes that are out are finished after the window, where the policy says so`() throws {
+    @Test func `with the finish policy, nodes in maintenance are finished after the window closes`() throws {
         let boots = boots(try overrunning(.finish).finish())
         #expect(try #require(boots["n001"]) < RunSimulation.start + .seconds(6000))
     }
 
-    @Test func `nodes that are out stop after their step until the next window, where the policy says so`() throws {
+    @Test func `with the pause policy, nodes in maintenance stop after their step until the next window`() throws {
         let voyage = try overrunning(.pause).finish()
         let boots = boots(voyage)
         for (node, boot) in boots { #expect(voyage.outline.windows.closing(after: boot) != nil, "\(node) at \(boot)") }
@@ -160,7 +160,7 @@ struct MaintenanceWindowTests {
         #expect(voyage.holds.contains { $0.contains("the maintenance window has closed") })
     }
 
-    @Test func `nodes that only drain when the window closes go back to service until the next one`() throws {
+    @Test func `nodes that are still draining when the window closes are uncordoned until the next one`() throws {
         var voyage = overrunning(.pause)
         voyage.outline.waves.removeLast()
         voyage.outline.timeouts.drain = .seconds(86_400)

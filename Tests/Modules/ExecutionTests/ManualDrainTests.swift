@@ -33,21 +33,21 @@ struct ManualDrainTests {
     }
 
     @Test(arguments: [true, false])
-    func `a drain that fails takes back what was lent, and a foreign cordon stays`(wasCordoned: Bool) async throws {
+    func `a failed drain reverts its changes, and keeps an external cordon`(wasCordoned: Bool) async throws {
         let control = FakeControl(cluster(isCordoned: wasCordoned), refusal: .impossible(message: "two budgets"))
         #expect(try await drain(control, wasCordoned: wasCordoned).whyHalted != nil)
         #expect(await control.writes == ["cordon a", wasCordoned ? "recall a" : "uncordon a", "release"])
         #expect(await control.vacated.isEmpty)
     }
 
-    @Test func `a node that leaves for good is closed once it is empty`() async throws {
+    @Test func `a node that is removed permanently is closed once it is empty`() async throws {
         let control = FakeControl(cluster())
         #expect(try await drain(control, wasCordoned: false) == .finished)
         #expect(await control.writes == ["cordon a", "evict shop/web", "release"])
         #expect(await control.vacated == ["a"])
     }
 
-    @Test func `a drain that first has to wait for a budget is recorded with its node`() throws {
+    @Test func `a drain that first has to wait for a PDB is recorded with its node`() throws {
         var plan = plan
         // So the planner leaves it while the budget lets no pod go.
         plan.waves = []

@@ -11,7 +11,7 @@ struct MessageOutboxTests {
         end.finish()
     }
 
-    @Test func `what nobody takes in time is left, in its order`() async throws {
+    @Test func `messages that are not delivered in time remain in the outbox, in order`() async throws {
         let time = ManualClock()
         let box = MessageOutbox<Int>(time: time) { message in
             guard message == 2 else { return }

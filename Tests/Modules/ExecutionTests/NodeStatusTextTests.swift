@@ -9,7 +9,7 @@ struct NodeStatusTextTests {
         return NodeStatusText(rollout, reason: rollout.conclusion?.whyHalted, isRunning: false).text(of: node)
     }
 
-    @Test func `the next step may have begun only if the process died`() {
+    @Test func `the next step is shown as possibly started only if the process crashed`() {
         let service: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a"), .patched]
         let next = "cordoned and drained; step 2 of 2, \u{201C}restart\u{201D} is next"
         #expect(statusText("a", [["a"]], service) == "\(next), and may have begun")
@@ -17,7 +17,7 @@ struct NodeStatusTextTests {
         #expect(statusText("a", [["a"]], service + stop) == next)
     }
 
-    @Test func `a wave keeps its number when the nodes of an earlier one have started before their turn`() {
+    @Test func `a wave keeps its number when the nodes of an earlier wave have started early`() {
         let early: [RunEvent] = [
             .firstWave, .joined(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b"),
         ]

@@ -32,13 +32,17 @@ struct RunCheckpointTests {
         ("root@vm 5f574", "root@vm 05f50704", true), ("root@vm 0a01", "root@vm 000a0001", true),
         ("root@other d5f5b074", "root@vm d5f5b074", false),
     ])
-    func `a machine knows its own copy, also in its earliest spelling`(written: String, holder: String, isOwn: Bool) {
+    func `a machine recognizes its own shared state, also in the oldest holder format`(
+        written: String,
+        holder: String,
+        isOwn: Bool
+    ) {
         let state = SharedRunState(run: .first, holder: written, user: "ops@a", savedAt: RunSimulation.start)
         #expect(state.isWritten(by: holder) == isOwn)
     }
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(2, of: 10)))
-    func `whenever a run dies, the same state follows from what lies in the cluster`(seed: UInt64) throws {
+    func `after any crash, the state in the cluster restores the same run as the journal`(seed: UInt64) throws {
         var random = SplitMix(seed: seed)
         var voyage = RunSimulation(seed: seed, workers: 8, apps: 3, waveSize: 1 + random.below(3))
         voyage.outline.maxFailures = 2
@@ -85,7 +89,7 @@ struct RunCheckpointTests {
         }
     }
 
-    @Test func `a machine that takes over while a canary is watched also watches the workloads`() throws {
+    @Test func `a machine that takes over during a canary's soak time also watches the workloads`() throws {
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
         var outline = RunSpec([["a"], ["b"]], steps: [])
         (outline.waves[0].isCanary, outline.soak) = (true, .seconds(60))
@@ -112,7 +116,7 @@ struct RunCheckpointTests {
         #expect((Self.fold(kept.replayEvents, outline).nodes["a"]?.podStartCheck == .awaitsFirstPod) == !hasStarted)
     }
 
-    @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap all the way`() throws {
+    @Test func `the state of 5,000 nodes and 4,000 workloads fits into a ConfigMap during the whole run`() throws {
         let names = (1...5000).map { "rack-12-machine-\(10_000 + $0)" }
         let waves = stride(from: 0, to: 5000, by: 250).map { Array(names[$0..<$0 + 250]) }
         let outline = RunSpec(waves, steps: ["drain", "upgrade", "reboot"])

@@ -12,7 +12,7 @@ struct RunExecutorTests {
     private let emptied: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a")]
     private let withPod = Cluster(nodes: [.small("a"), .small("b")], pods: [.only(of: "web", on: "a")])
 
-    @Test func `a node is cordoned, served and given back with the lease, and whoever watches sees it`() async throws {
+    @Test func `a node is cordoned, maintained and uncordoned under the Lease, with status updates`() async throws {
         let rig = RunExecutorFixture()
         let seen = Mutex<[RunStatus]>([])
         let run = rig.makeExecutor { if case .status(let standing) = $0 { seen.withLock { $0.append(standing) } } }
@@ -42,7 +42,7 @@ struct RunExecutorTests {
         #expect(await rig.journal.events.contains(.stepNotice(node: "a", step: "pull", text: "slow mirror")))
     }
 
-    @Test func `a failed step is not done again, and its node stays cordoned`() async throws {
+    @Test func `a failed step is not repeated, and its node stays cordoned`() async throws {
         let rig = RunExecutorFixture(shell: FakeShell(.failed))
         let run = rig.makeExecutor()
         #expect(try await run.run().whyHalted != nil)
@@ -51,14 +51,14 @@ struct RunExecutorTests {
         #expect(await run.cordonedNodes == ["a"])
     }
 
-    @Test func `a run that died after its step goes on behind it`() async throws {
+    @Test func `a run that crashed after a step does not repeat that step`() async throws {
         let rig = RunExecutorFixture(past: emptied + [.patched])
         #expect(try await rig.makeExecutor().run() == .finished)
         #expect(await rig.shell.performed.isEmpty)
         #expect(await rig.control.writes == ["uncordon a", "release"])
     }
 
-    @Test func `a node that somebody has given back while no process was at work is his`() async throws {
+    @Test func `a node that was uncordoned externally while no process was running is skipped`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(withPod), past: emptied)
         #expect(try await rig.makeExecutor().run() == .finished)
         #expect(await rig.control.writes == ["release"])
@@ -69,14 +69,14 @@ struct RunExecutorTests {
         #expect(reasons.first?.contains("given back by somebody during its maintenance") == true)
     }
 
-    @Test func `no pod leaves a node that a dead process had uncordoned, until that is closed again`() async throws {
+    @Test func `a node that a crashed process had uncordoned is cordoned again before any eviction`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(withPod), past: [.firstWave, .cordoned(node: "a")])
         #expect(try await rig.makeExecutor().run() == .finished)
         let writes = await rig.control.writes
         #expect(writes.first == "cordon a" && writes.contains { $0.hasPrefix("evict") }, "\(writes)")
     }
 
-    @Test func `on its way through two versions a node is prepared for each`() async throws {
+    @Test func `in an upgrade through two versions, a node is prepared for each version`() async throws {
         var rig = RunExecutorFixture(["a", "a"])
         (rig.preparations, rig.steps) = ([PlaybookStep(name: "fetch images", run: "true")], [])
         (rig.outline.steps, rig.outline.nodesToPrepare, rig.judge) = (
@@ -92,7 +92,7 @@ struct RunExecutorTests {
         #expect(await rig.shell.performed == ["a fetch images", "a fetch images"])
     }
 
-    @Test func `a cluster that another run holds is left alone`() async throws {
+    @Test func `nothing is written if another run holds the Lease`() async throws {
         let rig = RunExecutorFixture(on: FakeControl(leaseHolder: "run-0"))
         await #expect(throws: ExecutionError.leaseHeld(by: "run-0", renewed: nil)) {
             try await rig.makeExecutor().run()
@@ -101,7 +101,7 @@ struct RunExecutorTests {
         #expect(await rig.journal.events.isEmpty)
     }
 
-    @Test func `no script begins if the lease was lost while its machine was reached`() async throws {
+    @Test func `no script starts if the Lease was lost while connecting to the machine`() async throws {
         let (control, time) = (FakeControl(), ManualClock(at: RunSimulation.start))
         let shell = FakeShell { pass in
             time.advanceWithoutWaking(.seconds(6))
@@ -114,7 +114,7 @@ struct RunExecutorTests {
         #expect(await shell.performed.isEmpty)
     }
 
-    @Test func `a wave that cannot be proven says why and until when, once`() async throws {
+    @Test func `a wave that cannot be proven reports its reason and deadline once`() async throws {
         var rig = RunExecutorFixture()
         rig.judge = AlwaysRejectValidator(reason: "budget web is spent")
         let (waits, continuation) = AsyncStream<RunWaitReason>.makeStream()
@@ -145,7 +145,7 @@ struct RunExecutorTests {
     }
 
     /// One replica stands on a node that stays in service, the other beside the primary.
-    @Test func `only the pod that leads is switched over, once, before its eviction`() async throws {
+    @Test func `only the primary is switched over, once, before its eviction`() async throws {
         let workload = WorkloadID(kind: "StatefulSet", namespace: "data", name: "pg")
         let owner = OwnerReference(kind: "StatefulSet", name: "pg")
         var pods = [("pg-0", "a"), ("pg-1", "a"), ("pg-2", "b")].map { name, node in
@@ -170,7 +170,7 @@ struct RunExecutorTests {
     // MARK: A person lets the run do without a node
 
     @Test(arguments: [true, false])
-    func `a step that hangs is ended, and the others go on`(endsWhenTold: Bool) async throws {
+    func `skipping a node ends its hanging step, and the other nodes continue`(endsWhenTold: Bool) async throws {
         var rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: endsWhenTold))
         rig.steps[0].retries = 3
         let run = rig.makeExecutor()
@@ -183,7 +183,7 @@ struct RunExecutorTests {
         #expect(await rig.control.writes == ["cordon a", "cordon b", "uncordon b", "release"])
     }
 
-    @Test func `a node whose turn is still to come stays in service`() async throws {
+    @Test func `a node that is skipped before its wave stays in service`() async throws {
         let rig = RunExecutorFixture(["a", "b"], shell: FakeShell(hangingOn: "a", endsWhenTold: true))
         let run = rig.makeExecutor()
         async let conclusion = run.run()
@@ -210,7 +210,9 @@ struct RunExecutorTests {
 
     /// Also after a process that was killed amid marking.
     @Test(arguments: [[], [RunEvent.steering(nodes: ["b", "c"])]])
-    func `marks are set before the first cordon, and each is gone before its node's`(past: [RunEvent]) async throws {
+    func `steering taints are set before the first cordon, and removed before their node's cordon`(
+        past: [RunEvent]
+    ) async throws {
         let rig = steering(past: past)
         #expect(try await rig.makeExecutor().run() == .finished)
         let writes = await rig.control.writes
@@ -220,13 +222,13 @@ struct RunExecutorTests {
         if past.isEmpty { #expect(await rig.journal.hasInOrder("event steering", "intent steer", "event steered")) }
     }
 
-    @Test func `a halt takes all marks away`() async throws {
+    @Test func `a halt removes all steering taints`() async throws {
         let rig = steering(shell: FakeShell(.failed))
         #expect(try await rig.makeExecutor().run().whyHalted != nil)
         #expect(await Set(rig.control.writes.suffix(3).dropLast()) == ["unmark b", "unmark c"])
     }
 
-    @Test func `a node that cannot be marked is told, and the run goes on`() async throws {
+    @Test func `a failure to taint a node is recorded, and the run continues`() async throws {
         let rig = steering(unmarkable: ["b"])
         #expect(try await rig.makeExecutor().run() == .finished)
         let failure = "b could not be marked: patch nodes is forbidden"

@@ -34,7 +34,7 @@ struct RunPaceTests {
         return simulation
     }
 
-    @Test func `beside a straggler the others go on, where a wave would wait`() throws {
+    @Test func `with the eager pace, other nodes continue while one node is slow`() throws {
         let (waves, eager) = (
             try makeSimulation { $0.outline.pace = .wave }.finish("waves"), try makeSimulation().finish("eager")
         )
@@ -47,7 +47,7 @@ struct RunPaceTests {
     }
 
     @Test(arguments: [nil, 1])
-    func `a node that is drained ahead waits until fewer nodes are being serviced`(ahead: Int?) throws {
+    func `a node that is drained ahead waits until fewer nodes are in maintenance`(ahead: Int?) throws {
         var simulation = makeSimulation { $0.validator = MaxOutValidator(maxOut: 2 + (ahead ?? 0)) }
         (simulation.outline.maxOut, simulation.outline.drainAhead) = (.count(2), ahead.map { .count($0) })
         let state = try simulation.finish().state
@@ -55,7 +55,7 @@ struct RunPaceTests {
     }
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(4, of: 12)))
-    func `an eager campaign breaks no budget and no limit, whenever its processes die`(seed: UInt64) throws {
+    func `an eager run violates no PDB and no limit, whenever its processes crash`(seed: UInt64) throws {
         var random = SplitMix(seed: seed)
         let limit = 1 + random.below(3)
         var simulation = RunSimulation(seed: seed, workers: 9, apps: 4, waveSize: 1 + random.below(limit))
@@ -74,7 +74,7 @@ struct RunPaceTests {
         #expect(simulation.state.maxOut <= limit)
     }
 
-    @Test func `nodes that fail beside a straggler stop an eager campaign as any other`() throws {
+    @Test func `failed nodes halt an eager run even while a slow node is in maintenance`() throws {
         let simulation = makeSimulation { $0.outline.timeouts.nodeReady = .seconds(300) }
         simulation.change { $0.faults.neverReady = 100 }
         #expect(try simulation.runProcess()?.whyHalted?.contains("not Ready") == true)
@@ -82,7 +82,7 @@ struct RunPaceTests {
         #expect(simulation.state.maxOut == 2)
     }
 
-    @Test func `a canary is not overtaken, and is watched before anybody joins`() throws {
+    @Test func `no node starts early before the canary has finished its soak time`() throws {
         let simulation = try makeSimulation { ($0.outline.waves[0].isCanary, $0.outline.soak) = (true, .seconds(600)) }
             .finish()
         let end = try #require(simulation.moments { $0 == .waveFinished(wave: 1) }.first)
@@ -90,7 +90,7 @@ struct RunPaceTests {
         #expect(next.since(end) >= .seconds(600))
     }
 
-    @Test func `nobody joins outside of the maintenance windows`() throws {
+    @Test func `no node starts early outside the maintenance windows`() throws {
         // Voyages begin at 08:00 UTC.
         let simulation = try makeSimulation { $0.setWindows(daily: 480..<490, maintenanceSeconds: 240) }.finish()
         for moment in simulation.moments(of: { if case .joined = $0 { true } else { $0.isAdmission } }) {

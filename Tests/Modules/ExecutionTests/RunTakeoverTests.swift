@@ -40,7 +40,7 @@ struct RunTakeoverTests {
         #expect(after.hosts.mapValues(\.boot) == before.hosts.mapValues(\.boot) && after.nodes == before.nodes, comment)
     }
 
-    @Test func `whenever A dies, B ends the campaign, or A itself whatever its clock says by then`() throws {
+    @Test func `after any crash of A, either B finishes the run, or A does even if its clock went back`() throws {
         var taken = 0
         for crashPoint in TestThoroughness.instants(to: try makeSimulation().finish("no death").crashPoints, by: 9) {
             let (own, lost) = (try makeSimulation().crash(at: crashPoint), try makeSimulation().crash(at: crashPoint))
@@ -54,7 +54,7 @@ struct RunTakeoverTests {
     }
 
     @Test(arguments: [60, 90, 120, 150])
-    func `A comes back and stops before any write, while B is at work and afterwards`(crashPoint: Int) throws {
+    func `A comes back and stops before any write, both during B's run and after it`(crashPoint: Int) throws {
         let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
         #expect(try voyage.fetchJournal())
@@ -69,8 +69,7 @@ struct RunTakeoverTests {
     }
 
     @Test(arguments: [60, 90, 120])
-    func `a folder that was moved goes on at its new place, and a copy at the old one does not`(crashPoint: Int) throws
-    {
+    func `a moved state folder resumes at its new path, and a copy at the old path does not`(crashPoint: Int) throws {
         let voyage = makeSimulation()
         voyage.change { $0.term = "record/1" }
         /// The disk of a process that died, once its lease has run out.
@@ -88,8 +87,9 @@ struct RunTakeoverTests {
     }
 
     @Test(arguments: [90, 105, 120, 150])
-    func `a journal that lost its last entries changes nothing, and the cluster's copy goes on`(crashPoint: Int) throws
-    {
+    func `a truncated journal changes nothing, and the run continues from the state in the cluster`(
+        crashPoint: Int
+    ) throws {
         let voyage = try makeSimulation().crash(at: crashPoint)
         let disk = voyage.state.journal
         expectStop(of: voyage, with: Array(disk.dropLast(disk.count / 2)), by: ["journalCutOff"], "after a cut")
@@ -99,7 +99,7 @@ struct RunTakeoverTests {
 
     /// A cloned machine has the same name.
     @Test(arguments: ["b", "a"])
-    func `a machine that slept through a take-over stops at its next write of the state`(other: String) throws {
+    func `a machine that missed a takeover stops at its next write of the shared state`(other: String) throws {
         let reason = end(of: try makeSimulation().crash(at: 100)) { state, now in
             if now > RunSimulation.start + .seconds(20) {
                 state.overwriteCopy { ($0.holder, $0.savedAt) = (other, now) }
@@ -108,21 +108,21 @@ struct RunTakeoverTests {
         #expect(reason == "takenOver")
     }
 
-    @Test func `a take-over is noticed also while the copy cannot be written`() {
+    @Test func `a takeover is detected even while the shared state cannot be written`() {
         let reason = end(of: makeSimulation(copyFails: 5...86_400)) { state, _ in
             if !state.failedCopies.isEmpty { state.overwriteCopy { $0.holder = "b" } }
         }
         #expect(reason == "takenOver")
     }
 
-    @Test func `a write of its own that the server carries out late is no take-over, and the run goes on`() throws {
+    @Test func `a run's own write that succeeds after a timeout is not mistaken for a takeover`() throws {
         let voyage = makeSimulation()
         voyage.change { $0.unansweredWrite = 5 }
         let last = try voyage.finish().sharedRunState
         #expect(last?.holder == "a" && last?.isOver == true, "the copy holds the run to its end")
     }
 
-    @Test func `a copy that somebody deletes from the cluster is written again, and the run goes on`() throws {
+    @Test func `deleted shared state is written again, and the run continues`() throws {
         let voyage = makeSimulation()
         var isDeleted = false
         let end = try voyage.runProcess(meddling: { state, now in
@@ -134,7 +134,7 @@ struct RunTakeoverTests {
         voyage.expectDoneOnce("its copy was deleted")
     }
 
-    @Test func `a copy that cannot be written is tried once a minute and at the end, and that is said once`() throws {
+    @Test func `a failing state write is retried every minute and at the end, and is reported once`() throws {
         let voyage = makeSimulation(copyFails: 5...86_400)
         let notices = Mutex<[String]>([])
         let end = try voyage.runProcess { if case .notice(let text) = $0 { notices.withLock { $0.append(text) } } }
@@ -146,12 +146,12 @@ struct RunTakeoverTests {
         #expect(notices.withLock { $0.count { $0.contains("failed calling webhook") } } == 1)
     }
 
-    @Test func `a copy that can be written again holds the run to its end`() throws {
+    @Test func `once writes work again, the shared state records the end of the run`() throws {
         let voyage = try makeSimulation(copyFails: 5...40).finish()
         #expect(try !voyage.state.failedCopies.isEmpty && voyage.sharedRunState?.isOver == true)
     }
 
-    @Test func `a machine that lost its run knows who has gone on with it`() throws {
+    @Test func `a machine that lost its run knows the new holder`() throws {
         func successor(lockedBy user: String?, keptBy keeper: String?) throws -> String? {
             let lock = user.map { ClusterLock(holder: $0, acquired: nil, renewed: nil, expires: nil, isExpired: false) }
             let copy = keeper.map {

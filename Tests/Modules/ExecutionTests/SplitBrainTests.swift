@@ -13,7 +13,7 @@ struct SplitBrainTests {
         return requested.map { $0...$0 } ?? 1...UInt64(TestThoroughness.cases(60, of: 1000))
     }()
 
-    @Test func `no script begins on a machine that is not the run's, not empty, or needed`() {
+    @Test func `no script starts without the Lease, on an undrained node, or on a node needed for quorum`() {
         for seed in Self.seeds {
             let rivalry = SplitBrainSimulation(seed: seed)
             let end = rivalry.play()

@@ -16,7 +16,7 @@ struct WatchFreshnessTests {
         freshness.isStale(at: now)
     }
 
-    @Test func `a run whose machine has slept decides nothing until the cluster answers`() {
+    @Test func `after its machine was suspended, a run decides nothing until the cluster answers`() {
         var freshness = Self.seen()
         #expect(!Self.isDoubtful(&freshness, at: Self.at(5)))
         #expect(Self.isDoubtful(&freshness, at: Self.at(3600)))
@@ -25,7 +25,7 @@ struct WatchFreshnessTests {
         #expect(!Self.isDoubtful(&freshness, at: Self.at(3602)))
     }
 
-    @Test func `an answer that has slept with the machine vouches for nothing`() {
+    @Test func `a response to a request from before a suspend does not make the watch fresh`() {
         var freshness = Self.seen()
         #expect(Self.isDoubtful(&freshness, at: Self.at(3600)))
         let isAwaited = freshness.recordResponse(sentAt: Self.at(5), receivedAt: Self.at(3600))
@@ -33,7 +33,7 @@ struct WatchFreshnessTests {
         #expect(Self.isDoubtful(&freshness, at: Self.at(3600)))
     }
 
-    @Test func `a server that takes long for each answer stops no run`() {
+    @Test func `a server that is slow on every request does not stop a run`() {
         var freshness = Self.seen()
         for second in stride(from: 20, to: 600, by: 5) {
             _ = freshness.recordResponse(sentAt: Self.at(second - 20), receivedAt: Self.at(second))
@@ -41,7 +41,7 @@ struct WatchFreshnessTests {
         }
     }
 
-    @Test func `a run that knows that it sees nothing is not stopped, as it judges by nothing it saw`() {
+    @Test func `a watch that is known to be lost does not count as stale`() {
         var freshness = Self.seen()
         freshness.end()
         #expect(!Self.isDoubtful(&freshness, at: Self.at(3600)))

@@ -27,7 +27,7 @@ struct HTTPClientTests {
         await #expect(throws: HTTPError.self) { try await HTTPClient(options).exchange(request, upTo: upTo) }
     }
 
-    @Test func `an answer comes whole, a refusal too, with its headers in lower case`() async throws {
+    @Test func `an error response arrives complete, with its headers in lower case`() async throws {
         try await serve(.text("gone", status: 410, ["Retry-After": "7"])) { (web) async throws in
             var request = HTTPRequest(.PATCH, web.url + "/a?b=c", body: Array("{}".utf8), timeout: Self.limit)
             request.headers = [("Authorization", "Bearer x")]
@@ -41,7 +41,7 @@ struct HTTPClientTests {
     }
 
     @Test(arguments: [HTTPRequest.Method.GET, .POST, .PUT, .PATCH, .DELETE], [nil, "", "text"])
-    func `each method travels with and without a body`(method: HTTPRequest.Method, body: String?) async throws {
+    func `each method can be sent with and without a body`(method: HTTPRequest.Method, body: String?) async throws {
         try await serve(.text("ok")) { (web) async throws in
             let request = HTTPRequest(method, web.url, body: body.map { Array($0.utf8) }, timeout: Self.limit)
             #expect(try await HTTPClient().exchange(request).status == 200)
@@ -50,7 +50,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `lines are handed over as they come, however they were cut, until nobody wants more`() async throws {
+    @Test func `lines are delivered as they arrive, regardless of chunking, until the reader stops`() async throws {
         let pieces = ["on", "e\n\ntwo\nth", "ree\n", "four"].map { TestWebServer.ResponseStep.bytes(Array($0.utf8)) }
         try await serve([.head(200)] + pieces) { (web) async throws in
             var lines: [String] = []
@@ -66,14 +66,14 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `a head is told before anything follows it`() async throws {
+    @Test func `the status and headers are delivered before the body arrives`() async throws {
         try await serve([.head(200, ["X-One": "1"])]) { (web) async throws in
             let value = try await HTTPClient().stream(Self.get(web.url)) { head, _ in head.headers["x-one"] }
             #expect(value == "1")
         }
     }
 
-    @Test func `a long answer waits for whoever reads it, and none of it is lost`() async throws {
+    @Test func `a long response is paused for a slow reader, and no byte is lost`() async throws {
         let piece = (0..<(1 << 16)).map { UInt8(truncatingIfNeeded: $0) }
         let steps = [.head(200)] + Array(repeating: TestWebServer.ResponseStep.bytes(piece), count: 400) + [.end]
         try await serve(steps) { (web) async throws in
@@ -87,7 +87,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `a connection serves the next request too, unless each is to have its own`() async throws {
+    @Test func `a connection is reused, unless each request is to get a new one`() async throws {
         try await serve(.text("ok")) { (web) async throws in
             for _ in 0..<3 {
                 _ = try await HTTPClient(HTTPOptions(usesFreshConnections: true)).exchange(Self.get(web.url))
@@ -102,7 +102,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `what changes something is sent once, even where the connection breaks before an answer`() async throws {
+    @Test func `a write request is sent only once, even if the connection breaks before the response`() async throws {
         try await TestWebServer.serve({ $0.method == "GET" ? .text("ok") : [.hangUp] }) { (web) async throws in
             _ = try await HTTPClient().exchange(Self.get(web.url))
             let eviction = HTTPRequest(.POST, web.url, body: Array("{}".utf8), timeout: Self.limit)
@@ -111,13 +111,13 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `an answer that breaks off is no answer`() async throws {
+    @Test func `a truncated response is an error`() async throws {
         try await serve([.head(200, ["Content-Length": "10"]), .bytes([1, 2]), .hangUp]) { (web) async throws in
             if case .connectionLost = await expectError(Self.get(web.url)) {} else { Issue.record("no loss") }
         }
     }
 
-    @Test func `whoever waits in vain is told so, for an answer as for its next byte`() async throws {
+    @Test func `both the request timeout and the idle timeout throw an error`() async throws {
         try await serve([]) { (web) async throws in
             let brief = Self.get(web.url, limit: .milliseconds(50))
             if case .timeout = await expectError(brief) {} else { Issue.record("no silence") }
@@ -127,7 +127,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `a closed port, an unknown name and what is no URL are told apart`() async throws {
+    @Test func `a closed port, an unknown host and an invalid URL give different errors`() async throws {
         let closed = try await TestWebServer.serve { $0.url }
         #expect(await expectError(Self.get(closed)) == .notConnected(code: ECONNREFUSED))
         // A label of 64 letters fits into no question, so that no name server is asked.
@@ -137,7 +137,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `too long an answer is refused`() async throws {
+    @Test func `a response that is too long is rejected`() async throws {
         try await serve(.text("0123456789")) { (web) async throws in
             #expect(try await HTTPClient().exchange(Self.get(web.url), upTo: 10).bytes.count == 10)
             #expect(await expectError(Self.get(web.url), upTo: 9) == .responseTooLarge)
@@ -153,7 +153,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `a server is dialled elsewhere under its own name`() async throws {
+    @Test func `a request can connect to another address and keep its Host header`() async throws {
         try await serve(.text("ok")) { (web) async throws in
             var options = HTTPOptions()
             options.connectTo = ("127.0.0.1", web.port)
@@ -162,7 +162,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `a Unix socket takes only so many requests at once`() async throws {
+    @Test func `the number of concurrent requests on a Unix socket is limited`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
         try await TestWebServer.serve(on: path, { _ in [] }) { (web) async throws in
             let client = HTTPClient(HTTPOptions(socket: path, maxConcurrentRequests: 2))
@@ -180,7 +180,7 @@ struct HTTPClientTests {
         }
     }
 
-    @Test func `who stops waiting is let go at once, and those who wait behind get their turn`() async throws {
+    @Test func `a cancelled request returns at once, and the next waiting request starts`() async throws {
         let path = "/tmp/evenkeel-\(UUID().uuidString.prefix(8))"
         let script: @Sendable (TestWebServer.ReceivedRequest) -> [TestWebServer.ResponseStep] = {
             $0.path == "/slow" ? [] : .text("ok")

@@ -41,7 +41,7 @@ struct AddOnTests {
         ("cilium/cilium:v1.19.1", nil), ("hashicorp/consul-k8s-control-plane:1.9.0", nil),
         ("autoscaling/vpa-recommender:1.5.0", nil), ("metallb/controller:v0.14.9", nil),
     ])
-    func `an add-on is too old by what its makers state`(image: String, message: String?) {
+    func `an add-on is too old if its vendor's stated limit is below the target`(image: String, message: String?) {
         #expect(check(image).tooOld(for: 35).map(\.message) == [message].compactMap(\.self))
         #expect(check(image).missedChecks(for: 35).isEmpty)
     }
@@ -74,7 +74,7 @@ struct AddOnTests {
         #expect(check(image, on: kubelet).tooOld(for: 35).count == (isOld ? 1 : 0))
     }
 
-    @Test func `the summary tells what was checked from what was not recognised`() {
+    @Test func `the summary lists the recognised add-ons and says that other images were not checked`() {
         #expect(check("shop/web:1.0").summary == "no add-on was recognised by its image, so none was checked")
         #expect(
             check("metallb/controller:v0.14.9", "cilium/cilium:v1.19.1", "shop/web:1.0").summary

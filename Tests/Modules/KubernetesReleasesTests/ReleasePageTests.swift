@@ -6,7 +6,7 @@ import Testing
 
 /// The page about releases is made from the tables that the program reads. `EVENKEEL_RECORD=1` writes it.
 struct ReleasePageTests {
-    @Test func `the page says what the tables say`() throws {
+    @Test func `the releases page matches the release tables`() throws {
         let page = Project.file("docs/releases.md")
         let text = Self.page(ReleaseTable.kubernetes.facts, AddOnTable.standard.addOns)
         if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil {

@@ -62,7 +62,7 @@ struct APIFailoverTests {
         Kubeconfig(context: "c", server: "http://\(try closedPortAddress())", skipsVerification: false)
     }
 
-    @Test func `where the first endpoint is down the second is asked, and that is told once`() async throws {
+    @Test func `if the first endpoint is down, the second is used, with one note`() async throws {
         let absent = try unreachableConfig().server
         try await StubAPIServer.serve { api in
             let notes = try await use(api.kubeconfig.routes(to: [absent, api.kubeconfig.server]))
@@ -71,7 +71,7 @@ struct APIFailoverTests {
         }
     }
 
-    @Test func `where no endpoint answers, one line tells of each, and nobody waits`() async throws {
+    @Test func `if no endpoint answers, one error names each of them`() async throws {
         let (one, two) = (try unreachableConfig(), try unreachableConfig())
         let error = try await #require(throws: ClusterAPIError.self) {
             try await use(one.routes(to: [one.server, two.server]))
@@ -80,7 +80,7 @@ struct APIFailoverTests {
         #expect(error.description.contains("; and \(two.server): connection refused"))
     }
 
-    @Test func `a server that goes away is left for another one, and what was asked is asked there`() async throws {
+    @Test func `if a server goes down, the request is sent to another server`() async throws {
         // No connection outlives its answer, so that the server is gone once it does not listen any more.
         let brief = try StubAPIServer.defaultResponses().mapValues { answers in
             answers.map { StubResponse(headers: $0.headers + [("Connection", "close")], body: $0.body) }
@@ -96,7 +96,7 @@ struct APIFailoverTests {
         }
     }
 
-    @Test func `a server that is not well itself is left for another one with the next try`() async throws {
+    @Test func `after a 503, the next attempt goes to another server`() async throws {
         let failing = #"{"kind":"Status","reason":"ServiceUnavailable","message":"etcd","code":503}"#
         try await StubAPIServer.serve([Self.lease: [.json(failing, status: 503)]]) { sick in
             try await StubAPIServer.serve { well in
@@ -106,7 +106,7 @@ struct APIFailoverTests {
         }
     }
 
-    @Test func `a way that broke is opened anew`() async throws {
+    @Test func `a broken route is opened again`() async throws {
         try await StubAPIServer.serve { api in
             let gate = FakeTunnelRoute(api.kubeconfig)
             try await use([gate]) { client in
@@ -120,14 +120,14 @@ struct APIFailoverTests {
         }
     }
 
-    @Test func `what the way knows of a failure is what is told`() async throws {
+    @Test func `the error uses the failure reason of the route`() async throws {
         let gate = FakeTunnelRoute(try unreachableConfig(), failure: "the node makes no connection")
         await #expect(throws: ClusterAPIError.unreachable("gate: the node makes no connection")) {
             try await use([gate])
         }
     }
 
-    @Test func `a way that cannot be opened is passed over, and alone its reason is the error`() async throws {
+    @Test func `a route that cannot be opened is skipped, or its error is thrown if it is the only one`() async throws {
         try await StubAPIServer.serve { api in
             let gate = FakeTunnelRoute(api.kubeconfig, refusal: .refused("gate: login refused"))
             await #expect(throws: ClusterAPIError.refused("gate: login refused")) { try await use([gate]) }
@@ -145,7 +145,7 @@ struct APIFailoverTests {
     ]
 
     @Test(arguments: names)
-    func `a server that is dialled elsewhere is the one that the certificate must name`(
+    func `through a tunnel, the certificate must name the server in the kubeconfig`(
         host: String?,
         serverName: String?,
         isNamed: Bool,

@@ -65,7 +65,7 @@ final class APIServerWaitTests: Sendable {
         #expect(node?.name == "n1" && waited >= 300)
     }
 
-    @Test func `a right that a ready server refuses is told at once`() async throws {
+    @Test func `a 403 from a ready server is reported at once`() async throws {
         let script: StubResponses = [
             Self.get: [.unavailable, .forbidden], "GET /readyz": [.unavailable, .json("ok")],
         ]
@@ -77,7 +77,7 @@ final class APIServerWaitTests: Sendable {
         #expect(error?.description.contains("bind a role") == true && waited == 2)
     }
 
-    @Test func `a request that a ready server fails has its usual timeout`() async throws {
+    @Test func `a failing request to a ready server has its usual timeout`() async throws {
         await #expect(throws: ClusterAPIError.self) {
             try await StubAPIServer.serve([Self.get: [.timeout], "GET /readyz": [.json("ok")]]) { api in
                 try await connect(api.kubeconfig) { try await $0.readNode("n1") }
@@ -101,7 +101,7 @@ final class APIServerWaitTests: Sendable {
         #expect(error?.description.hasPrefix("interrupted while waiting") == true && wait.wasInterrupted && waited == 0)
     }
 
-    @Test func `the wait ends when the cluster is followed`() async throws {
+    @Test func `the wait mode ends when the watch has started`() async throws {
         let wait = wait()
         try await StubAPIServer.serve { api in
             try await connect(api.kubeconfig, wait) { client in

@@ -10,7 +10,9 @@ struct AuthorizationRetryTests {
     private static let get = "GET /api/v1/nodes/n1"
     private static let node = StubResponse.json(object("n1"))
 
-    @Test(arguments: [401, 403]) func `what was allowed before is asked for until it is again`(code: Int) async throws {
+    @Test(arguments: [401, 403]) func `a request that was allowed before is retried until it is allowed again`(
+        code: Int
+    ) async throws {
         let refusals = [StubResponse](repeating: code == 401 ? .badToken : .forbidden, count: 5)
         let call = try await StubAPIServer.call([Self.get: [Self.node] + refusals + [Self.node]]) {
             try await [$0.readNode("n1")?.name, $0.readNode("n1")?.name]
@@ -20,7 +22,7 @@ struct AuthorizationRetryTests {
     }
 
     @Test(arguments: [(401, "get a new token or client certificate"), (403, "bind a role that allows it")])
-    func `a refusal that lasts for a minute is the last word`(code: Int, fix: String) async throws {
+    func `a 401 or 403 that lasts for a minute is final`(code: Int, fix: String) async throws {
         let time = AutoAdvancingClock()
         let script: StubResponses = [Self.get: [Self.node, code == 401 ? .badToken : .forbidden]]
         try await StubAPIServer.withClient(script, time: time) { client, api in
@@ -34,7 +36,7 @@ struct AuthorizationRetryTests {
         }
     }
 
-    @Test func `what was never allowed is refused at once, unless the server has just been away`() async throws {
+    @Test func `a request that was never allowed fails at once, unless the server was just unreachable`() async throws {
         let never = try await StubAPIServer.call([Self.get: [.forbidden, Self.node]]) { try await $0.readNode("n1") }
         #expect(never.failure.hasPrefix("refused") && never.waits.isEmpty)
         let back = try await StubAPIServer.call([Self.get: [.unavailable, .forbidden, Self.node]]) {
@@ -44,7 +46,7 @@ struct AuthorizationRetryTests {
     }
 
     @Test(arguments: [StubResponse.forbidden, .badToken])
-    func `a server that is starting gives no advice about roles or tokens`(refusal: StubResponse) async throws {
+    func `the error for a starting server has no advice about roles or tokens`(refusal: StubResponse) async throws {
         try await StubAPIServer.withClient(["GET /readyz": [.json("ok"), refusal]]) { client, _ in
             #expect(try await client.isReady())
             let error = try #require(await #expect(throws: ClusterAPIError.self) { try await client.isReady() })
@@ -53,7 +55,7 @@ struct AuthorizationRetryTests {
         }
     }
 
-    @Test func `the first use of a right waits too, while the server refuses what it allowed before`() async throws {
+    @Test func `a new kind of request is retried too, while the server denies what it allowed before`() async throws {
         let script: StubResponses = ["GET /readyz": [.json("ok"), .forbidden], Self.get: [.forbidden, Self.node]]
         let call = try await StubAPIServer.call(script) { client in
             for _ in 0..<2 { _ = try? await client.isReady() }
@@ -62,7 +64,7 @@ struct AuthorizationRetryTests {
         #expect(try call.value?.name == "n1")
     }
 
-    @Test func `a refusal of the object itself is no matter of rights`() async throws {
+    @Test func `a 403 about the object itself, such as a quota, is not retried`() async throws {
         let quota = #"{"kind":"Status","reason":"Forbidden","message":"exceeded quota: pods=1","code":403}"#
         let call = try await StubAPIServer.call([Self.get: [Self.node, .json(quota, status: 403)]]) { client in
             for _ in 0..<2 { _ = try await client.readNode("n1") }

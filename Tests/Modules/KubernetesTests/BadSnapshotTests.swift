@@ -40,7 +40,7 @@ struct BadSnapshotTests {
     ]
 
     @Test(arguments: nonsense)
-    func `an object that makes no sense is refused by name and place`(json: String, name: String, why: String) throws {
+    func `an invalid object is rejected with its name and position`(json: String, name: String, why: String) throws {
         let line = try folder.errorMessage(of: (Self.node + "\n" + json).utf8)
         #expect(line.contains(name) && line.contains(why) && line.contains(" line 2 column "), "\(line)")
     }
@@ -61,7 +61,7 @@ struct BadSnapshotTests {
         ("NAME   STATUS", .format(.table, file: "FILE")), ("<html>", .format(.webPage, file: "FILE")),
     ]
 
-    @Test(arguments: errors) func `what is wrong with a file has its name`(text: String, error: SnapshotError) throws {
+    @Test(arguments: errors) func `each kind of bad file has its own error`(text: String, error: SnapshotError) throws {
         #expect(try folder.errorMessage(of: text.utf8) == error.description)
     }
 
@@ -75,18 +75,21 @@ struct BadSnapshotTests {
         (#"{"items":[{"a":1}]}"#, "holds no Kubernetes objects"),
     ]
 
-    @Test(arguments: otherFormats) func `what is no snapshot is told in plain words`(text: String, why: String) throws {
+    @Test(arguments: otherFormats) func `a file that is not a snapshot gets a plain explanation`(
+        text: String,
+        why: String
+    ) throws {
         #expect(try folder.errorMessage(of: text.utf8).contains(why))
     }
 
-    @Test func `bytes that are no text are refused`() throws {
+    @Test func `bytes that are not text are rejected`() throws {
         let zstandard = SnapshotError.format(.zstandard, file: "FILE")
         #expect(try folder.errorMessage(of: [0x28, 0xB5, 0x2F, 0xFD, 4]) == zstandard.description)
         let name = Array(#"{"kind":"Node","metadata":{"name":"n"#.utf8) + [0xC3, 0x28] + Array("\"}}".utf8)
         #expect(try folder.errorMessage(of: name).contains("not UTF-8"))
     }
 
-    @Test func `lists within lists and anchors of anchors end somewhere, other nesting does not matter`() throws {
+    @Test func `nested lists and YAML anchors are limited, but other deep nesting is accepted`() throws {
         func nested(_ opening: String, _ closing: String, _ depth: Int) -> String {
             String(repeating: opening, count: depth) + String(repeating: closing, count: depth)
         }
@@ -108,11 +111,11 @@ struct BadSnapshotTests {
         (#""x.y/z":"9223372036854775807""#, Resources(pods: 1, extended: ["x.y/z": Resources.maxAmount])),
         (#""cpu":null"#, Resources(pods: 1)),
     ])
-    func `legal quantities are read, absurd ones up to a ceiling`(list: String, expected: Resources) throws {
+    func `valid quantities are read, and huge ones are capped`(list: String, expected: Resources) throws {
         #expect(try read(Self.podRequesting(list)).pods.map(\.requests) == [expected])
     }
 
-    @Test func `missing status and unknown fields are taken as they are`() throws {
+    @Test func `a missing status and unknown fields are accepted`() throws {
         let text = #"{"kind":"Node","future":{"a":[1,{"b":null}]},"metadata":{"name":"n1"},"spec":{"novel":true}}"#
         let cluster = try folder.snapshot(
             text + #"{"kind":"Pod","metadata":{"name":"p"},"spec":{"novel":[{}]},"more":1}"#
@@ -126,7 +129,7 @@ struct BadSnapshotTests {
         #expect(try folder.snapshot(node + Self.noPods).nodes.map(\.allocatable.cpu) == [4000])
     }
 
-    @Test func `of two different objects of one name the later counts, and is noted`() throws {
+    @Test func `of two different objects with the same name, the later one wins, with a note`() throws {
         let first = Self.pod(#""nodeName":"n1""#)
         let cluster = try read(first, Self.pod(#""nodeName":"n1","priority":7"#))
         #expect(cluster.pods.map(\.priority) == [7] && cluster.problems == [.duplicate(object: "Pod a/p")])
@@ -137,7 +140,7 @@ struct BadSnapshotTests {
         #expect(try read(first, sets.joined()).problems == [.duplicate(object: "StatefulSet default/s")])
     }
 
-    @Test func `many pods of one name in any order leave the last of each`() throws {
+    @Test func `among many duplicate pods in any order, the last of each name wins`() throws {
         let pods = try read(
             (0..<60).map { Self.pod(#""nodeName":"n1","priority":\#($0)"#, "p\($0 * 7 % 20)") }.joined()
         ).pods
@@ -157,7 +160,7 @@ struct BadSnapshotTests {
     private func pod(of set: String) -> String { object("p-\(set)", kind: "Pod", owner("ReplicaSet", set)) }
 
     @Test(arguments: [["x", "y"], ["x"], ["x", "y", "z"]])
-    func `controllers that own one another are cut apart`(names: [String]) throws {
+    func `a cycle of owner references is broken up`(names: [String]) throws {
         let ring = zip(names, names.dropFirst() + names.prefix(1)).map { set($0, of: $1) }
         let cluster = try read(ring.joined(), names.map { pod(of: $0) }.joined())
         let ids = names.map { WorkloadID(kind: "ReplicaSet", namespace: "a", name: $0) }
@@ -165,7 +168,7 @@ struct BadSnapshotTests {
         #expect(cluster.pods.compactMap(\.workload) == ids && Set(cluster.workloads.keys) == Set(ids))
     }
 
-    @Test func `a chain of ReplicaSets leads to its top, also one that hangs on a ring`() throws {
+    @Test func `a chain of ReplicaSets resolves to its top owner, also if it ends in a cycle`() throws {
         let chain = try read(set("x", of: "y"), set("y", of: "d", "Deployment"), pod(of: "x"))
         #expect(chain.pods.first?.workload?.description == "Deployment a/d")
         #expect(try read(set("tail", of: "x"), set("x", of: "x"), pod(of: "tail")).pods.first?.workload?.name == "tail")

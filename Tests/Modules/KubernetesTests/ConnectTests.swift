@@ -6,13 +6,13 @@ import Testing
 @testable import Kubernetes
 
 struct ConnectTests {
-    @Test func `a refused connection is told at once, with host and port`() async throws {
+    @Test func `a refused connection is reported at once, with host and port`() async throws {
         let call = try await StubAPIServer.connect { $0.server = "http://\(try closedPortAddress())" }
         let line = "connection refused: nothing listens there: is this the API server's address, and is it up?"
         #expect(call.failure == "unreachable: SERVER: \(line)")
     }
 
-    @Test func `what is no Kubernetes API, has no policy API or takes no token is told apart`() async throws {
+    @Test func `a non-Kubernetes server, a missing policy API and a bad token give different errors`() async throws {
         let page = StubResponse(headers: [("Content-Type", "text/html")], body: "<html>")
         #expect(try await StubAPIServer.connect(["GET /version": [page]]).failure.hasSuffix("is it a Kubernetes API?"))
         let bare = try await StubAPIServer.connect(["GET /apis/policy": [.json(#"{"versions":[]}"#)]])
@@ -21,7 +21,7 @@ struct ConnectTests {
         #expect(closed.failure.contains("401, it does not accept the kubeconfig's user"))
     }
 
-    @Test func `material that is no PEM or has expired is named before anything is sent`() async throws {
+    @Test func `an invalid or expired certificate or key is reported before anything is sent`() async throws {
         var config = Kubeconfig(context: "c", server: "https://\(try closedPortAddress())", skipsVerification: false)
         func line(_ time: AutoAdvancingClock) async -> String {
             await #expect(throws: ClusterAPIError.self) { try await config.withClient(time: time) { _ in } }?
@@ -45,7 +45,7 @@ struct ConnectTests {
     }
 
     @Test(arguments: ["http", "socks5"])
-    func `a proxy that is away is told from the server`(kind: String) async throws {
+    func `an unreachable proxy is not reported as an unreachable server`(kind: String) async throws {
         let proxy = "\(kind)://\(try closedPortAddress())"
         let call = try await StubAPIServer.connect { ($0.server, $0.proxy) = ("https://api.invalid:6443", proxy) }
         #expect(call.failure.contains("the proxy 127.0.0.1 cannot be reached"), "\(call.failure)")

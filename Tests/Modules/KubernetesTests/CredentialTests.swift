@@ -11,7 +11,7 @@ struct CredentialTests {
     private static let node = StubResponse.json(object("n1"))
     private let folder = ScratchFolder()
 
-    @Test func `a token file is read anew for each request, and at once where its token is refused`() async throws {
+    @Test func `a token file is read for each request, and again at once after a 401`() async throws {
         let path = try folder.write("token", "one\n")
         let change: StubAPIServer.Change = { ($0.token, $0.tokenFile) = (nil, path) }
         let call = try await StubAPIServer.call([Self.get: [.badToken, Self.node]], change: change) { client in
@@ -33,7 +33,7 @@ struct CredentialTests {
         return call.api.requests(Self.get).flatMap { $0.headers["Authorization"] }
     }
 
-    @Test func `a plugin is asked once while its token lasts, and again where that is over or refused`() async throws {
+    @Test func `a plugin runs once per token, and again when the token expires or is rejected`() async throws {
         let log = try folder.write("log", "")
         func plugin(until year: Int?) throws -> CredentialPlugin {
             try folder.write("log", "")
@@ -58,7 +58,10 @@ struct CredentialTests {
         ("echo 'Open https://login.example/ in your browser' >&2; sleep 60", "asks for a login: log in first"),
         ("echo 'Enter the code ABC at https://microsoft.com/devicelogin' >&2; sleep 60", "asks for a login"),
     ])
-    func `a plugin that gives no token is named with what it did`(script: String, clue: String) async throws {
+    func `the error for a plugin that returns no token names the plugin and the cause`(
+        script: String,
+        clue: String
+    ) async throws {
         var plugin = CredentialPlugin.shell(script)
         plugin.timeout = .seconds(script == "sleep 60" ? 1 : 30)
         let line = try await StubAPIServer.connect { $0.plugin = plugin }.failure
@@ -69,14 +72,17 @@ struct CredentialTests {
         (String?.none, "install it, or add its folder to PATH"),
         ("Install it with\n  cloud install cloud-auth-plugin\n", "Install it with cloud install cloud-auth-plugin"),
     ])
-    func `a plugin that is not there is named with the kubeconfig's advice`(hint: String?, fix: String) async throws {
+    func `the error for a missing plugin includes the kubeconfig's install hint`(
+        hint: String?,
+        fix: String
+    ) async throws {
         var plugin = CredentialPlugin.shell("")
         (plugin.command, plugin.installHint) = ("cloud-auth-plugin", hint)
         let call = try await StubAPIServer.connect { $0.plugin = plugin }
         #expect(call.failure == "refused: config: cloud-auth-plugin is not installed: " + fix)
     }
 
-    @Test func `a plugin is told of the cluster where it asks for that`() async throws {
+    @Test func `a plugin receives the cluster information if it asks for it`() async throws {
         let script = #"printf '{"status":{"token":"%s"}}' "$(printf %s "$KUBERNETES_EXEC_INFO" | base64 -w0)""#
         var plugin = CredentialPlugin.shell(script)
         plugin.clusterInfo = Kubeconfig(context: "c", server: "https://h", skipsVerification: false).clusterInfo

@@ -16,7 +16,7 @@ struct DecodingTests {
          "nodeInfo":{"kubeletVersion":"v1.35.4","bootID":"b1","machineID":"m1","swap":{"capacity":1024}}}}
         """
 
-    @Test func `a node is read with what a campaign looks at`() throws {
+    @Test func `a node is decoded with all fields that a run needs`() throws {
         let node = try readNode(Self.node)
         var has = Resources(cpu: 3920, memory: 8 << 30, ephemeralStorage: 1 << 30, pods: 110)
         has += Resources(extended: ["nvidia.com/gpu": 2])
@@ -39,7 +39,10 @@ struct DecodingTests {
         (#"{"fieldsV1":{\#(cordonField)}}"#, nil),
         (#"{"fieldsV1":{\#(cordonField)}},{"fieldsV1":{\#(ownerField),\#(cordonField)}}"#, "run-1"),
     ])
-    func `a cordon has an owner if whoever wrote it also wrote the name`(writers: String, owner: String?) throws {
+    func `a cordon has an owner only if the same field manager wrote the owner annotation`(
+        writers: String,
+        owner: String?
+    ) throws {
         let metadata = #"{"managedFields":[\#(writers)],"annotations":{"evenkeel.io/cordoned-by":"run-1"}}"#
         let cordoned = try readNode(#"{"metadata":\#(metadata),"spec":{"unschedulable":true}}"#)
         #expect(cordoned.cordonOwner == owner)
@@ -59,7 +62,7 @@ struct DecodingTests {
         #expect(!node.unschedulable && node.taints.count == 1)
     }
 
-    @Test func `a pod is read with what decides where it may run`() throws {
+    @Test func `a pod is decoded with its scheduling rules`() throws {
         let json = """
             {"metadata":{"namespace":"shop","name":"web-1","uid":"p1","labels":{"app":"web"},
              "deletionTimestamp":"2026-11-23T07:26:33Z","ownerReferences":[
@@ -110,7 +113,7 @@ struct DecodingTests {
         ("spilo-role", "master"), ("mysql.oracle.com/cluster-role", "PRIMARY"), ("moco.cybozu.com/role", "primary"),
         ("kubedb.com/role", "primary"), ("mysql.percona.com/primary", "true"), ("vault-active", "true"),
     ])
-    func `a pod leads if its operator says so, and not if it says the opposite`(label: String, word: String) throws {
+    func `a pod is a primary only if its operator's label says so`(label: String, word: String) throws {
         func pod(_ word: String) throws -> Pod { try readPod(object("p", #""labels":{"\#(label)":"\#(word)"}"#)) }
         #expect(try pod(word).isPrimary)
         #expect(try !pod(word == "true" ? "false" : "replica").isPrimary)
@@ -138,7 +141,7 @@ struct DecodingTests {
         #expect(workload == expected)
     }
 
-    @Test func `a stateful set may make its pods side by side`() throws {
+    @Test func `a StatefulSet with the Parallel policy is not ordered`() throws {
         let json = #"{"metadata":{"name":"b"},"spec":{"podManagementPolicy":"Parallel"}}"#
         #expect(try !scan(json) { try WorkloadController(kind: "StatefulSet", json: &$0) }.workload.isOrdered)
     }
@@ -171,7 +174,7 @@ struct BudgetDecodingTests {
         #expect(try budget(some, isBeta: true).selector == LabelSelector(matchLabels: ["a": "b"]))
     }
 
-    @Test func `what happens to unready pods is read, and has a default`() throws {
+    @Test func `unhealthyPodEvictionPolicy is decoded, and has a default`() throws {
         #expect(try budget("{\"unhealthyPodEvictionPolicy\":\"AlwaysAllow\"}").unhealthyPodEviction == .alwaysAllow)
         #expect(try budget("{}").unhealthyPodEviction == .ifHealthyBudget)
     }
@@ -184,7 +187,10 @@ struct BudgetDecodingTests {
         (#""observedGeneration":2"#, true), (#""observedGeneration":1"#, false), (#""other":0"#, false),
         (seen("True", "SufficientPods"), true), (seen("False", "SyncFailed"), false),
     ])
-    func `a status counts only if the controller has seen the budget as it stands`(more: String, current: Bool) throws {
+    func `a PDB status is current only if the controller has processed the latest generation`(
+        more: String,
+        current: Bool
+    ) throws {
         let counts = #""disruptionsAllowed":1,"currentHealthy":3,"desiredHealthy":2,"expectedPods":4"#
         let status = try #require(try budget("{}", status: "{\(counts),\(more)}").status)
         #expect(status.disruptionsAllowed == 1 && status.currentHealthy == 3 && status.desiredHealthy == 2)

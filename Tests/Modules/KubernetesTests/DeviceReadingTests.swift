@@ -53,20 +53,21 @@ struct DeviceReadingTests {
         (#"{"driver":"d","pool":"n1","device":"a"}"#, "NoSchedule", 1), ("{}", "NoExecute", 0),
         (#"{"driver":"other"}"#, "NoSchedule", 2), ("{}", "None", 2), ("null", "NoSchedule", 2),
     ])
-    func `a rule takes the devices that it taints`(selector: String, effect: String, free: Int) async throws {
+    func `devices that a rule taints are not available`(selector: String, effect: String, free: Int) async throws {
         let rule = object("repair", spec: #""deviceSelector":\#(selector),"taint":{"key":"k","effect":"\#(effect)"}"#)
         let offers = try await read(rules: .list("DeviceTaintRule", [rule])).devices.capacity
         #expect(offers["n1"]?["gpu"] ?? 0 == Int64(free))
     }
 
     @Test(arguments: [false, true])
-    func `the right to list the rules is missed only where pods claim devices`(isClaimed: Bool) async throws {
+    func `a missing permission to list taint rules is reported only if pods claim devices`(isClaimed: Bool) async throws
+    {
         let missed = try await read(rules: .forbidden, isClaimed: isClaimed).missedChecks.map { "\($0.message)" }
         let message = "could not check which devices are free: the user may not list devicetaintrules"
         #expect(missed == (isClaimed ? [message] : []))
     }
 
-    @Test func `what a pod claims is told once its claim is known`() throws {
+    @Test func `a pod's devices are reported once its claim is known`() throws {
         let tracer = WatchEventMapper(ObjectCollector())
         let unknown = DeviceInventory(uncounted: [id: "its ResourceClaim a/one is not known"], areKnown: false)
         #expect(try tracer.receive("Pod", pod).last == .devices(unknown))

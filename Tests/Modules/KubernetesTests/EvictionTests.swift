@@ -23,7 +23,11 @@ struct EvictionTests {
         ("v1.21.14", "policy/v1", "policy/v1beta1"), ("v1.22.0", "policy/v1", "policy/v1"),
         ("v1.36.2", "policy/v1", "policy/v1"), ("v1.36.2", "policy/v1beta1", "policy/v1beta1"),
     ])
-    func `it has the server's version, the UID, no grace`(release: String, has: String, gets: String) async throws {
+    func `an eviction uses the server's API version and the pod's UID, and sets no grace period`(
+        release: String,
+        has: String,
+        gets: String
+    ) async throws {
         let group = StubResponse.json(#"{"kind":"APIGroup","versions":[{"groupVersion":"\#(has)"}]}"#)
         let server: StubResponses = ["GET /version": [.version(release)], "GET /apis/policy": [group]]
         let call = try await evict(Self.admitted, more: server)
@@ -54,12 +58,12 @@ struct EvictionTests {
     ]
 
     @Test(arguments: meanings)
-    func `each recorded answer has its meaning`(name: String, outcome: EvictionOutcome) async throws {
+    func `each recorded response maps to its outcome`(name: String, outcome: EvictionOutcome) async throws {
         #expect(try await evict(.recorded("eviction-\(name)")).value == outcome)
     }
 
     /// As the server words it where more than 2,000 evictions wait for the controller.
-    @Test func `a budget that its controller must count again is no missing right`() async throws {
+    @Test func `a 403 for too many disrupted pods means a spent PDB, not a missing permission`() async throws {
         let message = "poddisruptionbudget.policy \"api\" is forbidden: DisruptedPods map too big"
         let answer = """
             {"kind":"Status","reason":"Forbidden","message":\(quoted(message)),"code":403,
@@ -68,12 +72,12 @@ struct EvictionTests {
         #expect(try await evict(.json(answer, status: 403)).value == .budgetSpent(message: message))
     }
 
-    @Test func `a 429 in JSON that names no budget says nothing of the pod`() async throws {
+    @Test func `a 429 that names no PDB means that the server is overloaded`() async throws {
         let busy = #"{"kind":"Status","reason":"TooManyRequests","details":{"retryAfterSeconds":3},"code":429}"#
         #expect(try await evict(.json(busy, status: 429)).value == .overloaded(retryAfter: .seconds(3)))
     }
 
-    @Test func `a conflict means gone only if another pod has the name`() async throws {
+    @Test func `a conflict means that the pod is gone only if no pod with its UID exists`() async throws {
         let conflict = try StubResponse.recorded("eviction-09-uid-mismatch-409")
         let same: StubResponses = [Self.read: [.json(object("web-1", #""uid":"u\"1""#))]]
         #expect(try await evict(conflict, more: [Self.read: [.json(object("web-1", #""uid":"u2""#))]]).value == .gone)
@@ -93,11 +97,14 @@ struct EvictionTests {
         (500, "admission webhook \"db.example\" denied the request: switching over"),
         (500, "Internal error occurred: failed calling webhook \"db.example\": connection refused"),
     ])
-    func `a webhook's no is told in its own words, whatever its code`(code: Int, message: String) async throws {
+    func `a webhook's denial is reported with its message, whatever its status code`(
+        code: Int,
+        message: String
+    ) async throws {
         #expect(try await evict(.failure(code, message)).value == .denied(message: message))
     }
 
-    @Test func `an answer that got lost is asked for again, a senseless one is not`() async throws {
+    @Test func `a timeout is retried, but an invalid response is not`() async throws {
         #expect(try await evict(.timeout, .timeout, .recorded("eviction-02-pod-gone-404")).value == .gone)
         let senseless = try await evict(.recorded("eviction-15-empty-body"))
         #expect(senseless.failure.hasPrefix("unexpected") && senseless.api.requests(Self.post).count == 1)
@@ -114,7 +121,7 @@ struct EvictionTests {
                 + "cannot create resource \"pods/eviction\" in API group \"\" in the namespace \"shop\"): bind a role that allows it"
         ),
     ])
-    func `a refusal is one line with the fix`(name: String, line: String) async throws {
+    func `a 401 or 403 gives a one-line error with the fix`(name: String, line: String) async throws {
         let call = try await evict(.recorded(name))
         #expect(call.failure == "refused: SERVER: \(line)")
         // The server knew this user a moment ago, so a 401 is the last word only after a minute.
@@ -122,7 +129,7 @@ struct EvictionTests {
     }
 
     @Test(arguments: [["b"], ["b", "c"]])
-    func `an internal error is asked about again, unless the pod is under two budgets`(names: [String]) async throws {
+    func `an internal error is retried, unless the pod has two PDBs`(names: [String]) async throws {
         let budgets = names.map { object($0, spec: #""maxUnavailable":1,"selector":{"matchLabels":{"app":"x"}}"#) }
         let more: StubResponses = [
             Self.read: [.json(object("web-1", #""uid":"u\"1","labels":{"app":"x"}"#))],

@@ -31,7 +31,7 @@ struct FuzzTests {
         """
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(2, of: 8)))
-    func `damaged snapshots`(seed: UInt64) throws {
+    func `damaged snapshots do not crash the reader`(seed: UInt64) throws {
         var generator = JSONFuzzer(seed: seed)
         for bytes in try Self.seeds() {
             for _ in 0..<40 { Self.read(generator.damaged(bytes)) }
@@ -39,7 +39,7 @@ struct FuzzTests {
     }
 
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
-    func `made-up documents`(seed: UInt64) {
+    func `random documents do not crash the reader`(seed: UInt64) {
         var generator = JSONFuzzer(seed: seed)
         for _ in 0..<400 {
             var bytes: [UInt8] = []
@@ -52,7 +52,7 @@ struct FuzzTests {
 
     /// Whatever JSONSerialization takes for JSON, the scanner passes over to its end.
     @Test(arguments: 11...18 as ClosedRange<UInt64>)
-    func `the scanner passes over whatever is sound JSON`(seed: UInt64) throws {
+    func `the scanner skips any valid JSON`(seed: UInt64) throws {
         var generator = JSONFuzzer(seed: seed)
         var validCount = 0
         for bytes in try Self.seeds() {
@@ -74,7 +74,7 @@ struct FuzzTests {
     }
 
     @Test(arguments: 21...24 as ClosedRange<UInt64>)
-    func `texts mean what JSONSerialization makes of them`(seed: UInt64) throws {
+    func `strings are decoded as JSONSerialization decodes them`(seed: UInt64) throws {
         var generator = JSONFuzzer(seed: seed)
         for _ in 0..<400 {
             let bytes = generator.text()

@@ -39,7 +39,7 @@ struct HealthTests {
         return try await StubAPIServer.call(script) { try await $0.healthReport() }.value
     }
 
-    @Test func `a report has the checks, the APIs, the nodes and the pods that are in trouble`() async throws {
+    @Test func `a report has the checks, deprecated APIs, and unhealthy nodes and pods`() async throws {
         let report = try await report(metrics: Self.text(Self.metrics))
         #expect(report.checks.map(\.name) == ["ping", "etcd"] && report.checks.map(\.isPassed) == [true, false])
         #expect(report.deprecated.map(\.name) == ["policy/v1beta1 poddisruptionbudgets", "v1 componentstatuses"])
@@ -53,13 +53,13 @@ struct HealthTests {
     }
 
     @Test(arguments: [403, 503])
-    func `what cannot be read is named, and the rest is there`(status: Int) async throws {
+    func `an unreadable endpoint is reported, and the rest of the report is complete`(status: Int) async throws {
         let report = try await report(metrics: .json("{}", status: status))
         #expect(report.deprecated.isEmpty && report.pods.count == 3)
         #expect(report.skippedChecks.map { $0.contains("/metrics") } == [true])
     }
 
-    @Test func `a server without metrics has nothing that was not seen`() async throws {
+    @Test func `a missing metrics endpoint is not reported as unreadable`() async throws {
         #expect(try await report(metrics: Self.text("404 page not found", status: 404)).skippedChecks.isEmpty)
     }
 
@@ -75,7 +75,7 @@ struct HealthTests {
         #expect(evidence.isKubeadm)
     }
 
-    @Test func `the configuration of a cluster of kubeadm tells what some release does not take`() async throws {
+    @Test func `the kubeadm ConfigMaps yield the arguments that a release may reject`() async throws {
         let maps = [
             "kubelet-config":
                 "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nfeatureGates:\n  SidecarContainers: true",
@@ -102,11 +102,11 @@ struct HealthTests {
         ("Thu, 01 Jan 2026 00:00:01 GMT", "2026-01-01T00:00:01.000Z"), ("", nil), ("now", nil),
     ]
 
-    @Test(arguments: dates) func `an HTTP date is a moment`(text: String, moment: String?) {
+    @Test(arguments: dates) func `an HTTP date is parsed`(text: String, moment: String?) {
         #expect(KubernetesClient.instant(httpDate: text)?.description == moment)
     }
 
-    @Test func `the database's size is read by each version's name`() {
+    @Test func `the etcd size is read from both the old and the new metric`() {
         let old = #"etcd_db_total_size_in_bytes{endpoint="http://127.0.0.1:2379"} 4.0755e+06"#
         let new = #"apiserver_storage_size_bytes{storage_cluster_id="etcd-0"} 1048576"#
         #expect(EtcdSizeMetric.bytes(metric: old) == 4_075_500 && EtcdSizeMetric.bytes(metric: new) == 1_048_576)

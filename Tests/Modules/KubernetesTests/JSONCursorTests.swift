@@ -13,14 +13,14 @@ struct JSONCursorTests {
         #expect(try scan(json) { try $0.scalar() } == text)
     }
 
-    @Test func `null is nothing, for every kind of value`() throws {
+    @Test func `null is read as nil or empty for every kind of value`() throws {
         #expect(try scan("null") { try $0.scalar() } == nil)
         #expect(try scan("null") { try $0.integer() } == nil)
         #expect(try scan("null") { try $0.map() } == [:])
         #expect(try scan("null") { try $0.strings() } == [])
     }
 
-    @Test func `what is not asked for is skipped, whatever is in it`() throws {
+    @Test func `values that are not requested are skipped, whatever they contain`() throws {
         let json = #"{"a":{"x":["}]\"",{"y":[1,2]}],"z":null},"want":"this","b":[[],{}],"c":-1.5,"d":"\\"}"#
         var found = ""
         try scan(json) { cursor in
@@ -31,17 +31,17 @@ struct JSONCursorTests {
         #expect(found == "this")
     }
 
-    @Test func `a key is matched by its meaning, not by its spelling`() throws {
+    @Test func `a key with escapes matches its unescaped form`() throws {
         var found = ""
         try scan(#"{"k\u0069nd":"Pod"}"#) { try $0.object(at: "kind") { found = try $0.text() } }
         #expect(found == "Pod")
     }
 
-    @Test func `a map leaves out what is nested`() throws {
+    @Test func `a string map omits nested values`() throws {
         #expect(try scan(#"{"a":"1","b":{"c":"2"},"d":[3],"e":4}"#) { try $0.map() } == ["a": "1", "e": "4"])
     }
 
-    @Test func `members can be read no further than needed`() throws {
+    @Test func `reading an object can stop early`() throws {
         var keys: [String] = []
         try scan(#"{"a":1,"b":2,"c":this is never looked at"#) { cursor in
             try cursor.members { cursor, key in
@@ -75,7 +75,7 @@ struct JSONCursorTests {
     }
 
     @Test(arguments: ["{a:1}", "{\"a\" 1}", "[1 2]", "[\"\\x\"]", "[nope]", "[\"\\u12g4\"]", "{\"a\":{}}"])
-    func `broken text is told from truncated text`(json: String) throws {
+    func `invalid JSON is distinguished from truncated JSON`(json: String) throws {
         let error = try #require(throws: JSONError.self) {
             try scan(json) { cursor in
                 if try cursor.peek() == .array {

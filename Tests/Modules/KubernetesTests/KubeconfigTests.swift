@@ -39,7 +39,7 @@ struct KubeconfigTests {
         #expect(config.certificateAuthority == nil && !config.skipsVerification)
     }
 
-    @Test func `material stands in the file, or in files beside it`() throws {
+    @Test func `certificates and keys are read inline or from files next to the kubeconfig`() throws {
         let data = Data("CA".utf8).base64EncodedString()
         let cluster =
             "server: https://h, certificate-authority-data: \(data), tls-server-name: api, insecure-skip-tls-verify: true"
@@ -58,14 +58,17 @@ struct KubeconfigTests {
         ("token: t, tokenFile: file, \(exec)", ["file"]), ("token: '', tokenFile: file", ["file"]),
         ("token: t, \(exec)", ["t"]), ("\(pair), \(exec)", []), (exec, ["plugin"]),
     ])
-    func `a token file counts more than a token, and both more than a plugin`(user: String, used: [String]) throws {
+    func `a token file has priority over a token, and both have priority over a plugin`(
+        user: String,
+        used: [String]
+    ) throws {
         try folder.write("file", "f")
         let config = try load(Self.config(user: user))
         let found = [config.tokenFile.map { _ in "file" }, config.token, config.plugin.map { _ in "plugin" }]
         #expect(found.compactMap(\.self) == used)
     }
 
-    @Test func `a plugin is told what the cluster's entry has for it`() throws {
+    @Test func `a plugin receives the exec extension of the cluster entry`() throws {
         let entry = """
             server: https://h, extensions: [{name: other, extension: 1}, {name: client.authentication.k8s.io/exec, \
             extension: {project: "007", on: true, ports: [1, 2.5]}}]
@@ -75,7 +78,7 @@ struct KubeconfigTests {
         #expect(info.contains(#""config":{"on":true,"ports":[1,2.5],"project":"007"}"#), "\(info)")
     }
 
-    @Test(arguments: ["token: t", exec, pair]) func `without TLS nobody learns who asks`(user: String) throws {
+    @Test(arguments: ["token: t", exec, pair]) func `credentials are not sent without TLS`(user: String) throws {
         let config = try load(Self.config(user: user, cluster: "server: http://h:8080"))
         #expect(config.token == nil && config.plugin == nil && config.certificate == nil && config.key == nil)
         #expect(config.withholdsCredentials)
@@ -85,7 +88,7 @@ struct KubeconfigTests {
         #expect(other.config.withholdsCredentials && other.config.token == nil)
     }
 
-    @Test func `a server that wants to know who asks is told from one that knows nobody`() async throws {
+    @Test func `a 401 over plain HTTP explains that credentials are not sent without TLS`() async throws {
         let call = try await StubAPIServer.connect(["GET /version": [.badToken]]) {
             $0 = try load(Self.config(cluster: "server: '\($0.server)'"))
         }
@@ -106,11 +109,11 @@ struct KubeconfigTests {
     @Test(arguments: [
         ("https://kim:s3cr3t@h:1/x@y", "https://h:1/x@y"), ("https://h/x@y", "https://h/x@y"), ("h6443", "h6443"),
     ])
-    func `a server is called by its URL without a login`(server: String, name: String) {
+    func `a server's display name is its URL without user and password`(server: String, name: String) {
         #expect(DirectRoute(config: Kubeconfig(context: "c", server: server, skipsVerification: false)).name == name)
     }
 
-    @Test func `of several files the first to name something wins, and a single one must be there`() throws {
+    @Test func `with several files the first definition wins, and a single file must exist`() throws {
         let text = "current-context: c2\nclusters:\n- {name: nosuch, cluster: {server: 'https://first'}}"
         let paths = [folder.url.path + "/missing", try folder.write("a", text), try folder.write("b", Self.config())]
         let config = try Kubeconfig.load(path: paths.joined(separator: ":"))
@@ -149,14 +152,11 @@ struct KubeconfigTests {
         ),
     ]
 
-    @Test(arguments: invalidConfigs) func `what is wrong with a kubeconfig is one line`(
-        text: String,
-        line: String
-    ) throws {
+    @Test(arguments: invalidConfigs) func `each kubeconfig error is one line`(text: String, line: String) throws {
         #expect(try loadError(text) == line)
     }
 
-    @Test func `a context that leads nowhere is told with the choices`() throws {
+    @Test func `the error for an unknown context, cluster or user lists the choices`() throws {
         #expect(try loadError(Self.config(), context: "c9") == "it has no context “c9”: there are: c1, c2, c3")
         #expect(try loadError(Self.config(), context: "c2") == "it has no cluster “nosuch”: there are: k1")
         #expect(try loadError(Self.config(), context: "c3") == "it has no user “nosuch”: there are: u1")
@@ -168,12 +168,12 @@ struct KubeconfigTests {
         (config(cluster: "server: https://h, certificate-authority: ca.crt"), "the file ca.crt"),
         (config(cluster: "server: https://h, proxy-url: http://p:1"), "a proxy"),
     ])
-    func `of a kubeconfig on another machine only its own text counts`(text: String, what: String) {
+    func `a remote kubeconfig must not refer to files, plugins or a proxy`(text: String, what: String) {
         let error = KubeconfigError.notSelfContained("admin.conf on cp-1", what: what)
         #expect(throws: error) { try Kubeconfig.read(text: text, from: "admin.conf on cp-1") }
     }
 
-    @Test func `a whole kubeconfig on another machine is read as one here`() throws {
+    @Test func `a self-contained remote kubeconfig is read like a local one`() throws {
         let config = try Kubeconfig.read(text: Self.config(), from: "admin.conf on cp-1")
         #expect(config.token == "t" && config.address == APIAddress(host: "h", port: 6443))
         let error = KubeconfigError.invalid("x on cp-1", why: "it is no kubeconfig")

@@ -33,7 +33,7 @@ struct KubernetesEventTests {
         }
     }
 
-    @Test func `a notice becomes an event that kubectl shows with the node`() async throws {
+    @Test func `a node event has the form that kubectl shows with the node`() async throws {
         var warning = notice
         warning.isWarning = true
         let (event, _) = try await announce(warning, in: "default")
@@ -42,7 +42,7 @@ struct KubernetesEventTests {
         #expect(event.involvedObject == ["apiVersion": "v1", "kind": "Node", "name": "n1", "uid": "n1"])
     }
 
-    @Test func `a workload's event lies in its namespace and has its UID, which is asked for once`() async throws {
+    @Test func `a workload's event is in its namespace and has its UID, which is fetched once`() async throws {
         var moved = notice
         moved.workload = WorkloadID(kind: "Deployment", namespace: "a", name: "web")
         let (event, api) = try await announce(moved, in: "a")

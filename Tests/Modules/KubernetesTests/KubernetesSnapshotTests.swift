@@ -19,7 +19,7 @@ struct KubernetesSnapshotTests {
     }
 
     @Test(arguments: TestThoroughness.cases(1, among: files))
-    func `a snapshot tells everything of a cluster but which run of a machine it was`(file: String) throws {
+    func `a snapshot keeps the whole cluster, except for volatile IDs and resource versions`(file: String) throws {
         let whole = try SnapshotReader.read(paths: [file])
         let taken = try SnapshotReader.take(from: [file])
         let path = try folder.write("taken.json.gz", taken.file())
@@ -88,7 +88,7 @@ struct KubernetesSnapshotTests {
         }
     }
 
-    @Test func `nothing is kept that no rule reads`() throws {
+    @Test func `a snapshot keeps no field that the planner does not read`() throws {
         let manifest = #"{\"apiVersion\":\"policy/v1beta1\",\"kind\":\"PodDisruptionBudget\",\"password\":\"hidden1\"}"#
         let text = """
             {"kind":"List","items":[
@@ -116,7 +116,7 @@ struct KubernetesSnapshotTests {
         (#"x == """a "Falcon" """ && y == 'Falcon'"#, " && y == '"), ("x == 'Falcon", "x == '"),
         ("x >= quantity('40Gi') && y == '//Falcon'", "x >= quantity('40Gi') && y == '//"),
     ])
-    func `nothing that people say in an expression is in an anonymous snapshot`(text: String, kept: String) {
+    func `strings and comments in a CEL expression are not in an anonymous snapshot`(text: String, kept: String) {
         let aliases = NameAnonymizer()
         _ = aliases.expression(text)
         aliases.assignAliases()
@@ -124,7 +124,7 @@ struct KubernetesSnapshotTests {
         #expect(!alias.contains("Falcon") && alias.contains(kept), "\(alias)")
     }
 
-    @Test func `what could not be listed and which APIs are in use is kept too`() throws {
+    @Test func `a snapshot keeps which kinds could not be listed and which APIs are in use`() throws {
         var collector = ObjectCollector(keepsObjects: true)
         collector.notes = [.notPermitted(kind: "csinodes"), .notServed(kind: "leases")]
         collector.evidence.deprecatedAPIs = [

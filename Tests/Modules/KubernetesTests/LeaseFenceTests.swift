@@ -47,7 +47,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `a write soon after the renewal needs no look at the lease`() async throws {
+    @Test func `a write soon after a renewal does not read the Lease`() async throws {
         try await Self.holding([Self.lease("run-2", renewed: AutoAdvancingClock().now)]) { client, api, time in
             try await time.sleep(until: time.now + .seconds(5))
             let seen2 = try await client.evict(pod: Self.pod, uid: "u")
@@ -56,7 +56,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `a write later on looks first, and one look serves for those that follow`() async throws {
+    @Test func `a later write reads the Lease first, and one read covers the following writes`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, api, time in
             try await time.sleep(until: time.now + .seconds(6))
             for _ in 0..<3 {
@@ -93,7 +93,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `a lease that ran out is renewed before the next write`() async throws {
+    @Test func `an expired Lease is renewed before the next write`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, api, time in
             try await time.sleep(until: time.now + .seconds(31))
             let seen3 = try await client.evict(pod: Self.pod, uid: "u")
@@ -102,7 +102,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `however many writes wait for a lease that ran out, it is renewed once`() async throws {
+    @Test func `an expired Lease is renewed only once for many concurrent writes`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, api, time in
             try await time.sleep(until: time.now + .seconds(31))
             try await withThrowingTaskGroup(of: EvictionOutcome.self) { group in
@@ -113,7 +113,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `another name that a watch shows makes the next write look`() async throws {
+    @Test func `after a watch shows another holder, the next write reads the Lease first`() async throws {
         try await Self.holding([Self.lease("run-2", renewed: AutoAdvancingClock().now)]) { client, api, _ in
             client.lease.fence.recordWatchedHolder("run-2")
             await #expect(throws: ClusterAPIError.self) { try await client.evict(pod: Self.pod, uid: "u") }
@@ -121,7 +121,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `a watch that brings old news only costs a look`() async throws {
+    @Test func `an outdated holder from a watch does not block a write`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, _, _ in
             client.lease.fence.recordWatchedHolder("run-0")
             let seen4 = try await client.evict(pod: Self.pod, uid: "u")
@@ -129,7 +129,7 @@ struct LeaseFenceTests {
         }
     }
 
-    @Test func `a released lease fences nothing`() async throws {
+    @Test func `a released Lease blocks no write`() async throws {
         try await Self.holding([Self.lease("run-1", renewed: AutoAdvancingClock().now)]) { client, api, time in
             try await client.releaseLease(holder: "run-1")
             try await time.sleep(until: time.now + .seconds(60))

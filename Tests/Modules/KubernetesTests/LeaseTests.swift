@@ -24,7 +24,7 @@ struct LeaseTests {
         )
     }
 
-    @Test func `the first to come makes the lease`() async throws {
+    @Test func `the first holder creates the Lease`() async throws {
         let time = AutoAdvancingClock()
         try await StubAPIServer.withClient([Self.post: [Self.done]], time: time) { client, api in
             let seen = try await client.acquireLease(holder: "run-1", duration: .seconds(60))
@@ -44,7 +44,7 @@ struct LeaseTests {
         ("run-2", 0, false), ("run-2", 60, false), ("run-2", 61, true), ("run-1", 5, true), ("run-1", 500, true),
         ("", 0, true),
     ])
-    func `a lease is had by its holder until it runs out`(holder: String, age: Int, free: Bool) async throws {
+    func `a Lease belongs to its holder until it expires`(holder: String, age: Int, free: Bool) async throws {
         let time = AutoAdvancingClock()
         let renewed = time.now + .seconds(-age)
         let script = [Self.get: [Self.lease(holder, renewed: renewed)], Self.put: [Self.done]]
@@ -56,7 +56,7 @@ struct LeaseTests {
     }
 
     @Test(arguments: [(61, true), (179, true), (181, false)])
-    func `a lease that has just run out is watched for its whole life before it is taken`(
+    func `a recently expired Lease is watched for its full duration before it is taken`(
         age: Int,
         isWatched: Bool
     )
@@ -81,7 +81,7 @@ struct LeaseTests {
         }
     }
 
-    @Test func `a new holder has it since later than the last one, though the clock went back`() async throws {
+    @Test func `a new holder's acquireTime is later than the previous one, even if the clock went back`() async throws {
         let time = AutoAdvancingClock()
         let last = Self.lease("", renewed: time.now, acquired: "2027-01-01T00:00:00.000000Z")
         try await StubAPIServer.withClient([Self.get: [last], Self.put: [Self.done]], time: time) { client, api in
@@ -91,7 +91,7 @@ struct LeaseTests {
         }
     }
 
-    @Test func `a renewal keeps the time of taking, a takeover counts`() async throws {
+    @Test func `a renewal keeps acquireTime, and a takeover increments leaseTransitions`() async throws {
         let time = AutoAdvancingClock()
         let old = time.now + .seconds(-500)
         let reads = [Self.lease("run-1", renewed: old), Self.lease("run-2", renewed: old)]
@@ -118,7 +118,7 @@ struct LeaseTests {
         }
     }
 
-    @Test func `only the holder gives the lease back, by leaving it to nobody`() async throws {
+    @Test func `only the holder releases the Lease, by clearing holderIdentity`() async throws {
         let time = AutoAdvancingClock()
         let script = [Self.get: [Self.lease("run-1", renewed: time.now)], Self.put: [Self.done]]
         try await StubAPIServer.withClient(script, time: time) { client, api in
@@ -131,7 +131,7 @@ struct LeaseTests {
     }
 
     /// Kim's laptop is two minutes ahead of the cluster, and so is everything it would judge by its own clock.
-    @Test func `a lease is judged by the server's clock, not by one that is wrong`() async throws {
+    @Test func `expiry is checked against the server's clock, not the local one`() async throws {
         let time = AutoAdvancingClock()
         let now = time.now + .seconds(-120)
         var answer = Self.lease("run-2", renewed: now + .seconds(-10))

@@ -26,7 +26,7 @@ struct ListTests {
         #expect(call.api.requests(Self.pods).map(\.query) == queries)
     }
 
-    @Test func `a list that expired half way is begun anew, one that always does is given up`() async throws {
+    @Test func `a list whose continue token expires is restarted, with at most three attempts`() async throws {
         let expired = try StubResponse.recorded("list-expired-continue-410")
         let once = try await read(pods: page("old", next: "t"), expired, page("new"))
         #expect(try once.value.pods.map(\.id.name) == ["new"])
@@ -36,26 +36,26 @@ struct ListTests {
         #expect(always.api.requests(Self.pods).count == 3)
     }
 
-    @Test func `an overloaded server is asked again after the time it names`() async throws {
+    @Test func `an overloaded server is retried after its Retry-After time`() async throws {
         let call = try await read(pods: .overloaded, .overloaded, page("p"))
         #expect(try call.value.pods.count == 1)
         #expect(call.waits == [.seconds(1), .seconds(1)])
     }
 
     @Test(arguments: [429, 502, 503, 504])
-    func `a server that stays away is given up after some thirty seconds`(status: Int) async throws {
+    func `retries against an unavailable server end within 30 seconds`(status: Int) async throws {
         let call = try await read(pods: .json("{}", status: status))
         #expect(call.failure.hasPrefix("unreachable") && call.failure.contains("\(status) for “list pods”"))
         let waited = call.waits.reduce(.zero, +)
         #expect(waited > .seconds(15) && waited <= .seconds(30))
     }
 
-    @Test(arguments: ["nodes", "pods"]) func `a refusal names the verb and the resource`(kind: String) async throws {
+    @Test(arguments: ["nodes", "pods"]) func `a 403 error names the verb and the resource`(kind: String) async throws {
         let call = try await read(["GET /api/v1/\(kind)": [.forbidden]])
         #expect(call.failure.hasPrefix("refused: SERVER: 403, may not list \(kind) (nodes is forbidden: "))
     }
 
-    @Test func `a kind that a plan can do without is left out and noted where it cannot be had`() async throws {
+    @Test func `an optional kind that cannot be listed is skipped with a note`() async throws {
         let cluster = try await read([
             "GET /api/v1/persistentvolumeclaims": [.json("404 page not found", status: 404)],
             "GET /api/v1/namespaces": [.forbidden],
@@ -67,7 +67,7 @@ struct ListTests {
     }
 
     @Test(arguments: [false, true])
-    func `a refused list is noted, unless the server does not have its API`(hasAutoscaler: Bool) async throws {
+    func `a forbidden list is noted, unless the server does not serve that API`(hasAutoscaler: Bool) async throws {
         let api = "GET /apis/autoscaling.k8s.io/v1"
         var script: StubResponses = [
             "GET /api/v1/services": [.forbidden], "\(api)/verticalpodautoscalers": [.forbidden],
@@ -110,7 +110,11 @@ struct ListTests {
         "H4sIAAAAAAACA1XMoQ6AMAwE0H85PYPdNyBQGIJotoqFbCNrUUv/nSJxd5eXm7hKy4jYel6LKAIqK2VSQpwYLP0ZiXceUnpzt8ACinIVxGP+cKPKclNiZ+RHX/foy8UZZqe93ugJpW4AAAA="
 
     @Test(arguments: [(packed, "packed", [["gzip"]]), ("H4sIAAAA/////w==", "plain", [["gzip"], []])])
-    func `lists come compressed, or again as they are`(base64: String, name: String, asked: [[String]]) async throws {
+    func `lists are requested with gzip, and again without it if decompression fails`(
+        base64: String,
+        name: String,
+        asked: [[String]]
+    ) async throws {
         var answer = StubResponse(body: "", bytes: Array(try #require(Data(base64Encoded: base64))))
         answer.headers.append(("Content-Encoding", "gzip"))
         let call = try await read(pods: answer, page("plain"))

@@ -42,7 +42,7 @@ struct NodeConditionWriteTests {
         }
     }
 
-    @Test func `a sign becomes a condition, and those that no longer hold are taken away`() async throws {
+    @Test func `a new condition is written, and outdated ones are removed`() async throws {
         let written = try await write([MaintenanceCondition(.drained, "empty")], over: [Self.ready, Self.ours])
         #expect(written?.keys.sorted() == ["DrainInProgress", "Drained"])
         #expect(written?["DrainInProgress"]?["$patch"] == "delete")
@@ -51,13 +51,13 @@ struct NodeConditionWriteTests {
         #expect(drained["lastTransitionTime"] != nil)
     }
 
-    @Test func `another text does not change since when a condition holds`() async throws {
+    @Test func `a new message does not change the condition's lastTransitionTime`() async throws {
         let written = try await write([MaintenanceCondition(.draining, "waits for shop/web-1")], over: [Self.ours])
         #expect(written?["DrainInProgress"]?["message"] == "waits for shop/web-1")
         #expect(written?["DrainInProgress"]?["lastTransitionTime"] == nil)
     }
 
-    @Test func `what a node shows already, or somebody else has written, stays`() async throws {
+    @Test func `unchanged conditions and those of other writers are not touched`() async throws {
         #expect(try await write([MaintenanceCondition(.draining, "its pods leave")], over: [Self.ours]) == nil)
         #expect(try await write([], over: [Self.ready]) == nil)
         let theirs = Self.condition("MaintenancePlanned", "AdminRequested", "new disks")
@@ -66,14 +66,14 @@ struct NodeConditionWriteTests {
     }
 
     @Test(arguments: [("v1.36.2", false), ("v1.37.0", true), ("v1.38.1+k3s1", true)])
-    func `servers from 1.37 on have a place for it`(version: String, hasSigns: Bool) async throws {
+    func `maintenance conditions are supported from Kubernetes 1.37 on`(version: String, hasSigns: Bool) async throws {
         let call = try await StubAPIServer.call(["GET /version": [.version(version)]]) {
             try await $0.supportsConditions()
         }
         #expect(try call.value == hasSigns)
     }
 
-    @Test func `signs of ours are no work of somebody else`() throws {
+    @Test func `Evenkeel's own conditions do not count as external maintenance`() throws {
         func node(_ condition: String) throws -> Node {
             try readNode(#"{"metadata":{"name":"n1"},"status":{"conditions":[\#(condition)]}}"#)
         }

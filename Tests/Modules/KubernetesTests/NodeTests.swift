@@ -55,7 +55,7 @@ struct NodeTests {
     ]
 
     @Test(arguments: uncordons)
-    func `only the owner uncordons, and takes its name away`(
+    func `only the owner uncordons, and the owner annotation is removed`(
         name: String,
         reads: [StubResponse],
         outcome: UncordonOutcome,
@@ -67,7 +67,7 @@ struct NodeTests {
         #expect(call.api.requests(Self.patch).map(\.body) == writes)
     }
 
-    @Test func `a label by which volumes are found does not go to another machine`() async throws {
+    @Test func `a volume topology label is not copied to another node`() async throws {
         let driver = object("n1", spec: #""drivers":[{"name":"disk","topologyKeys":["example.com/rack"]}]"#)
         let script: StubResponses = [
             Self.get: [.json(object("n1", #""labels":{"pool":"gpu","example.com/rack":"r-1"}"#))],

@@ -56,7 +56,7 @@ struct ObserveTests {
         call.api.requests(Self.watch).map { $0.query.split(separator: "&resourceVersion=").last }
     }
 
-    @Test func `first a snapshot, then what happens, deletions with their UID, of what could be listed`() async throws {
+    @Test func `a snapshot comes first, then changes of the listed kinds, and deletions have their UID`() async throws {
         let events = [
             ("ADDED", Self.pod("p2", 101)), ("BOOKMARK", Self.pod("", 105)), ("DELETED", Self.pod("p1", 106)),
         ]
@@ -70,7 +70,7 @@ struct ObserveTests {
         #expect(call.api.requests("WATCH /api/v1/persistentvolumes").isEmpty)
     }
 
-    @Test func `a stream that just ends is resumed where it was, bookmarks counted`() async throws {
+    @Test func `an ended watch resumes from its last resourceVersion, including bookmarks`() async throws {
         let first = [Self.event("ADDED", Self.pod("p1", 101)), Self.event("BOOKMARK", Self.pod("", 180))]
         let last = [Self.event("MODIFIED", Self.pod("p1", 181))]
         let call = try await observe(3, [Self.watch: [.stream(first), .stream([]), .stream(last, ends: false)]])
@@ -78,7 +78,7 @@ struct ObserveTests {
         #expect(versions(call) == ["100", "180", "180"])
     }
 
-    @Test func `where history is gone, its kind alone is listed anew, and what went unseen is told`() async throws {
+    @Test func `after 410 Gone only that kind is listed again, and the missed changes are reported`() async throws {
         let before = StubResponse.list("Pod", [Self.pod("p1", 90), Self.pod("p9", 91)])
         let script: StubResponses = [
             Self.list: [before, .list("Pod", [Self.pod("p9", 800)], version: "900")],
@@ -90,14 +90,14 @@ struct ObserveTests {
         #expect(call.api.requests(Self.list).count == 2 && call.api.requests(Self.replicaSets).count == 1)
     }
 
-    @Test func `a picture that is half an hour old is listed anew, whatever the watches say`() async throws {
+    @Test func `a snapshot that is 30 minutes old is listed again, even if the watches work`() async throws {
         let script: StubResponses = [
             Self.list: [.list("Pod"), .list("Pod", [Self.pod("new", 150)])], Self.watch: [.stream([])],
         ]
         #expect(try await observe(2, script, pause: .seconds(1800)).value == ["snapshot ", "snapshot new"])
     }
 
-    @Test func `a quota that somebody raises is seen long before everything is listed anew`() async throws {
+    @Test func `a raised quota is seen long before the next full list`() async throws {
         let lists = [4, 4, 9].map {
             StubResponse.list("ResourceQuota", [object("team", spec: #""hard":{"pods":"\#($0)"}"#)])
         }
@@ -117,27 +117,26 @@ struct ObserveTests {
     ]
 
     @Test(arguments: watchFailures)
-    func `a watch in trouble is taken up again`(name: String, answers: [StubResponse], expected: [String]) async throws
-    {
+    func `a failed watch is restarted`(name: String, answers: [StubResponse], expected: [String]) async throws {
         #expect(
             try await observe(expected.count + 1, [Self.watch: answers + [.openWatch]]).value == ["snapshot "]
                 + expected
         )
     }
 
-    @Test func `a server that is away when history is gone is an interruption, told once`() async throws {
+    @Test func `a server that is down after 410 Gone causes one interruption`() async throws {
         let lists: [StubResponse] = [.list("Pod")] + Array(repeating: .unavailable, count: 24) + [.list("Pod")]
         let call = try await observe(3, [Self.list: lists, Self.watch: [.recorded("watch-expired"), .openWatch]])
         #expect(try call.value == ["snapshot ", "interrupted", "snapshot "])
     }
 
-    @Test func `a refusal that lasts ends the stream, as does a server that cannot be listed at first`() async throws {
+    @Test func `a permanent 401 ends the stream, and so does a failed first list`() async throws {
         let refused = try await observe(9, [Self.watch: [.badToken], Self.list: [.list("Pod"), .badToken]])
         #expect(refused.failure.hasPrefix("refused"))
         #expect(try await observe(1, [Self.list: [.unavailable]]).failure.contains("503 for"))
     }
 
-    @Test func `a pod is traced by the ReplicaSets that were listed, or by its hash`() async throws {
+    @Test func `a pod's workload is found through the listed ReplicaSets, or through its template hash`() async throws {
         let hashed = Self.pod("p2", 102, #""labels":{"pod-template-hash":"9"},"# + owner("ReplicaSet", "api-9"))
         let (listed, alone) = (owner("ReplicaSet", "odd"), owner("ReplicaSet", "alone"))
         let script: StubResponses = [

@@ -36,7 +36,10 @@ struct PlacementReadingTests {
         (#""labelSelector":null"#, term(nil, ["a"])), (#""labelSelector":{}"#, term(LabelSelector(), ["a"])),
         (#""namespaces":["b"],"namespaceSelector":{"matchLabels":{"app":"web"}}"#, term(nil, ["b"], or: web)),
     ])
-    func `terms mean the pod's own namespace where they name none`(term: String, expected: PodAffinityTerm) throws {
+    func `an affinity term without namespaces applies to the pod's own namespace`(
+        term: String,
+        expected: PodAffinityTerm
+    ) throws {
         let json = "{\(term),\"topologyKey\":\"zone\"}"
         #expect(try terms("podAffinity", json).podAffinity == [expected])
         #expect(try terms("podAntiAffinity", json + "," + json).podAntiAffinity == [expected, expected])
@@ -48,7 +51,7 @@ struct PlacementReadingTests {
         return try pod(spec, labels: #"{"app":"web","hash":"7"}"#).topologySpread
     }
 
-    @Test func `only constraints that forbid are kept`() throws {
+    @Test func `only DoNotSchedule spread constraints are kept`() throws {
         #expect(try spread(#""whenUnsatisfiable":"ScheduleAnyway","maxSkew":1"#) == [])
         let plain = TopologySpread(maxSkew: 2, topologyKey: "zone", selector: Self.web)
         #expect(try spread(#""whenUnsatisfiable":"DoNotSchedule","maxSkew":2,"# + Self.ofWeb) == [plain])
@@ -76,7 +79,7 @@ struct PlacementReadingTests {
         #expect(try spread(#""maxSkew":1,"matchLabelKeys":["hash"]"#).first?.selector == nil)
     }
 
-    @Test func `ports of the node are those of containers that last`() throws {
+    @Test func `host ports come from regular containers and sidecars, not from init containers`() throws {
         let spec = """
             "containers":[{"ports":[{"containerPort":80},{"containerPort":53,"hostPort":53,"protocol":"UDP"}]}],
             "initContainers":[{"ports":[{"hostPort":7}]},
@@ -87,7 +90,7 @@ struct PlacementReadingTests {
         #expect(try pod(spec + ",\"hostNetwork\":true").hostPorts.map(\.port) == [80, 53, 9])
     }
 
-    @Test func `claims are named, those of ephemeral volumes after pod and volume`() throws {
+    @Test func `claims are listed, and ephemeral ones are named after the pod and the volume`() throws {
         let spec = """
             "volumes":[{"name":"data","persistentVolumeClaim":{"claimName":"data-0"}},
             {"name":"scratch","ephemeral":{"volumeClaimTemplate":{}}},{"configMap":{},"name":"c"}]
@@ -103,7 +106,11 @@ struct PlacementReadingTests {
         (#"{"resources":{"limits":{"cpu":"1","memory":"1Gi"}}}"#, "{}", .guaranteed),
         (#"{"resources":{"limits":{"cpu":"1","memory":"1Gi"},"requests":{"cpu":"500m"}}}"#, "{}", .burstable),
     ])
-    func `QoS is stated or worked out`(container: String, status: String, quality: Pod.QualityOfService) throws {
+    func `the QoS class is read from the status, or else computed`(
+        container: String,
+        status: String,
+        quality: Pod.QualityOfService
+    ) throws {
         #expect(try pod("\"containers\":[\(container)]", status: status).qualityOfService == quality)
     }
 }

@@ -89,7 +89,7 @@ struct PodParseCacheTests {
     }
 
     @Test(arguments: [first, member])
-    func `a pod reads the same behind its like as by itself, whatever differs`(first: String) {
+    func `a pod parses the same after a similar pod as alone, whichever value differs`(first: String) {
         let changed = Self.changed(first)
         #expect(changed.count > 500)
         for pod in changed {
@@ -98,7 +98,7 @@ struct PodParseCacheTests {
         }
     }
 
-    @Test func `the next pod of a StatefulSet reads the same behind the one before as by itself`() throws {
+    @Test func `a StatefulSet pod parses the same after its predecessor as alone`() throws {
         let next = Self.member.replacing("web-0", with: "web-10").replacing(#"index":"0""#, with: #"index":"10""#)
         let behind = Self.last(of: [Self.member, next])
         #expect(behind == Self.last(of: [next]))
@@ -108,7 +108,7 @@ struct PodParseCacheTests {
         #expect(pod.labels["tier"] == "db")
     }
 
-    @Test func `replicas are known to be twins, and other pods are not`() throws {
+    @Test func `replicas are recognized as equivalent, and other pods are not`() throws {
         let other = Self.first.replacing("-aaaaa", with: "-bbbbb").replacing("node-1", with: "node-22")
         let grown = other.replacing("\"100m\"", with: "\"300m\"")
         let text = Array([Self.first, other, grown].joined(separator: "\n").utf8)

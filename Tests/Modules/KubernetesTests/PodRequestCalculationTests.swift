@@ -25,7 +25,11 @@ struct PodRequestCalculationTests {
     ]
 
     @Test(arguments: sums)
-    func `containers together, or the neediest init container`(main: [String], initial: [String], cpu: Int64) throws {
+    func `a pod requests the sum of its containers, or its largest init container`(
+        main: [String],
+        initial: [String],
+        cpu: Int64
+    ) throws {
         let spec = Self.list(main, "containers") + "," + Self.list(initial, "initContainers")
         #expect(try requests(spec) == Resources(cpu: cpu, pods: 1))
     }
@@ -47,7 +51,11 @@ struct PodRequestCalculationTests {
     ]
 
     @Test(arguments: specs)
-    func `a pod takes one place and what it states`(spec: String, cpu: Int64, memory: Int64) throws {
+    func `a pod takes one pod slot and the resources that its spec states`(
+        spec: String,
+        cpu: Int64,
+        memory: Int64
+    ) throws {
         #expect(try requests(spec) == Resources(cpu: cpu, memory: memory, pods: 1))
     }
 
@@ -73,13 +81,17 @@ struct PodRequestCalculationTests {
     ]
 
     @Test(arguments: resizes)
-    func `the larger of wanted and given counts, unless it can never be`(has: String, why: String?, cpu: Int64) throws {
+    func `the larger of desired and allocated requests counts, unless the resize is infeasible`(
+        has: String,
+        why: String?,
+        cpu: Int64
+    ) throws {
         let spec = #""containers":[{"name":"a","resources":{"requests":{"cpu":"2"}}},{"name":"b"}]"#
         #expect(try requests(spec, status: #"\#(Self.pending(why)),"containerStatuses":[{\#(has)}]"#).cpu == cpu)
     }
 
     /// A pod as a whole can be resized by default since Kubernetes 1.36.
-    @Test func `of a pod resized as a whole, the larger amount counts until the node has it`() throws {
+    @Test func `during a pod-level resize the larger amount counts, unless the resize is infeasible`() throws {
         let spec = #""resources":{"requests":{"cpu":"1"}},"# + Self.small
         let (more, less) = (#""allocatedResources":{"cpu":"2"}"#, #""allocatedResources":{"cpu":"500m"}"#)
         #expect(try requests(spec, status: #""resources":{"requests":{"cpu":"3"}},"# + more).cpu == 3000)

@@ -43,7 +43,7 @@ struct ProbePodTests {
         (403, "exceeded quota: none", "exceeded quota"), (400, "admission webhook denied the request", "denied"),
         (500, "failed calling webhook", "failed calling webhook"),
     ])
-    func `a refusal of the pod is no failure of the run`(code: Int, message: String, clue: String) async throws {
+    func `a rejected probe pod is not an error of the run`(code: Int, message: String, clue: String) async throws {
         let (outcome, _) = try await create(["POST \(Self.pods)": [.failure(code, message)]])
         guard case .refused(let reason) = outcome else { throw ClusterAPIError.unexpected("\(outcome)") }
         #expect(reason.contains(clue))
@@ -67,7 +67,8 @@ struct ProbePodTests {
             .waiting(reason: "the kubelet does not react to the probe pod: check the kubelet and the container runtime")
         ),
     ])
-    func `the pod's status tells whether the node starts pods`(status: String, expected: ProbePodStatus) throws {
+    func `the probe pod's status shows whether the node can start pods`(status: String, expected: ProbePodStatus) throws
+    {
         #expect(try scan(#"{"status":{\#(status)}}"#) { try ProbePodState(json: &$0) }.status == expected)
     }
 

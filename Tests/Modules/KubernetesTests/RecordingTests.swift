@@ -22,18 +22,18 @@ struct RecordingTests {
         }
     }()
 
-    @Test func `there is an outcome for each recording, and none beside`() {
+    @Test func `each recording has an outcome, and each outcome has a recording`() {
         #expect(RecordedAPIExchange.all.count > 220)
         #expect(Set(Self.outcomes.keys) == Set(RecordedAPIExchange.all.map(\.name)))
     }
 
     @Test(arguments: RecordedAPIExchange.all)
-    func `an answer has its typed outcome`(exchange: RecordedAPIExchange) async throws {
+    func `each recorded response gives its expected outcome`(exchange: RecordedAPIExchange) async throws {
         #expect(try await Self.outcome(of: exchange) == Self.outcomes[exchange.name])
     }
 
     @Test(.enabled(if: ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil))
-    func `the outcomes are written down`() async throws {
+    func `EVENKEEL_RECORD rewrites the file of outcomes`() async throws {
         var text = ""
         for exchange in RecordedAPIExchange.all {
             text += "\(exchange.name): \(try await Self.outcome(of: exchange))\n"

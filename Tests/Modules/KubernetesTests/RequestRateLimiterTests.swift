@@ -15,7 +15,7 @@ struct RequestRateLimiterTests {
         return Array(time.waits.dropFirst(before))
     }
 
-    @Test func `a burst goes at once, then the rate holds, and a pause gives the burst back`() async throws {
+    @Test func `a burst is sent at once, then the rate applies, and a pause restores the burst`() async throws {
         let limiter = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 3), time: time)
         #expect(try await waits(limiter, 3).isEmpty)
         #expect(try await waits(limiter, 4) == Array(repeating: .milliseconds(100), count: 4))
@@ -23,13 +23,13 @@ struct RequestRateLimiterTests {
         #expect(try await waits(limiter, 4) == [.milliseconds(100)])
     }
 
-    @Test func `what keeps the lease never waits, and counts`() async throws {
+    @Test func `urgent requests never wait, but count against the rate`() async throws {
         let limiter = RequestRateLimiter(RequestRateLimit(perSecond: 10, burst: 1), time: time)
         #expect(try await waits(limiter, 6, isUrgent: true).isEmpty)
         #expect(try await waits(limiter, 1) == [.milliseconds(600)])
     }
 
-    @Test func `the requests for the lease are the urgent ones`() async throws {
+    @Test func `Lease requests are urgent`() async throws {
         let script: StubResponses = ["GET /api/v1/nodes/a": [.json(object("a"))]]
         try await StubAPIServer.withClient(script, time: time, rate: RequestRateLimit(perSecond: 1, burst: 2)) {
             client,

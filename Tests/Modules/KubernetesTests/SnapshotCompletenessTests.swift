@@ -15,12 +15,12 @@ struct SnapshotCompletenessTests {
     }
 
     @Test(arguments: [("whole.json", false), ("part.json", true), ("dump.txt", true), ("page.json", true)])
-    func `a snapshot of some namespaces does not pass for the whole cluster`(name: String, isPart: Bool) throws {
+    func `a snapshot of some namespaces is not mistaken for the whole cluster`(name: String, isPart: Bool) throws {
         #expect(try Self.read(name).missingKinds.contains(.pods) == isPart)
     }
 
     @Test(arguments: ["nodes-without-status.json", "pods-without-status.json"])
-    func `what has no status is taken to be well, and that is said`(name: String) throws {
+    func `objects without a status count as healthy, with a note`(name: String) throws {
         let cluster = try Self.read(name)
         let unready = cluster.nodes.count { !$0.ready } + cluster.pods.count { $0.node != nil && !$0.ready }
         #expect(unready == 0)
@@ -31,14 +31,14 @@ struct SnapshotCompletenessTests {
         "Cluster info dumped to standard output", "kim@desk:~$ ", "```",
         "Error from server (Forbidden): poddisruptionbudgets.policy is forbidden: User \"kim\" cannot list them",
     ])
-    func `what a terminal has shown behind the objects is no part of them`(line: String) throws {
+    func `terminal output after the objects is not read as objects`(line: String) throws {
         let text = try String(contentsOf: Self.gaps.appendingPathComponent("whole.json"), encoding: .utf8)
         let cluster = try folder.snapshot(text + "\n" + line + "\n")
         #expect(try cluster.pods == Self.read("whole.json").pods)
         #expect(cluster.notes.contains(.notPermitted(kind: "poddisruptionbudgets")) == line.contains("Forbidden"))
     }
 
-    @Test func `a stream without an end and without objects is given up at once`() throws {
+    @Test func `an endless stream without objects is rejected at once`() throws {
         let pipe = Pipe()
         let process = Process()
         process.executableURL = URL(filePath: "/usr/bin/yes")

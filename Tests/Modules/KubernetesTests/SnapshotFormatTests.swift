@@ -95,7 +95,7 @@ struct SnapshotFormatTests {
     }
 
     @Test(arguments: TestThoroughness.cases(3, among: SnapshotLayout.allCases))
-    func `every form gives the same cluster, however it is packed`(content: SnapshotLayout) throws {
+    func `every format gives the same cluster, in any encoding or archive`(content: SnapshotLayout) throws {
         let whole = try SnapshotReader.read(paths: [Self.file.path])
         let text = try Self.text(content)
         for seed in 1...UInt64(TestThoroughness.cases(6, of: 60)) {
@@ -105,7 +105,7 @@ struct SnapshotFormatTests {
         }
     }
 
-    @Test func `folders are read to the bottom, but for the files of other programs`() throws {
+    @Test func `folders are read recursively, and files of other programs are ignored`() throws {
         for (index, item) in try Self.items().enumerated() {
             let (ending, text) = index % 2 == 0 ? ("json", try Self.json(item)) : ("yaml", try Self.yaml(item, 0))
             try folder.write("namespaces/n\(index % 3)/\(index).\(ending)", text)
@@ -114,7 +114,7 @@ struct SnapshotFormatTests {
         #expect(try SnapshotReader.read(paths: [folder.url.path]) == SnapshotReader.read(paths: [Self.file.path]))
     }
 
-    @Test func `plain words of YAML are read as kubectl means them`() throws {
+    @Test func `unquoted YAML scalars are read as kubectl means them`() throws {
         let text = """
             # taken on Monday
             - apiVersion: v1
@@ -129,14 +129,14 @@ struct SnapshotFormatTests {
         #expect(node.unschedulable)
     }
 
-    @Test func `a zip archive with a password is told as such`() throws {
+    @Test func `a zip archive with a password is reported as unreadable`() throws {
         var bytes = try ZipArchiveBuilder.zip([("a.json", Array("{}".utf8))])
         let directory = try #require(bytes.indices.first { bytes[$0...].starts(with: [0x50, 0x4B, 1, 2]) })
         bytes[directory + 8] = 1
         #expect(try folder.errorMessage(of: bytes) == SnapshotError.format(.zip, file: "FILE").description)
     }
 
-    @Test func `archives that are cut off are refused`() throws {
+    @Test func `truncated archives are rejected`() throws {
         let bytes = Self.tar([("a.json", Array(repeating: 32, count: 2000))])
         let (gzip, zip) = (try Gzip.compress(bytes), try ZipArchiveBuilder.zip([("a.json", bytes)]))
         for cut in [bytes.dropLast(2500), gzip.dropLast(9), zip.dropLast(1)] {

@@ -23,7 +23,7 @@ struct SnapshotTests {
         #expect(whole.pods.count == 34 && whole.budgets.count == 6)
     }
 
-    @Test func `pods belong to what owns their controller`() throws {
+    @Test func `a pod's workload is the owner of its ReplicaSet, or else its own controller`() throws {
         let cluster = try SnapshotReader.read(paths: [Self.file])
         let owners = Set(cluster.pods.compactMap(\.workload))
         #expect(owners.contains(WorkloadID(kind: "Deployment", namespace: "shop", name: "web")))
@@ -43,7 +43,10 @@ struct SnapshotTests {
         (owner("ReplicaSet", "web-77") + #","labels":{"pod-template-hash":"77"}"#, "Deployment a/web"),
         (owner("ReplicaSet", "web-77"), "ReplicaSet a/web-77"), (owner("Rollout", "r"), "Rollout a/r"),
     ])
-    func `the owner of a controller that is not listed`(metadata: String, workload: String) throws {
+    func `a pod's workload is derived from its metadata if the controller is not listed`(
+        metadata: String,
+        workload: String
+    ) throws {
         let cluster = try folder.snapshot(Self.node, object("p", kind: "Pod", metadata))
         #expect(cluster.pods.first?.workload?.description == workload)
     }
@@ -71,7 +74,7 @@ struct SnapshotTests {
         // A dump that was printed has logs between its lists.
         ["\(node)\n\(log)\n\(log)\n\(pods)\n\(log)"],
     ])
-    func `packing does not matter, and other kinds are passed over`(files: [String]) throws {
+    func `the nesting of lists does not matter, and other kinds are skipped`(files: [String]) throws {
         let cluster = try SnapshotReader.read(paths: files.enumerated().map { try folder.write("\($0).json", $1) })
         #expect(cluster.nodes.map(\.name) == ["n1"] && cluster.pods.map(\.id.description) == ["default/p"])
     }

@@ -32,7 +32,7 @@ struct StartFirstReadingTests {
         (#""labels":{"kustomize.toolkit.fluxcd.io/name":"a"}"#, true, false),
         (#""annotations":{\#(tracked),"evenkeel.io/move":"start-first"}"#, false, true),
     ])
-    func `a workload asks for it, or the policy has it unless refused`(
+    func `start-first applies by annotation, or by policy unless the workload opts out`(
         metadata: String,
         policy: Bool,
         does: Bool
@@ -62,7 +62,11 @@ struct StartFirstReadingTests {
     ]
 
     @Test(arguments: exclusions)
-    func `it stays as it is where a second pod could not start`(name: String, deployment: String, pod: String) throws {
+    func `start-first does not apply if a second pod could not start`(
+        name: String,
+        deployment: String,
+        pod: String
+    ) throws {
         #expect(try !startsFirst(Self.asks, deployment: deployment, pod: pod, policy: false))
         #expect(try !startsFirst(#""annotations":{}"#, deployment: deployment, pod: pod, policy: true))
     }
@@ -108,14 +112,15 @@ struct StartFirstReadingTests {
         return call.api.requests.filter { $0.method != "GET" }.map(\.key)
     }
 
-    @Test func `the rollout is restarted instead, once only, and not while one is under way`() async throws {
+    @Test func `the Deployment is restarted instead of an eviction, only once, and not during a rollout`() async throws
+    {
         #expect(try await writes() == ["PATCH \(Self.deployment)"])
         let moved = #""replicas":1,"template":{"metadata":{"annotations":{"evenkeel.io/moved-pod":"u1"}}}"#
         #expect(try await writes(moved).isEmpty)
         #expect(try await writes(pods: 2, outcome: .denied(message: "a rollout of a/solo is under way")).isEmpty)
     }
 
-    @Test func `a pod is evicted if it has company by now, its rollout is paused, or it is another's`() async throws {
+    @Test func `a pod is evicted if its Deployment was scaled up or paused, or does not own it`() async throws {
         #expect(try await writes(#""replicas":3"#) == [Self.eviction])
         #expect(try await writes(#""replicas":1,"paused":true"#) == [Self.eviction])
         #expect(try await writes(maker: owner("StatefulSet", "solo-5d4f")) == [Self.eviction])

@@ -57,7 +57,11 @@ struct SteeringTaintTests {
     ]
 
     @Test(arguments: marks)
-    func `a mark is one conditional write`(name: String, reads: [StubResponse], sent: [String]) async throws {
+    func `the steering taint is set with one conditional write`(
+        name: String,
+        reads: [StubResponse],
+        sent: [String]
+    ) async throws {
         #expect(try await writes(reads) { try await $0.addSteeringTaint(node: "n1", owner: "run-1") } == sent)
     }
 
@@ -69,7 +73,11 @@ struct SteeringTaintTests {
     ]
 
     @Test(arguments: unmarks)
-    func `only our own mark goes, with our name`(name: String, reads: [StubResponse], sent: [String]) async throws {
+    func `only Evenkeel's own taint is removed, together with its owner annotation`(
+        name: String,
+        reads: [StubResponse],
+        sent: [String]
+    ) async throws {
         #expect(try await writes(reads) { try await $0.removeSteeringTaint(node: "n1") } == sent)
     }
 }

@@ -28,11 +28,12 @@ struct StorageReadingTests {
         (#""spec":{"volumeName":"v"}"#, .bound(volume: "v")),
         (#""spec":{"volumeName":"v"},"status":{"phase":"Lost"}"#, .unbound),
     ])
-    func `a claim is bound, waits for its pod, or lets no pod in`(claim: String, binding: Volume.Binding) throws {
+    func `a claim is bound, waits for its first consumer, or is unbound`(claim: String, binding: Volume.Binding) throws
+    {
         #expect(try read(claim)?.binding == binding)
     }
 
-    @Test func `a claim whose volume is gone lets no pod in`() throws {
+    @Test func `a claim whose volume is gone counts as unbound`() throws {
         let bound = #""spec":{"volumeName":"other"},"status":{"phase":"Bound"}"#
         #expect(try read(bound, "},\"spec\":{}")?.binding == .unbound)
     }
@@ -43,7 +44,7 @@ struct StorageReadingTests {
     ]
 
     @Test(arguments: deletions)
-    func `what is deleted while in use stays bound`(
+    func `a claim or volume that is deleted while in use stays bound`(
         kind: String,
         source: String,
         deletion: Volume.PendingDeletion?
@@ -59,7 +60,7 @@ struct StorageReadingTests {
         #expect(volume.binding == .bound(volume: "v") && volume.deletion == deletion)
     }
 
-    @Test func `a volume ties its pods to places`() throws {
+    @Test func `a volume's node affinity and zone labels are read`() throws {
         let volume = """
             ,"labels":{"topology.kubernetes.io/zone":"z1__z2","topology.kubernetes.io/region":"","other":"x"}},
             "spec":{"nodeAffinity":{"required":{"nodeSelectorTerms":[
@@ -82,7 +83,12 @@ struct StorageReadingTests {
         (#"["ReadWriteOnce"]"#, #"},"spec":{"nfs":{}}"#, false, false),
         (#"["ReadWriteOnce"]"#, #"},"spec":{"hostPath":{}}"#, false, false),
     ])
-    func `access modes say how many may use it`(modes: String, volume: String, oneNode: Bool, onePod: Bool) throws {
+    func `access modes decide whether a volume is limited to one node or one pod`(
+        modes: String,
+        volume: String,
+        oneNode: Bool,
+        onePod: Bool
+    ) throws {
         let read = try #require(try read("\"spec\":{\"volumeName\":\"v\",\"accessModes\":\(modes)}", volume))
         #expect(read.attachesToOneNode == oneNode && read.isForOnePod == onePod)
     }
@@ -96,7 +102,7 @@ struct StorageReadingTests {
             [.namespaces, .volumes, .workloads]
         ),
     ])
-    func `kinds that the source does not hold are said`(more: String, missing: [Cluster.ObjectKind]) throws {
+    func `kinds that the snapshot lacks are reported as missing`(more: String, missing: [Cluster.ObjectKind]) throws {
         #expect(try folder.snapshot(Self.base + more).missingKinds == Set(missing))
     }
 

@@ -27,26 +27,26 @@ struct TLSTests {
         config.certificateAuthority?.pem = TestCertificates.otherAuthority
     }
 
-    @Test func `a server is spoken to only if the kubeconfig's authority vouches for it`() async throws {
+    @Test func `a server is accepted only if the kubeconfig's CA signed its certificate`() async throws {
         #expect(try await failure(.good) == "")
         let reason = "its certificate is not signed by the kubeconfig's certificate-authority: check that entry"
         #expect(try await failure(.good, distrust) == "refused: SERVER: \(reason)")
     }
 
-    @Test func `an expired certificate is told as such, unless the kubeconfig wants no verification`() async throws {
+    @Test func `an expired certificate is reported, unless the kubeconfig skips verification`() async throws {
         let expired = TLSProxy(certificate: TestCertificates.expired, key: TestCertificates.expiredKey)
         let reason = "its certificate expired at 2020-02-01T00:00:00.000Z: renew it on the control plane"
         #expect(try await failure(expired) == "refused: SERVER: \(reason)")
         #expect(try await failure(expired) { $0.skipsVerification = true } == "")
     }
 
-    @Test func `a certificate with another name is refused, unless that name is asked for`() async throws {
+    @Test func `a certificate for another name is rejected, unless tls-server-name has that name`() async throws {
         let fix = "write a name that it has into the kubeconfig, as server or as tls-server-name"
         #expect(try await failure(.named) == "refused: SERVER: its certificate is not made out to 127.0.0.1: \(fix)")
         #expect(try await failure(.named) { $0.serverName = "api.internal" } == "")
     }
 
-    @Test func `a server that does not take our certificate is told from one that we do not trust`() async throws {
+    @Test func `a rejected client certificate and an untrusted server give different errors`() async throws {
         let reason = "it did not accept our client certificate: renew it, and copy the new kubeconfig"
         #expect(try await failure(mutualTLS) == "refused: SERVER: \(reason)")
         #expect(try await failure(mutualTLS, distrust).hasPrefix("refused: SERVER: its certificate is not signed by"))
@@ -63,12 +63,12 @@ struct TLSTests {
         #expect(try await line(key: "").contains(/^refused: .*no PEM/))
     }
 
-    @Test func `a server that does not speak TLS is told from one that does`() async throws {
+    @Test func `a server without TLS gives its own error`() async throws {
         let call = try await StubAPIServer.connect { $0.server = $0.server.replacing("http", with: "https") }
         #expect(call.failure.contains("it does not speak TLS"))
     }
 
-    @Test func `a server that breaks off the handshake, as one that goes down does, may come back`() async throws {
+    @Test func `a server that closes the connection during the handshake counts as unreachable`() async throws {
         let server = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .childChannelInitializer { channel in
                 channel.close(promise: nil)

@@ -10,15 +10,19 @@ struct TerminatingPodTests {
     ]
 
     @Test(arguments: causes)
-    func `a pod that ends is named with what keeps it`(late: Int, finalizers: [String], isReachable: Bool, clue: String)
-    {
+    func `a terminating pod is reported with the cause of its delay`(
+        late: Int,
+        finalizers: [String],
+        isReachable: Bool,
+        clue: String
+    ) {
         let (pod, end) = (PodID(namespace: "shop", name: "web-1"), Instant(milliseconds: 1_795_600_000_000))
         let termination = TerminatingPod(pod: pod, uid: "u", deadline: end, finalizers: finalizers)
         let cause = termination.cause(at: end + .seconds(late), isReachable: isReachable)
         #expect(cause.hasPrefix("shop/web-1") && cause.contains(clue), "\(cause)")
     }
 
-    @Test func `only pods that have been told to end are listed`() async throws {
+    @Test func `only terminating pods are listed`() async throws {
         let ending = object(
             "web-2",
             #""uid":"b","deletionTimestamp":"2026-11-25T10:00:00Z","finalizers":["a/b","c/d"]"#

@@ -7,7 +7,7 @@ import Testing
 /// There are two ways from objects to a cluster: `Tracer` follows changes, `ObjectCollector` reads all at once.
 struct WatchConsistencyTests {
     @Test(arguments: 1...UInt64(TestThoroughness.cases(10, of: 100)))
-    func `the live picture is that of a fresh reading, after every change`(seed: UInt64) throws {
+    func `after every change, the watched cluster equals a freshly listed one`(seed: UInt64) throws {
         var world = RandomObjectStore(random: SplitMix(seed: seed))
         for _ in 0..<10 { _ = world.change(world.someKind()) }
         let mapper = WatchEventMapper(try world.listed())
@@ -40,7 +40,11 @@ struct WatchConsistencyTests {
     ]
 
     @Test(arguments: followers)
-    func `what follows from a controller changes with it`(what: String, kind: String, json: String) throws {
+    func `values that are derived from a controller are updated when it changes`(
+        what: String,
+        kind: String,
+        json: String
+    ) throws {
         let pod = object("p", owner("ReplicaSet", "set"), spec: #""containers":[{"name":"c"}]"#)
         let sets = [("ReplicaSet", object("set", owner("Deployment", "web"))), ("ReplicaSet", object("alone"))]
         let objects = [("Deployment", object("web", spec: "")), ("Pod", pod)] + sets

@@ -15,7 +15,7 @@ struct WatchEventMapperTests {
         return if case .pod(let pod)? = changes.first, changes.count == 1 { pod.workload?.name } else { nil }
     }
 
-    @Test func `ReplicaSets come and go`() throws {
+    @Test func `a pod's workload is updated when its ReplicaSet appears or is deleted`() throws {
         let set = object("odd", owner("Deployment", "web"))
         #expect(try workload(after: "Pod", pod) == "odd")
         #expect(try workload(after: "ReplicaSet", set) == "web")
@@ -43,7 +43,7 @@ struct WatchEventMapperTests {
     ]
 
     @Test(arguments: losses)
-    func `what is gone is told by its watch, or once by a new list`(kind: String, loss: ClusterChange) throws {
+    func `a deletion is reported by the watch, or once by a new list`(kind: String, loss: ClusterChange) throws {
         func listed(_ names: String...) throws -> ObjectCollector {
             try ObjectCollector(reading: names.map { (kind, object($0, #""uid":"\#($0)-1""#)) })
         }
@@ -56,7 +56,7 @@ struct WatchEventMapperTests {
         #expect(second.count == 2 && Set(second) == there)
     }
 
-    @Test func `workloads and namespaces come as they are`() throws {
+    @Test func `workloads and namespaces are passed on unchanged`() throws {
         var workload = Workload(id: WorkloadID(kind: "StatefulSet", namespace: "a", name: "b"), replicas: 1)
         workload.isOrdered = true
         #expect(try mapper.receive("StatefulSet", object("b")) == [.workload(workload)])
@@ -65,7 +65,10 @@ struct WatchEventMapperTests {
     }
 
     @Test(arguments: [("other:1", ["cam:1"]), ("localhost/cam:1", [])] as [(String, Set<String>)])
-    func `a node lacks an image that nobody pulls until it lists it`(listed: String, missing: Set<String>) throws {
+    func `a node lacks a never-pulled image until its status lists that image`(
+        listed: String,
+        missing: Set<String>
+    ) throws {
         var collector = ObjectCollector()
         collector.pods = [Pod(id: PodID(namespace: "a", name: "p"))]
         collector.pods[0].neverPulledImages = ["cam:1"]
@@ -87,7 +90,7 @@ struct WatchEventMapperTests {
         #expect(try mapper.receive("PersistentVolume", volume, gone: true) == [])
     }
 
-    @Test func `a claim that waits changes with its class`() throws {
+    @Test func `a pending claim is updated when its StorageClass appears`() throws {
         let waiting = object("c", spec: #""storageClassName":"late""#)
         let late = #"{"metadata":{"name":"late"},"volumeBindingMode":"WaitForFirstConsumer"}"#
         #expect(
@@ -96,13 +99,13 @@ struct WatchEventMapperTests {
         #expect(try mapper.receive("StorageClass", late) == [.volume(Volume(claim: claim, binding: .waitsForPod))])
     }
 
-    @Test func `how many volumes a node attaches is watched`() throws {
+    @Test func `a node's volume attachment limits are watched`() throws {
         let node = object("n1", spec: #""drivers":[{"name":"disk","allocatable":{"count":7}},{"name":"files"}]"#)
         #expect(try mapper.receive("CSINode", node) == [.volumeLimits(node: "n1", ["disk": 7, "files": .max])])
         #expect(try mapper.receive("CSINode", node, gone: true) == [.volumeLimits(node: "n1", [:])])
     }
 
-    @Test func `elections are told when another node wins`() throws {
+    @Test func `a leader change is reported only when another node wins`() throws {
         func lease(_ name: String, _ holder: String) -> String {
             #"{"metadata":{"namespace":"kube-system","name":"\#(name)"},"spec":{"holderIdentity":"\#(holder)"}}"#
         }
@@ -115,7 +118,7 @@ struct WatchEventMapperTests {
         #expect(try mapper.receive("Lease", lease("kube-scheduler", ""), gone: true) == [.leaders(["cp-2"])])
     }
 
-    @Test func `an API server tells its version once it is another one`() throws {
+    @Test func `an API server's version is reported only when it changes`() throws {
         for (patch, isNew) in [(1, true), (1, false), (2, true)] {
             let pod = """
                 {"metadata":{"name":"kube-apiserver-cp-1","namespace":"kube-system",\

@@ -25,19 +25,19 @@ struct CertificateTests {
 
         """
 
-    @Test func `a certificate tells when it ends`() {
+    @Test func `the expiry time of each certificate is read`() {
         let ends = X509Certificate.all(pem: "Text before it.\n" + Self.certificate + Self.certificate).map(\.notAfter)
         #expect(ends == [2_661_765_872, 2_661_765_872])
     }
 
-    @Test func `what is broken, or no certificate, is none`() {
+    @Test func `invalid PEM text yields no certificates`() {
         let broken = Self.certificate.replacing("M", with: "N")
         for text in ["", "nonsense", Self.key, broken, Self.certificate + broken] {
             #expect(X509Certificate.all(pem: text).isEmpty, "\(text)")
         }
     }
 
-    @Test func `a private key is told from everything else`() {
+    @Test func `a private key is distinguished from other text`() {
         #expect(X509Certificate.isPrivateKey(pem: Self.key))
         for text in ["", "nonsense", Self.certificate] { #expect(!X509Certificate.isPrivateKey(pem: text)) }
     }

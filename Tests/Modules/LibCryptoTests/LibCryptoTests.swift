@@ -19,7 +19,7 @@ struct LibCryptoTests {
     }
 
     /// RFC 2202, test case 2.
-    @Test func `a message code follows its key`() {
+    @Test func `HMAC-SHA1 matches the test vector`() {
         let code = HMAC.sha1(of: Array("what do ya want for nothing?".utf8), key: Array("Jefe".utf8))
         #expect(code.hexadecimal == "effcdf6ae5eb2fa2d27416d5f184df9c259a7c79")
     }
@@ -45,7 +45,7 @@ struct LibCryptoTests {
         }
     }
 
-    @Test func `what is no key is refused`() {
+    @Test func `invalid keys and signatures are rejected`() {
         #expect(SigningKey(.ed25519, secret: [1, 2, 3]) == nil)
         #expect(SigningKey(.p256, secret: [UInt8](repeating: 7, count: 33)) == nil)
         #expect(ECDSASignature(der: [0x30, 0x01]) == nil)

@@ -32,7 +32,7 @@ struct ComponentConfigFilesTests {
         )
     }
 
-    @Test func `the files of kubeadm and of people tell the kubelet's arguments`() throws {
+    @Test func `the kubelet's arguments are read from kubeadm's files and from the user's files`() throws {
         let found = try runScript([
             "/var/lib/kubelet/kubeadm-flags.env":
                 "KUBELET_KUBEADM_ARGS=\"--node-ip=10.0.0.5 --pod-infra-container-image=registry.example/pause:3.9\"\n",

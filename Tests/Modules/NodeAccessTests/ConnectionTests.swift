@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    @Test func `a refusal names the node: no command, a closed port, a wrong key or passphrase, an unknown host`()
+    @Test func `a refused command, closed port, wrong key or passphrase, and unknown host give clear errors`()
         async throws
     {
         try await SSHTestNode.run(["ForceCommand false"]) { node in
@@ -88,7 +88,7 @@ import Testing
     /// Cuts the connection the first time, and succeeds from then on.
     private func cutOnce(_ mark: String) -> String { "test -e ~/\(mark) && exit 0; touch ~/\(mark); \(cutConnection)" }
 
-    @Test func `the check tells whether a script did its work before the connection broke`() async throws {
+    @Test func `the step's check decides whether a script did its work before the connection broke`() async throws {
         try await SSHTestNode.run { node in
             let done = PlaybookStep(name: "s", check: "test -e ~/a", run: cutOnce("a"), verify: "echo verified")
             let report = try await node.perform(done)
@@ -101,7 +101,7 @@ import Testing
         }
     }
 
-    @Test func `what only looks is asked again when its connection breaks`() async throws {
+    @Test func `a read-only script is repeated when its connection breaks`() async throws {
         try await SSHTestNode.run { node in
             let shell = node.shell()
             let script = "echo asked >>~/asked; \(cutOnce("a"))"
@@ -132,7 +132,7 @@ import Testing
         }
     }
 
-    @Test func `a script that outlives its connection is waited for, never begun beside itself, and its outcome taken`()
+    @Test func `a script that outlives its connection is waited for, and never started a second time`()
         async throws
     {
         try await SSHTestNode.run { node in

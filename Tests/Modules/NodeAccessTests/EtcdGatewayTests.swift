@@ -18,7 +18,7 @@ struct EtcdGatewayTests {
     }
 
     @Test(arguments: TestThoroughness.cases(3, among: IsolatedEtcdMachine.installations.keys.sorted()))
-    func `the member is found where it runs, also with a proxy, and a machine without one has none`(
+    func `a running member is found even with a proxy set, and a machine without etcd has no member`(
         installation: String
     ) async throws {
         try await withMachine { machine in
@@ -33,7 +33,7 @@ struct EtcdGatewayTests {
         }
     }
 
-    @Test func `the etcd of a workload, which has a network of its own, is no member`() async throws {
+    @Test func `the etcd of a workload in its own network namespace is not a member`() async throws {
         try await withMachine { machine in
             let workload = """
                 start unshare --net /bin/sh -ec 'ip link set lo up; exec etcd --data-dir /var/lib/workload'
@@ -68,8 +68,7 @@ struct EtcdGatewayTests {
         }
     }
 
-    @Test func `a node that only may be a member holds another one back if it has etcd and that is down`() async throws
-    {
+    @Test func `a possible member blocks another node only if it has etcd and that etcd is down`() async throws {
         try await withMachine { machine in
             let nodes = ["cp-1", "cp-2"]
             let cluster = Cluster(nodes: nodes.map { Node(name: $0, allocatable: Resources()) })

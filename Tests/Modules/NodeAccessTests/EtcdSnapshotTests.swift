@@ -33,7 +33,7 @@ struct EtcdSnapshotTests {
     }
 
     @Test(arguments: IsolatedEtcdMachine.installations.keys.sorted())
-    func `the snapshot that the notice names is restored by etcd's own tools`(installation: String) async throws {
+    func `the reported snapshot file can be restored with etcd's own tools`(installation: String) async throws {
         try await withMachine(after: try #require(IsolatedEtcdMachine.installations[installation])) { machine throws in
             #expect(try await machine.preflight().findings == [])
             #expect(try await machine.command("ls /var/backups").contains("evenkeel") == false)
@@ -43,7 +43,7 @@ struct EtcdSnapshotTests {
         }
     }
 
-    @Test func `an external etcd gives a snapshot through the next member if one is down, which is a problem`()
+    @Test func `if an external member is down, that is a problem, and the next member gives the snapshot`()
         async throws
     {
         try await withMachine(after: Self.external) { machine in
@@ -112,8 +112,11 @@ struct EtcdSnapshotTests {
         ),
         ("stop; api_server https://192.0.2.1:2379", "etcd-snapshot", "nothing answers at https://192.0.2.1:2379"),
     ])
-    func `what would stop the snapshot is a problem beforehand`(defect: String, code: String, text: String) async throws
-    {
+    func `the preflight check reports anything that would make the snapshot fail`(
+        defect: String,
+        code: String,
+        text: String
+    ) async throws {
         try await withMachine(after: "\(Self.serve); \(defect)") { machine in
             let findings = try await machine.preflight().findings
             #expect(findings.map(\.code) == [code] && findings.allSatisfy { $0.kind == .problem })
@@ -121,7 +124,7 @@ struct EtcdSnapshotTests {
         }
     }
 
-    @Test func `without etcd the run stops before any node, unless people say that they back it up`() async throws {
+    @Test func `without etcd the run stops before any node, unless SNAPSHOT_DIR is none`() async throws {
         try await withMachine(after: "") { machine in
             let findings = try await machine.preflight().findings
             #expect(findings.map(\.code) == ["etcd-snapshot"])

@@ -82,7 +82,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    @Test func `no program of a folder that others may change is started`() async throws {
+    @Test func `no program is started from a folder that other users can change`() async throws {
         try await withNode(checks: ["check_packages", "check_kubelet", "check_kubeadm", "check_images"]) { machine in
             for name in ["kubeadm", "kubelet"] {
                 let program = "echo \(name) >>/var/log/calls"
@@ -94,7 +94,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    @Test func `a program that the packages do not replace is named, and a link to theirs is not`() async throws {
+    @Test func `a binary that the packages do not replace is reported, but a symlink to theirs is not`() async throws {
         try await withNode(checks: ["check_kubelet"]) { machine in
             let unit = "sed -i s,/usr/bin/kubelet,/opt/kubelet, /var/lib/unit"
             try await expect(
@@ -112,7 +112,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    @Test func `what stops only the next start of the kubelet is named`() async throws {
+    @Test func `problems that would only break the next kubelet start are reported`() async throws {
         try await withNode(checks: ["check_kubelet"]) { machine in
             let (state, flags) = ("/var/lib/kubelet/cpu_manager_state", "/etc/default/kubelet")
             let policy = "echo 'cpuManagerPolicy: \"static\"' >>/var/lib/kubelet/config.yaml"
@@ -132,7 +132,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    @Test func `a flag that the new kubelet refuses is named, unless the playbook takes it out`() async throws {
+    @Test func `a flag that the new kubelet rejects is reported, unless the playbook removes it`() async throws {
         try await withNode(checks: ["check_kubelet"]) { machine in
             try await machine.command("sed -i 's/=\"/&--pod-infra-container-image=mine /' /etc/default/kubelet")
             let findings = try await machine.preflight().findings
@@ -142,7 +142,7 @@ struct KubeadmPreflightTests {
         }
     }
 
-    @Test func `each check of kubeadm that fails is named, and for a later minor only those of the system`()
+    @Test func `each failed kubeadm check is reported, but for a later minor only system checks are`()
         async throws
     {
         try await withNode(as: .firstControlPlane, checks: ["check_kubeadm"]) { machine in

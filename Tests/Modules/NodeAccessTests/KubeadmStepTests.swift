@@ -17,7 +17,7 @@ struct KubeadmStepTests {
     ]
 
     @Test(arguments: calls)
-    func `the calls in their order, and the second time only what harms nothing`(
+    func `the commands run in order, and a second run repeats only the harmless ones`(
         role: PlaybookNodeRole,
         first: [String],
         again: [String]
@@ -48,7 +48,7 @@ struct KubeadmStepTests {
     ]
 
     @Test(arguments: faults.prefix(TestThoroughness.cases(1, of: faults.count)))
-    func `a failure at any step stops there, and the next run ends what was begun`(
+    func `a failure stops at its step, and the next run completes the upgrade`(
         fault: String,
         step: String
     )
@@ -96,7 +96,7 @@ struct KubeadmStepTests {
         }
     }
 
-    @Test(.thorough) func `from .rpm files: no repository is asked, and a file that is missing stops it`()
+    @Test(.thorough) func `with .rpm files no repository is used, and a missing file stops the step`()
         async throws
     {
         try await FakeKubeadmNode.run("kubeadm-upgrade-rpm") { machine in
@@ -132,7 +132,7 @@ struct KubeadmStepTests {
         }
     }
 
-    @Test func `the files of EXTRA are installed with kubeadm already`() async throws {
+    @Test func `the EXTRA packages are installed together with kubeadm`() async throws {
         try await FakeKubeadmNode.run { machine in
             for name in ["cri-tools", "kubernetes-cni"] {
                 try await machine.makePackage(name, "2", in: FakeKubeadmNode.packages, program: "echo \(name)")

@@ -32,7 +32,7 @@ struct KubeadmUpgradeTests {
         """
 
     @Test(arguments: [PlaybookNodeRole.firstControlPlane, .worker])
-    func `a node has its images before any leaves service`(role: PlaybookNodeRole) async throws {
+    func `images are pulled during preparation, before any node leaves service`(role: PlaybookNodeRole) async throws {
         try await withNode(as: role) { machine in
             try await machine.installFake(Self.crictl, for: "crictl")
             try await machine.command("echo mirror/dns/coredns:v1.12.0 >/var/lib/images")
@@ -147,7 +147,7 @@ struct KubeadmUpgradeTests {
         (.controlPlane, "", false, true, false),
         (.controlPlane, "trial", true, true, false),
     ])
-    func `the API server ends before kubeadm only if the node's etcd is replaced and its clients have another one`(
+    func `the API server is stopped first only if local etcd is replaced and another server exists`(
         role: PlaybookNodeRole,
         upgradeStep: String,
         hasEtcd: Bool,
@@ -175,7 +175,7 @@ struct KubeadmUpgradeTests {
 
     // MARK: Holds
 
-    @Test func `no hold is lost when the installation has failed, and when the step was killed`() async throws {
+    @Test func `apt holds survive both a failed installation and a killed step`() async throws {
         try await withNode(as: .worker, only: "install") { machine in
             try await machine.command(
                 """

@@ -41,11 +41,11 @@ import Testing
     }
 
     @Test(arguments: ["", "garbage", "disk\tx\ty\tz", "clock\tnoon", "certificate\t1", "uptime\t-", "a\tb\nversion\tx"])
-    func `lines that make no sense are left out`(text: String) {
+    func `invalid lines are ignored`(text: String) {
         #expect(facts(text) == facts(""))
     }
 
-    @Test func `a machine wants a reboot where Red Hat's command says so, or a kernel came since its boot`()
+    @Test func `a reboot is required if needs-restarting says so, or a kernel was installed since boot`()
         async throws
     {
         let redHat = #"test "$1" = -r && echo"#
@@ -62,7 +62,7 @@ import Testing
         }
     }
 
-    @Test func `a real machine tells its facts and the files of its components`() async throws {
+    @Test func `a real machine reports its facts and its component files`() async throws {
         try await SSHTestNode.run { node in
             let shell = node.shell()
             let facts = try await shell.facts(of: node.target)

@@ -17,7 +17,7 @@ import Testing
         (.exited(.signal("SEGV"), elapsed: .seconds(610)), "killed by signal SEGV"),
         (.timedOut, "ran out of time after 10m"),
     ])
-    func `an end is a failure's line or none`(end: RemoteScriptResult, line: String?) {
+    func `a script result gives a failure message, or nil on success`(end: RemoteScriptResult, line: String?) {
         #expect(end.failure(limit: .seconds(600)) == line)
     }
 }
@@ -39,7 +39,7 @@ import Testing
         #expect(shown(text, secrets: secrets) == expected)
     }
 
-    @Test func `a secret is found across the pieces it arrives in`() {
+    @Test func `a secret that is split across chunks is masked`() {
         let tail = ScriptOutputTail(secrets: ["hunter2"])
         for byte in "x=hunter2;".utf8 { tail.append(.standardOutput([byte])) }
         #expect(tail.text == "x=•••;")
@@ -58,14 +58,14 @@ import Testing
         }
     }
 
-    @Test func `the end of long output is kept, from a whole character`() {
+    @Test func `long output keeps its tail and is cut at a character boundary`() {
         let text = "x" + String(repeating: "€", count: 20_000)
         let end = shown(text, secrets: [])
         #expect(end.utf8.count == ScriptOutputTail.limit - ScriptOutputTail.limit % 3)
         #expect(end.allSatisfy { $0 == "€" })
     }
 
-    @Test func `much output in many pieces keeps its end`() {
+    @Test func `long output in many chunks keeps its tail`() {
         let tail = ScriptOutputTail(secrets: ["never"])
         let lines = (0..<40_000).map { "line \($0)\n" }
         for line in lines { tail.append(Array(line.utf8)) }
@@ -73,7 +73,7 @@ import Testing
         #expect(lines.joined().hasSuffix(tail.text))
     }
 
-    @Test func `bytes that are no text are replaced and still bounded`() {
+    @Test func `invalid UTF-8 is replaced, and the output stays within the limit`() {
         let tail = ScriptOutputTail(secrets: [])
         tail.append([UInt8](repeating: 0xFF, count: ScriptOutputTail.limit))
         #expect(tail.text.utf8.count <= ScriptOutputTail.limit)
@@ -88,7 +88,7 @@ import Testing
         let state = Mutex((now: 0, most: 0, entries: 0))
     }
 
-    @Test func `no more are inside than there are places, and all get in`() async throws {
+    @Test func `concurrent logins never exceed the limit, and all of them run`() async throws {
         let gate = LoginSemaphore(slots: 3)
         let counter = ConcurrencyCounter()
         try await withThrowingDiscardingTaskGroup { group in
@@ -106,8 +106,7 @@ import Testing
         #expect(now == 0 && most <= 3 && entries == 60)
     }
 
-    @Test func `a cancelled task gives up waiting and takes no place, and an error gives its place back`() async throws
-    {
+    @Test func `a cancelled waiter takes no slot, and an error releases its slot`() async throws {
         let gate = LoginSemaphore(slots: 1)
         try await gate.withSlot {
             let tasks = (0..<5).map { _ in Task { try await gate.withSlot { _ = Issue.record("was let in") } } }

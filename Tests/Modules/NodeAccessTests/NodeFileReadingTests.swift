@@ -5,7 +5,7 @@ import Testing
 
 /// A file that is read on a node, with sudo where that is needed.
 struct NodeFileReadingTests {
-    @Test func `the first file that is there is read byte for byte, or every place is told`() async throws {
+    @Test func `the first existing file is read exactly, or the error lists all paths`() async throws {
         try await SSHTestNode.run { node in
             let (shell, text) = (node.shell(), "first\n\n  $(touch ~/pasted) ' \" ü\n")
             try node.write(text, to: "it's $HOME")
@@ -20,7 +20,7 @@ struct NodeFileReadingTests {
         }
     }
 
-    @Test func `sudo is asked only where the user cannot read a file, and its refusal is told without the password`()
+    @Test func `sudo is used only if the user cannot read a file, and its error omits the password`()
         async throws
     {
         try await SSHTestNode.run { node in

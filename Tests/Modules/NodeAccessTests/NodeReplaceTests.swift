@@ -129,7 +129,7 @@ struct NodeReplaceTests {
         }
     }
 
-    @Test func `a flag that cannot be written again is refused before the node leaves service`()
+    @Test func `a kubelet flag that would be lost is rejected before the node leaves service`()
         async throws
     {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
@@ -248,7 +248,10 @@ struct NodeReplaceTests {
             ("readyz", "leave etcd"), ("kubeadm-remove-etcd-member", "leave etcd"), ("kubeadm---force", "reset"),
         ]
     )
-    func `what fails stops there, with the node as it was`(fault: String, step: String) async throws {
+    func `a failed step stops the playbook, and the node keeps its kubelet.conf`(
+        fault: String,
+        step: String
+    ) async throws {
         try await DisposableMachine.run("node-replace", as: .controlPlane, inputs: Self.inputs) { machine in
             try await setUpClusterMember(machine)
             try await machine.fail(fault)
@@ -276,8 +279,7 @@ struct NodeReplaceTests {
         }
     }
 
-    @Test func `preflight names a wrong CA_HASH, and each check of kubeadm that the reset does not mend`() async throws
-    {
+    @Test func `preflight reports a wrong CA_HASH, and each kubeadm error that the reset does not fix`() async throws {
         try await DisposableMachine.run("node-replace", inputs: Self.inputs) { machine in
             try await setUpClusterMember(machine)
             let hash = try await machine.command(

@@ -21,7 +21,7 @@ struct PackageFolderPlaybookTests {
 
     private static let folder = "/var/lib/evenkeel/packages"
 
-    @Test func `a folder that others may change is refused by name, and the advice mends it`() async throws {
+    @Test func `a folder that other users can change is rejected, and the suggested command fixes it`() async throws {
         try await PackageScripts.run("service-reboot", with: .apt) { machine, _ in
             machine.playbook.needed = nil
             for (what, fault, name) in Self.faults {
@@ -38,7 +38,7 @@ struct PackageFolderPlaybookTests {
         }
     }
 
-    @Test func `packages in the folder of earlier versions are used, unless the new one is there`() async throws {
+    @Test func `the package folder of earlier releases is used unless the new folder exists`() async throws {
         try await PackageScripts.run("service-reboot", with: .apt) { machine, site in
             let none = try await machine.perform()
             #expect(none.last?.output.contains("there is no folder \(Self.folder): make it as root") == true)

@@ -36,7 +36,7 @@ struct PackagePreflightTests {
     }
 
     @Test(arguments: PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3)))
-    func `defects of the files in a folder`(manager: PackageManager) async throws {
+    func `defective package files in a folder are reported`(manager: PackageManager) async throws {
         try await expect("service-reboot", with: manager) { site in
             [
                 ("truncate --size -40 /source/one*", ["package-damaged"], ""),
@@ -61,7 +61,7 @@ struct PackagePreflightTests {
         }
     }
 
-    @Test func `defects of the machine`() async throws {
+    @Test func `machine problems that would break an installation are reported`() async throws {
         try await expect("service-reboot", with: .apt) { site in
             let kernel =
                 site.make("one", "3", in: "/source", needs: "linux-image-lab") + site.makeKernel(2, in: "/source")
@@ -91,7 +91,7 @@ struct PackagePreflightTests {
     }
 
     @Test(arguments: PackageManager.allCases.prefix(TestThoroughness.cases(2, of: 3)))
-    func `defects of a package source`(manager: PackageManager) async throws {
+    func `problems with a package repository are reported`(manager: PackageManager) async throws {
         try await expect("os-patch", with: manager) { site in
             let wantSignature =
                 manager == .apt

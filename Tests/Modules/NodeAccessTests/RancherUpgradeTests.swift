@@ -100,7 +100,7 @@ struct RancherUpgradeTests {
         }
     }
 
-    @Test func `files in the folder itself serve their own version, and are missing for another`() async throws {
+    @Test func `files directly in the package folder are used only for their own version`() async throws {
         try await withNode("k3s", after: "unit k3s-edge /opt/bin/k3s; release . k3s v1.36.2+k3s1") { machine in
             machine.environment.targetVersion = "v1.35.6"
             let result = try await machine.preflight()
@@ -118,7 +118,7 @@ struct RancherUpgradeTests {
         }
     }
 
-    @Test func `the files of a folder on the operator's machine are checked before they are sent`() async throws {
+    @Test func `the files in a folder on the user's machine are checked before they are uploaded`() async throws {
         try await withNode("k3s", after: "\(Self.k3sAgent); mkdir ~/files; mv v1* ~/files") { machine in
             let missing = try await machine.preflight().items.filter { !$0.isPresent }.map(\.name)
             #expect(missing.sorted() == ["v1.36.2/k3s", "v1.36.2/sha256sum-amd64.txt"])
@@ -225,7 +225,7 @@ struct RancherUpgradeTests {
         }
     }
 
-    @Test func `an external SQL database is a problem until people say that they back it up`() async throws {
+    @Test func `an external SQL database is a problem unless SNAPSHOT_DIR is none`() async throws {
         let setUp = """
             \(Self.k3sServer); echo 'EnvironmentFiles=/etc/k3s.env (ignore_errors=yes)' >>/units/k3s
             echo "K3S_DATASTORE_ENDPOINT='postgres://k3s:hunter2@db/k3s'" >/etc/k3s.env

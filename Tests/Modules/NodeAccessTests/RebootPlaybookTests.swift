@@ -8,7 +8,7 @@ import Testing
 struct RebootPlaybookTests {
     private static let runningKernel = #""/boot/vmlinuz-$(uname -r)""#
 
-    @Test func `kernel-reboot: only a node with a newer kernel reboots, or every one where that is forced, once`()
+    @Test func `kernel-reboot: a node reboots once, and only if it has a newer kernel or FORCE is set`()
         async throws
     {
         try await PackageScripts.run("kernel-reboot", with: .apt) { machine, _ in
@@ -31,8 +31,7 @@ struct RebootPlaybookTests {
         }
     }
 
-    @Test func `each system's sign of a due reboot counts, for the playbooks and for the facts of a node`() async throws
-    {
+    @Test func `each distribution's reboot-required signal counts for playbooks and for node facts`() async throws {
         try await PackageScripts.run("kernel-reboot", with: .apt) { machine, site in
             let debian = site.make("libc6", "2", in: "/libc") + site.install("/libc")
             let redHat = PackageScripts(manager: .dnf).make("glibc", "2", in: "/glibc") + "rpm --install /glibc/*"
@@ -62,7 +61,7 @@ struct RebootPlaybookTests {
         }
     }
 
-    @Test func `with rpm a node reboots until it runs the newest kernel of its kind, or the one of the boot loader`()
+    @Test func `with rpm, a reboot is needed until the newest or the default boot kernel is running`()
         async throws
     {
         try await PackageScripts.run("kernel-reboot", with: .dnf) { machine, site in
@@ -80,7 +79,7 @@ struct RebootPlaybookTests {
         }
     }
 
-    @Test func `what would keep a machine from coming back is named`() async throws {
+    @Test func `problems that would prevent a machine from coming back are reported`() async throws {
         try await DisposableMachine.run("kernel-reboot", inputs: ["FORCE": "yes"]) { machine in
             try await machine.installFake(#"test ! -e "/units/$4" || cat "/units/$4""#, for: "systemctl")
             try await machine.command(

@@ -167,7 +167,9 @@ import Testing
         reboot: true
     )
 
-    @Test(arguments: scenarios) func `a reboot goes as its story says`(scenario: RebootScenario) async throws {
+    @Test(arguments: scenarios) func `each reboot scenario has its expected trace, waits and report`(
+        scenario: RebootScenario
+    ) async throws {
         try await SSHTestNode.run { node in
             var step = Self.step
             try node.write("", to: "trace")
@@ -190,7 +192,7 @@ import Testing
         }
     }
 
-    @Test func `a reboot that cannot be written down does not happen, and another host key is not waited for`()
+    @Test func `a reboot that cannot be recorded does not happen, and a changed host key fails at once`()
         async throws
     {
         struct JournalFull: Error {}

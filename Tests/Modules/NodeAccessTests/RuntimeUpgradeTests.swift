@@ -80,7 +80,7 @@ struct RuntimeUpgradeTests {
     }
 
     @Test(arguments: managers)
-    func `containerd: the package comes from here, no source is asked, the hold stays, and the services restart`(
+    func `containerd: the package is uploaded, no repository is used, holds stay, services restart`(
         manager: PackageManager
     ) async throws {
         try await withContainerd("1.7.28", manager) { machine, site in
@@ -109,7 +109,7 @@ struct RuntimeUpgradeTests {
         }
     }
 
-    @Test func `containerd: another version in the file, a removal, and a service with another program are named`()
+    @Test func `containerd: a wrong package version, a removal, and a unit with another binary are found`()
         async throws
     {
         try await withContainerd("1.7.28", .apt, field: "Conflicts: runc") { machine, _ in
@@ -119,7 +119,7 @@ struct RuntimeUpgradeTests {
         }
     }
 
-    @Test func `containerd 1 to 2: the old one names what it has used, and the new one reads the configuration`()
+    @Test func `containerd 1 to 2: used deprecations are reported, and the new version checks the config`()
         async throws
     {
         try await withContainerd("2.1.9", .apt) { machine, _ in

@@ -22,7 +22,7 @@ struct StepNoticeScannerTests {
         #expect(notices(text) == ["a b c"])
     }
 
-    @Test func `the other stream does not break a line`() {
+    @Test func `output on standard error does not split a line of standard output`() {
         let pieces: [SSHOutput] = [
             .standardOutput(Array("evenkeel-no".utf8)), .standardError(Array("evenkeel-notice: b\n50 %".utf8)),
             .standardOutput(Array("tice: a\n".utf8)),
@@ -30,13 +30,13 @@ struct StepNoticeScannerTests {
         #expect(notices(pieces) == ["b", "a"])
     }
 
-    @Test func `secrets are masked, also across the cut and across lines`() {
+    @Test func `secrets are masked, also at the truncation point and across lines`() {
         let padding = String(repeating: "x", count: ScriptReportMessageScanner.maxLength - 3)
         #expect(notices("evenkeel-notice: \(padding)hunter2", secrets: ["hunter2"]) == ["\(padding)•••…"])
         #expect(notices("evenkeel-notice: key first\nsecond", secrets: ["first\nsecond"]) == ["key •••"])
     }
 
-    @Test func `count and length are bounded, and the cut is visible`() {
+    @Test func `the number and length of notices are limited, and truncation is visible`() {
         let many = notices((1...50).map { "evenkeel-notice: \($0)\n" }.joined())
         #expect(many == (1...20).map { "\($0)" } + ["more than 20 notices: the others are not kept"])
         let long = notices("evenkeel-notice: " + String(repeating: "한", count: 1000))

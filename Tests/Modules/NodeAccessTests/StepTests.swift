@@ -10,7 +10,7 @@ import Testing
 @testable import NodeAccess
 
 @Suite struct StepTests {
-    @Test func `check, run and verify come in this order, and a check that holds is all`() async throws {
+    @Test func `check, run and verify execute in this order, and a passing check skips the rest`() async throws {
         try await SSHTestNode.run { node in
             let step = PlaybookStep(
                 name: "s",
@@ -92,7 +92,7 @@ import Testing
         }
     }
 
-    @Test func `notices are passed on once though the output is cut, and each retry is told with its reason`()
+    @Test func `notices are reported once even if the output is truncated, and each retry has its reason`()
         async throws
     {
         try await SSHTestNode.run { node in
@@ -207,7 +207,7 @@ import Testing
         }
     }
 
-    @Test func `sudo is for other users than root, where the step and the site want it`() throws {
+    @Test func `sudo is used for non-root users if both the step and the settings ask for it`() throws {
         var options = SSHNodeShell.Options(credentials: [], hostKeys: .strict(.init(text: "")), rebootCommand: "it's")
         let root = PlaybookStep(name: "s", run: "true")
         let plain = PlaybookStep(name: "s", run: "true", become: false)

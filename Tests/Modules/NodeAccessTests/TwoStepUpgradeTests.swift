@@ -70,7 +70,9 @@ struct TwoStepUpgradeTests {
     private static let flag = "    - --emulated-version=1.35\n"
     private static let trial = "\(flag)\(image):v1.36.2\nKubernetes v1.35.4\n"
 
-    @Test func `there, back, there again and on: the server changes, and the kubelet only at the end`() async throws {
+    @Test func `trial, rollback, trial and confirm change the API server, but only confirm changes the kubelet`()
+        async throws
+    {
         try await withNode { machine in
             func step(_ name: String, to state: String) async throws {
                 #expect(try await machine.at(name).prepare().failureText == nil)
@@ -113,7 +115,7 @@ struct TwoStepUpgradeTests {
         }
     }
 
-    @Test func `the way back to 1_33 gives the Node its CRI socket again, before kubeadm needs it`() async throws {
+    @Test func `a rollback to 1_33 restores the Node's CRI socket annotation before kubeadm runs`() async throws {
         try await withNode(as: .controlPlane) { machine in
             var back = machine.at("back")
             back.environment.targetVersion = "v1.33.4"
@@ -132,7 +134,7 @@ struct TwoStepUpgradeTests {
         }
     }
 
-    @Test func `a step that fails is done again, and ends at the same version`() async throws {
+    @Test func `a failed step can be retried and reaches the same version`() async throws {
         try await withNode { machine in
             try await machine.fail("kubeadm-apply")
             #expect(try await machine.at("trial").perform().failedStep == "upgrade the control plane")
@@ -142,8 +144,7 @@ struct TwoStepUpgradeTests {
         }
     }
 
-    @Test func `a server that behaves as the new version does not go back, and gates are looked at first`() async throws
-    {
+    @Test func `preflight refuses a rollback without emulation, and a trial with feature gates`() async throws {
         try await withNode(as: .controlPlane) { machine in
             try await machine.command("echo '\(Self.image):v1.36.2' >/etc/kubernetes/manifests/kube-apiserver.yaml")
             #expect(try await machine.at("back").rollbackProblems() == ["way-back/closed"])

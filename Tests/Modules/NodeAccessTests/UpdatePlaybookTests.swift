@@ -34,7 +34,7 @@ struct UpdatePlaybookTests {
     }
 
     @Test(arguments: [("os-patch", PackageManager.apt), ("os-patch-rpm", .dnf), ("os-patch", .zypper)])
-    func `os-patch names a lost source and an interrupted update, then installs all that is not on hold`(
+    func `os-patch reports a lost source and an interrupted update, then updates all but held packages`(
         name: String,
         manager: PackageManager
     ) async throws {
@@ -58,7 +58,7 @@ struct UpdatePlaybookTests {
     }
 
     @Test(arguments: PackageManager.allCases)
-    func `service-reboot installs a kernel from a folder that it sends, asks no source, and leaves the kubelet alone`(
+    func `service-reboot installs an uploaded kernel without a package source, and keeps the kubelet`(
         manager: PackageManager
     ) async throws {
         try await PackageScripts.run("service-reboot", with: manager) { machine, site in
@@ -81,7 +81,7 @@ struct UpdatePlaybookTests {
         }
     }
 
-    @Test func `service-reboot installs a kernel that is alone in the folder, but no other kind and no older one`()
+    @Test func `service-reboot installs a lone kernel package, but no other flavor and no older version`()
         async throws
     {
         try await PackageScripts.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) {
@@ -99,7 +99,7 @@ struct UpdatePlaybookTests {
         }
     }
 
-    @Test func `a step finishes the dpkg that an earlier attempt has left, and sets the holds again`() async throws {
+    @Test func `a step completes an interrupted dpkg run and restores the package holds`() async throws {
         try await PackageScripts.run("service-reboot", with: .apt, inputs: ["PACKAGE_DIR": "/source"]) {
             machine,
             site in
@@ -113,7 +113,7 @@ struct UpdatePlaybookTests {
         }
     }
 
-    @Test func `needed never says no because it could not look`() async throws {
+    @Test func `the needed script fails if it cannot check for updates`() async throws {
         try await PackageScripts.run("os-patch", with: .apt) { machine, site in
             func expectUnknown(_ message: String) async throws {
                 let answer = try await machine.needs()
@@ -143,7 +143,7 @@ struct UpdatePlaybookTests {
         }
     }
 
-    @Test func `a lock of apt is awaited as long as LOCK_WAIT says, and is an obstacle only if it lasts longer`()
+    @Test func `an apt lock is an obstacle only if it lasts longer than LOCK_WAIT`()
         async throws
     {
         try await PackageScripts.run("os-patch", with: .apt) { machine, site in
@@ -168,7 +168,7 @@ struct UpdatePlaybookTests {
         }
     }
 
-    @Test func `Amazon Linux has to be told its release`() async throws {
+    @Test func `Amazon Linux requires the RELEASE input`() async throws {
         try await PackageScripts.run("os-patch-rpm", with: .dnf) { machine, site in
             try await machine.command(
                 site.make("one", "1", in: "/source") + site.install("/source") + site.publish

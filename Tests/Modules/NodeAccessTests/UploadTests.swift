@@ -17,7 +17,7 @@ import Testing
         return PlaybookStep(name: "s", uploads: [upload], run: "touch ~/ran")
     }
 
-    @Test func `files come before the run, with their paths filled in`() async throws {
+    @Test func `files are uploaded before the script runs, with variables expanded in their paths`() async throws {
         try await SSHTestNode.run { node in
             try node.write("content\n", to: "it's $(x).deb")
             let uploads = [
@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test func `a file that cannot be put there fails the step in one line`() async throws {
+    @Test func `a failed upload fails the step with a one-line message`() async throws {
         try await SSHTestNode.run { node in
             let cases = [
                 (step(bringing: "missing", to: node.path("x")), "cannot be read (No such file or directory)"),
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test func `an upload goes on after its connection was cut, again and again`() async throws {
+    @Test func `an upload resumes each time its connection is cut`() async throws {
         try await SSHTestNode.run { node in
             let content = (100_000..<300_000).map { String($0) }.joined()
             try node.write(content, to: "file")
@@ -92,7 +92,7 @@ import Testing
         }
     }
 
-    @Test func `where the user may not write, root puts the file in its place`() async throws {
+    @Test func `with sudo, the file is installed at its target with the right mode`() async throws {
         try await SSHTestNode.run { node in
             try node.useSudo(wanting: "hunter2", given: "hunter2")
             let target = node.path("it's/there")

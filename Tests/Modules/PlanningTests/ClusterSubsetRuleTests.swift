@@ -27,7 +27,7 @@ struct ClusterSubsetRuleTests {
         verifier.liveViolations(of: wave.nodes, rounds: wave.rounds, placements: wave.moves, at: Self.now)
     }
 
-    @Test func `every rule says the same of nodes that leave as in the whole cluster`() {
+    @Test func `the relevant part of the cluster gives the same violations as the whole cluster`() {
         var (refused, smaller) = (0, 0)
         let count = TestThoroughness.cases(1500, of: 20_000)
         for seed in 1...UInt64(count) {
@@ -46,7 +46,7 @@ struct ClusterSubsetRuleTests {
         #expect(smaller > count / 5, "\(smaller) smaller")
     }
 
-    @Test func `the same nodes may leave beside others as in the whole cluster`() {
+    @Test func `the relevant part of the cluster admits the same early starts as the whole cluster`() {
         for seed in 1...UInt64(TestThoroughness.cases(300, of: 4000)) {
             var random = SplitMix(seed: seed)
             var generator = RandomClusterGenerator(seed: seed)

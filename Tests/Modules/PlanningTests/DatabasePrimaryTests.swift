@@ -16,7 +16,7 @@ struct DatabasePrimaryTests {
         }
     }
 
-    @Test(arguments: ["w-1", "w-3"], [1, 2]) func `its node leaves last, in as many waves as without it`(
+    @Test(arguments: ["w-1", "w-3"], [1, 2]) func `the primary's node is drained last, without an extra wave`(
         node: String,
         maxOut: Int
     ) throws {
@@ -32,7 +32,7 @@ struct DatabasePrimaryTests {
     @Test(
         arguments: [([], ["cp-2", "cp-3", "cp-1"]), (["cp-2"], ["cp-3", "cp-1", "cp-2"])] as [(Set<String>, [String])]
     )
-    func `its node leaves late among control-plane nodes as well`(leaders: Set<String>, order: [String]) {
+    func `the primary's node is also drained late among control-plane nodes`(leaders: Set<String>, order: [String]) {
         let names = ["cp-1", "cp-2", "cp-3"]
         var cluster = Cluster.with(nodes: 0) { builder in
             for name in names {
@@ -48,7 +48,7 @@ struct DatabasePrimaryTests {
         #expect(plan.violations(on: cluster).isEmpty)
     }
 
-    @Test func `where all pods say that they lead, none of them does`() {
+    @Test func `if all pods are marked as primary, none counts as primary`() {
         let cluster = Cluster.with(nodes: 3) { builder in
             builder.addWorkload("cache", on: ["w-1", "w-2"])
             for pod in ["cache-1", "cache-2"] { builder[pod].isPrimary = true }
@@ -56,7 +56,7 @@ struct DatabasePrimaryTests {
         #expect(!plan(cluster).waves.contains { $0.reason.contains("leads there") })
     }
 
-    @Test func `over many clusters databases switch over less often`() {
+    @Test func `on random clusters, draining primaries last causes fewer switchovers`() {
         var (switches, before) = (0, 0)
         for seed in 1...UInt64(TestThoroughness.cases(8, of: 100)) {
             var random = RandomClusterGenerator(seed: seed)

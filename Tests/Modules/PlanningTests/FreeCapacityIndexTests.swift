@@ -7,7 +7,7 @@ import Testing
 /// What the index finds is what looking at all nodes finds.
 struct FreeCapacityIndexTests {
     @Test(arguments: [129, 256, 257, 1000, 4097])
-    func `the first node with enough room is found, whatever came and went`(nodes: Int) {
+    func `the index finds the first node with enough free capacity after random updates`(nodes: Int) {
         var random = SplitMix(seed: UInt64(nodes))
         let names = ["cpu", "memory", "ephemeral-storage", "pods", "example.com/gpu"]
         func amounts() -> Resources {

@@ -37,7 +37,7 @@ import Testing
         plan.waves.map { "\($0.number) \($0.version.map { "\($0)" } ?? "-") \($0.nodes.joined(separator: ","))" }
     }
 
-    @Test func `a playbook that is told no patch of a minor on the way is a warning, unless there is none on the way`()
+    @Test func `with a playbook, an intermediate minor without a patch version is a warning`()
         throws
     {
         func warnings(_ target: String, via stops: [String], playbook: Bool = true) throws -> [String] {
@@ -58,7 +58,7 @@ import Testing
         #expect(try warnings("1.29.2", via: []) == [])
     }
 
-    @Test func `three minors take the control plane through each, and the workers once`() throws {
+    @Test func `over three minors, the control plane is upgraded three times and the workers once`() throws {
         let plan = try upgrade(to: "1.31.2")
         #expect(
             text(plan) == [
@@ -71,7 +71,7 @@ import Testing
         #expect(plan.totals.nodes == 6)
     }
 
-    @Test func `four minors stop the workers once on the way`() throws {
+    @Test func `over four minors, the workers get one intermediate version`() throws {
         let plan = try upgrade(to: "1.32") { $0.addWorkload("web", on: ["w-1", "w-2", "w-3"]) }
         let workers = plan.waves.filter { $0.nodes.contains { $0.hasPrefix("w") } }
         #expect(Set(workers.compactMap(\.version)) == [v(31), v(32)])
@@ -79,7 +79,7 @@ import Testing
         #expect(plan.totals.evictions >= 6)
     }
 
-    @Test func `an upgrade by one minor is planned as ever, its waves saying the version`() throws {
+    @Test func `an upgrade by one minor equals the single-hop plan, and its waves have the version`() throws {
         let cluster = cluster { $0.addWorkload("web", on: ["w-1", "w-2"]) }
         let version = v(29, 1)
         let plan = try upgrade(cluster, to: "1.29.1")
@@ -87,14 +87,14 @@ import Testing
         #expect(plan.waves.allSatisfy { $0.version == version })
     }
 
-    @Test func `service and replacement waves have no version`() {
+    @Test func `maintenance waves have no version`() {
         let plan = fullPlan(cluster())
         #expect(!plan.waves.isEmpty)
         #expect(plan.waves.allSatisfy { $0.version == nil })
         #expect(plan.estimate != nil)
     }
 
-    @Test func `a member that cannot go holds everybody, and each node says for whom it waits`() throws {
+    @Test func `a blocked control-plane node blocks all nodes, and each gets a finding`() throws {
         let plan = try upgrade(to: "1.30") { $0.addPod("debug", on: "cp-2") }
         #expect(plan.waves.isEmpty)
         #expect(plan.bounds == PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0))
@@ -103,7 +103,7 @@ import Testing
         #expect(plan.nodes(.versionSkew).isEmpty)
     }
 
-    @Test func `obstacles of later hops are told though an earlier one is stuck`() throws {
+    @Test func `obstacles of later hops are reported even if an earlier hop is blocked`() throws {
         let plan = try upgrade(to: "1.30") {
             $0.addPod("debug", on: "cp-2")
             $0.addPod("shell", on: "w-3")
@@ -111,7 +111,7 @@ import Testing
         #expect(plan.nodes(.barePod) == ["cp-2", "w-3"])
     }
 
-    @Test func `a worker that cannot stop on the way holds the control plane there`() throws {
+    @Test func `a blocked worker that needs an intermediate version blocks the control plane`() throws {
         let plan = try upgrade(to: "1.32") { $0.addPod("debug", on: "w-2") }
         #expect(plan.waves.isEmpty)
         #expect(plan.nodes(.barePod) == ["w-2"])
@@ -119,14 +119,14 @@ import Testing
         #expect(plan.findings.contains { $0.rule == .versionSkew && $0.message.contains("w-2 at v1.28.3") })
     }
 
-    @Test func `a worker that need not stop on the way is left out alone`() throws {
+    @Test func `a blocked worker that needs no intermediate version blocks no other node`() throws {
         let plan = try upgrade(to: "1.31") { $0.addPod("debug", on: "w-2") }
         #expect(Set(plan.nodes) == ["cp-1", "cp-2", "cp-3", "w-1", "w-3"])
         #expect(plan.nodes(.barePod) == ["w-2"])
         #expect(plan.obstacles.count == 1)
     }
 
-    @Test func `every planned node arrives`() throws {
+    @Test func `every planned node reaches the target version`() throws {
         for seed in 1...TestThoroughness.cases(4, of: 60) {
             var random = RandomClusterGenerator(seed: UInt64(seed))
             var cluster = random.make()
@@ -146,7 +146,7 @@ import Testing
         }
     }
 
-    @Test func `what two hops find is told once`() throws {
+    @Test func `a finding of two hops is reported once`() throws {
         let plan = try upgrade(to: "1.32") {
             $0.addWorkload("web", on: ["w-1"], replicas: 1)
             $0.addBudget("empty", app: "nothing", .maxUnavailable(.count(1)))
@@ -155,20 +155,20 @@ import Testing
         #expect(plan.findings.filter { $0.rule == .singleReplica }.count == 1)
     }
 
-    @Test func `a chosen node that is beyond the target is not taken down`() throws {
+    @Test func `a node that is newer than the target is not downgraded`() throws {
         let plan = try upgrade(to: "1.30") { $0[node: "w-1"].kubeletVersion = v(33) }
         #expect(plan.nodes(.versionSkew) == ["w-1"])
         #expect(!plan.nodes.contains("w-1"))
     }
 
-    @Test func `names that the cluster does not have are obstacles`() {
+    @Test func `unknown node names are obstacles`() {
         let campaign = PlanRequest(purpose: .maintenance, skippedNodes: ["w-1", "w-77"])
         let plan = fullPlan(cluster(), MaintenancePolicy(), campaign)
         #expect(plan.nodes(.missingNode) == ["w-77"])
         #expect(!plan.nodes.contains("w-1"))
     }
 
-    @Test func `a pool without nodes is told, as its limit limits nothing`() {
+    @Test func `a pool limit that matches no node is a warning`() {
         let pools = ["pool=gpu", "pool=gpuu"].compactMap { LabelSelector(text: $0) }
         let cluster = cluster { $0[node: "w-1"].labels["pool"] = "gpu" }
         let plan = fullPlan(
@@ -180,7 +180,7 @@ import Testing
         #expect(reported.map(\.severity) == [.warning])
     }
 
-    @Test func `an expired waiver is told, one that holds is not`() {
+    @Test func `an expired waiver is a warning`() {
         let waivers = [500, 1500].map {
             Waiver(rule: .barePod, subject: "shop/p\($0)", reason: "spare", expires: Instant(milliseconds: $0))
         }
@@ -189,7 +189,7 @@ import Testing
         #expect(reported.map(\.severity) == [.warning])
     }
 
-    @Test func `what matters least moves first`() {
+    @Test func `pods with the lowest priority and QoS class are evicted first`() {
         let cluster = Cluster.with(nodes: 3) {
             $0.addWorkload("web", on: ["w-1", "w-1", "w-1", "w-1"])
             $0["web-1"].qualityOfService = .bestEffort
@@ -202,14 +202,14 @@ import Testing
         #expect(names == ["web-1", "web-2", "web-3", "web-4"])
     }
 
-    @Test func `the canary is asked of the first hop that has workers only`() throws {
+    @Test func `an upgrade with several hops has at most one canary wave`() throws {
         let policy = MaintenancePolicy(maxOut: .count(3), canary: CanaryPolicy(nodes: 1, soak: .seconds(60)))
         let plan = try upgrade(cluster(), to: "1.32", policy)
         #expect(plan.waves.filter(\.isCanary).count <= 1)
         #expect(plan.policy == policy)
     }
 
-    @Test func `kubelets that were left behind by their API servers follow in one step`() throws {
+    @Test func `kubelets that lag behind their API servers are upgraded in one hop`() throws {
         var cluster = cluster()
         let raised = v(30, 2)
         cluster.serverVersion = raised

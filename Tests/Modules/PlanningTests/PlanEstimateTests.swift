@@ -17,14 +17,14 @@ import Testing
         estimates.estimate(of: wave, policy: policy, in: cluster)
     }
 
-    @Test func `a wave takes its rounds, its slowest service and the recovery`() {
+    @Test func `a wave takes the time of its rounds, its slowest maintenance and the recovery`() {
         let wave = Wave(number: 1, rounds: 2, nodes: ["w-1", "w-2"], moves: [move])
         #expect(estimate(wave) == TimeEstimate(low: 20 + 100 + 1, high: 40 + 400 + 2))
         let empty = Wave(number: 1, rounds: 1, nodes: ["w-2"], moves: [])
         #expect(estimate(empty) == TimeEstimate(low: 51, high: 402), "an empty node is not drained")
     }
 
-    @Test func `a canary is watched on top`() {
+    @Test func `a canary wave adds its soak time`() {
         var wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [])
         let policy = MaintenancePolicy(canary: CanaryPolicy(nodes: 1, soak: .seconds(300)))
         #expect(estimate(wave, policy) == TimeEstimate(low: 101, high: 202))
@@ -32,7 +32,7 @@ import Testing
         #expect(estimate(wave, policy) == TimeEstimate(low: 401, high: 502))
     }
 
-    @Test func `Jobs that are waited for may cost their whole time`() {
+    @Test func `waiting for Jobs adds the whole timeout to the high estimate`() {
         let wave = Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move])
         let waiting = MaintenancePolicy(jobs: .wait(upTo: .seconds(60)))
         #expect(estimate(wave, waiting).low == estimate(wave).low)
@@ -44,19 +44,19 @@ import Testing
         return Plan(waves, PlanRequest(purpose: purpose))
     }
 
-    @Test func `waves come one after another`() {
+    @Test func `the durations of sequential waves add up`() {
         let plan = plan(.maintenance, nodes: ["w-1", "w-2"])
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 101 + 51, high: 202 + 402))
     }
 
-    @Test func `a pod that has a week to end costs no more than a drain may last`() {
+    @Test func `a grace period of a week adds no more than the drain timeout`() {
         let cluster = Cluster.with(nodes: 3) { $0.addWorkload("web", on: ["w-1"]) { $0.gracePeriod = 604_800 } }
         var plan = plan(.maintenance, nodes: ["w-1"])
         plan.waves[0].moves = [move]
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 10 + 101, high: 1800 + 202))
     }
 
-    @Test func `waves that overlap take as long as the places that their nodes share`() {
+    @Test func `the duration of overlapping waves depends on how many nodes may be out at once`() {
         var overlapping = estimates
         overlapping.overlapsWaves = true
         var plan = plan(.maintenance, nodes: ["w-1", "w-3", "w-2"])
@@ -67,7 +67,7 @@ import Testing
         #expect(overlapping.estimate(of: plan, in: cluster) == TimeEstimate(low: 101 + 101, high: 202 + 600 + 2))
     }
 
-    @Test func `a node that leaves for good is not serviced, unless a playbook says what to do`() {
+    @Test func `a replaced node adds maintenance time only if there is a playbook`() {
         var plan = plan(.replace(node: "w-1", with: nil), nodes: ["w-1"])
         #expect(estimates.estimate(of: plan, in: cluster) == TimeEstimate(low: 1, high: 2))
         plan.playbook = AttachedPlaybook(file: "wipe.yaml", text: "")

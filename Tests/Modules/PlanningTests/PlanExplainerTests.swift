@@ -29,7 +29,7 @@ import Testing
         return "\(cause.rawValue): \(why)"
     }
 
-    @Test func `a full wave says so`() {
+    @Test func `a full wave is given as the reason against an earlier wave`() {
         let cluster = Cluster.with(nodes: 3)
         let found = alternatives(fullPlan(cluster, MaintenancePolicy(maxOut: .count(1))), cluster, "w-3")
         #expect(found.map(\.wave) == [1, 2])
@@ -50,7 +50,7 @@ import Testing
             ),
         ] as [([Int64], [String], MaintenancePolicy, String)]
     )
-    func `what keeps a node from an earlier wave is named with its numbers`(
+    func `the reason against an earlier wave includes its numbers`(
         cores: [Int64],
         targets: [String],
         policy: MaintenancePolicy,
@@ -70,7 +70,7 @@ import Testing
         #expect(reason(alternatives(plan, cluster, "w-2").first).hasPrefix(why))
     }
 
-    @Test func `what could have been is told with what it would cost`() throws {
+    @Test func `a possible earlier wave is reported with its cost`() throws {
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
         let plan = plan([["w-2"], ["w-1", "w-3"], ["w-4"]], [move("a-1", "w-1", "w-2")])
         let found = alternatives(plan, cluster, "w-1")
@@ -79,7 +79,7 @@ import Testing
         #expect(cost.waves == -1 && cost.evictions >= 0 && cost.nodesLeftOut == 0, "\(cost)")
     }
 
-    @Test func `the wave's other pods may make way`() {
+    @Test func `other pods of the wave may get new targets so that a node can join it`() {
         let cluster = Cluster.with(nodes: 4) {
             $0.addWorkload("a", on: ["w-1"], cpu: 2000)
             $0.addWorkload("b", on: ["w-2"], cpu: 3000)
@@ -90,14 +90,14 @@ import Testing
         #expect(reason(alternatives(plan, cluster, "w-2").first) == "possible")
     }
 
-    @Test func `pods that would have come to the node find another place`() {
+    @Test func `pods that were planned for the node get another target`() {
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("a", on: ["w-1"]) }
         let plan = plan([["w-1"], ["w-2"]], [move("a-1", "w-1", "w-2"), move("a-1", "w-2", "w-1")])
         let cost = possible(alternatives(plan, cluster, "w-2").first)
         #expect(cost == NodeExplanation.PlanCostIncrease(waves: -1, rounds: -1, evictions: -1, nodesLeftOut: 0))
     }
 
-    @Test func `a canary is kept small`() {
+    @Test func `no node may join a full canary wave`() {
         let cluster = Cluster.with(nodes: 3)
         let policy = MaintenancePolicy(maxOut: .count(2), canary: CanaryPolicy(nodes: 1, soak: .seconds(60)))
         var plan = plan([["w-1"], ["w-2", "w-3"]], [], policy)
@@ -105,7 +105,7 @@ import Testing
         #expect(reason(alternatives(plan, cluster, "w-2").first) == "canary: it is the canary, kept to 1 of the nodes")
     }
 
-    @Test func `in an upgrade every stage of a node has its reasons`() throws {
+    @Test func `each hop of a node in an upgrade has its own explanation`() throws {
         var builder = ClusterBuilder()
         builder.addControlPlane(version: Version("1.28"))
         builder.addNode("w-1", version: Version("1.28"))
@@ -126,7 +126,7 @@ import Testing
         #expect(reason(worker.last) == "control-plane: control-plane node cp-3 is out then, and leaves alone")
     }
 
-    @Test func `a node that is left out says what keeps it`() throws {
+    @Test func `a blocked node is explained by its findings`() throws {
         let cluster = Cluster.with(nodes: 2) { $0.addPod("debug", on: "w-1") }
         let explanation = try #require(PlanExplainer(fullPlan(cluster), on: cluster).explain("w-1"))
         #expect(explanation.assignments.isEmpty)
@@ -143,7 +143,7 @@ import Testing
         (PlanRequest(purpose: .maintenance, nodeNames: ["w-2"]), "the plan names its nodes, and not this one"),
         (PlanRequest(purpose: .replace(node: "w-2", with: nil)), "the plan replaces w-2 only"),
     ])
-    func `a node that is not chosen says why`(campaign: PlanRequest, why: String) {
+    func `the explanation says why a node is not selected`(campaign: PlanRequest, why: String) {
         let cluster = Cluster.with(nodes: 2)
         var plan = plan([["w-2"]])
         plan.request = campaign

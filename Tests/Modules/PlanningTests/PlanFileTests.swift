@@ -93,7 +93,7 @@ import Testing
     }
 
     @Test(arguments: [sample, plainest, fullest])
-    func `a plan comes back as it was`(_ plan: Plan) throws {
+    func `a plan is unchanged after encoding and decoding`(_ plan: Plan) throws {
         #expect(try Self.read(Self.text(plan)) == plan)
     }
 
@@ -107,7 +107,7 @@ import Testing
         #""purpose":"upgrade""#, #""version":"v1.36.2""#,
         #""budgets":[{"allowed":1,"budget":"shop/web","evictions":1,"isDefault":false}]"#,
     ])
-    func `the file has the keys that others read`(part: String) throws {
+    func `the file has the keys that other tools read`(part: String) throws {
         #expect(try Self.text(Self.sample).contains(part))
     }
 
@@ -119,7 +119,7 @@ import Testing
         #""isCanary":true"#, #""version":"v1.29""#, #""estimate":{"high":900,"low":90.5}"#,
         #""nodeUIDs":{"w-1":"4f1c"}"#,
     ])
-    func `what only some plans have has keys too`(part: String) throws {
+    func `optional fields are encoded with their keys`(part: String) throws {
         #expect(try Self.text(Self.fullest).contains(part))
     }
 
@@ -127,7 +127,7 @@ import Testing
         "perZone", "pools", "canary", "jobWaitSeconds", "steering", "waivers", "skippedNodes", "with", "isCanary",
         "estimate", "nodeUIDs",
     ])
-    func `a plan that does without leaves the key out, as older files do`(key: String) throws {
+    func `unset optional fields are omitted, as in older files`(key: String) throws {
         #expect(try !Self.text(Self.sample).contains("\"\(key)\""))
         #expect(try Self.text(Self.fullest).contains("\"\(key)\""))
     }
@@ -150,7 +150,11 @@ import Testing
         (#""node":"w-1","#, #""node":"","#, #"campaign.node is """#),
         (#""version":"v1.29""#, #""version":"x""#, #"waves[0].version is "x""#),
     ])
-    func `a value of a rarer key that cannot be is named too`(old: String, new: String, message: String) throws {
+    func `an invalid value of an optional key is reported with its path`(
+        old: String,
+        new: String,
+        message: String
+    ) throws {
         try expect(Self.fullest, with: new, for: old, isRefusedWith: message)
     }
 
@@ -182,7 +186,7 @@ import Testing
         (#""purpose":"upgrade""#, #""purpose":"replace""#, #"campaign.node is """#),
         (#""DoesNotExist""#, #""Near""#, #"campaign.selector.matchExpressions[0].operator is "Near""#),
     ])
-    func `a value that cannot be is named with its place`(old: String, new: String, message: String) throws {
+    func `an invalid value is reported with its path`(old: String, new: String, message: String) throws {
         try expect(Self.sample, with: new, for: old, isRefusedWith: message)
     }
 
@@ -194,13 +198,13 @@ import Testing
         #expect(text.hasPrefix(message) && !text.contains("\n"), "\(text)")
     }
 
-    @Test func `a wave number comes once`() throws {
+    @Test func `a duplicate wave number is rejected`() throws {
         var plan = Self.sample
         plan.waves += plan.waves
         #expect(throws: PlanFileError.duplicateWave(1)) { try Self.read(Self.text(plan)) }
     }
 
-    @Test func `another document is told as such, whatever it holds`() {
+    @Test func `a document of another kind is rejected as not a plan`() {
         #expect(throws: PlanFileError.kind(apiVersion: nil, kind: nil)) { try Self.read(#"{"items":[]}"#) }
     }
 }

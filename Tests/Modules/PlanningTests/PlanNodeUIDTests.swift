@@ -34,13 +34,13 @@ import Testing
         #expect(!Self.plan(on: Self.cluster(["", ""])).isForOtherNodes(than: Self.cluster(["a", "b"])))
     }
 
-    @Test func `a big plan knows 20 nodes from its whole length`() {
+    @Test func `a large plan stores the UIDs of 20 evenly spaced nodes`() {
         let plan = Self.plan(on: Self.cluster((1...100).map { "uid-\($0)" }))
         let indices = plan.nodes.indices.filter { plan.nodeUIDs[plan.nodes[$0]] != nil }
         #expect(indices == Array(stride(from: 0, to: 100, by: 5)))
     }
 
-    @Test func `a plan from an anonymous snapshot knows no UIDs`() {
+    @Test func `a plan from an anonymized snapshot stores no UIDs`() {
         var cluster = Self.cluster(["a", "b"])
         cluster.anonymizedAt = Instant(milliseconds: 1)
         #expect(Self.plan(on: cluster).nodeUIDs.isEmpty)

@@ -117,7 +117,7 @@ import Testing
         }
     }
 
-    @Test func `waves are the fewest on nearly all small clusters, and never more than one over`() {
+    @Test func `the number of waves is minimal on most small clusters, and at most one above the minimum`() {
         var same = 0
         var total = 0
         for seed in 1...UInt64(TestThoroughness.cases(8, of: 60)) {

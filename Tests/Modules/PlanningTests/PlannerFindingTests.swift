@@ -25,7 +25,7 @@ import Testing
             (.maxUnavailable(.count(1)), .ofThree(allowed: 1, isCurrent: false), 0, false, .uncountedBudget),
         ] as [(DisruptionBudget.Rule, DisruptionBudget.Status?, Int, Bool, Finding.Rule?)]
     )
-    func `a budget that lets nothing go is an obstacle of its kind`(
+    func `a PDB that allows no eviction gives the matching obstacle`(
         rule: DisruptionBudget.Rule,
         status: DisruptionBudget.Status?,
         unready: Int,
@@ -45,7 +45,7 @@ import Testing
         #expect(plan.nodes == (obstacle == nil ? ["w-1"] : []))
     }
 
-    @Test func `an impossible budget says its numbers and the way out`() {
+    @Test func `an impossible PDB is reported with its numbers and a fix`() {
         let finding =
             "impossible-budget w-1: budget shop/license (minAvailable 1) wants 1 healthy of 1: it allows no eviction, ever "
             + "… raise the replicas to 2 (with an autoscaler: its minReplicas), or lower minAvailable"
@@ -61,7 +61,7 @@ import Testing
         ("StatefulSet", 3, 1, ["w-3", "w-4", "w-5", "w-6"], ["spent-budget w-1: repair it if", "spent-budget w-2"]),
         ("Deployment", 5, 3, ["w-3", "w-4", "w-5", "w-6"], ["spent-budget w-1", "spent-budget w-2"]),
     ])
-    func `broken pods keep the nodes of their healthy siblings only if these may be needed`(
+    func `unready pods block the nodes of healthy replicas only if those may be needed`(
         kind: String,
         pods: Int,
         broken: Int,
@@ -74,13 +74,13 @@ import Testing
         }.check(leaving, findings, without: kind == "Deployment" && broken == 1 ? [.exhaustedBudget] : [])
     }
 
-    @Test func `pods of a workload under its own size are an obstacle by the default budget`() {
+    @Test func `the default budget blocks a workload that has fewer pods than replicas`() {
         let plan = plan(of: 2) { $0.addWorkload("web", on: ["w-1", "w-2"], replicas: 3) }
         plan.check([], ["spent-budget w-1", "spent-budget w-2"])
         #expect(plan.finding(.exhaustedBudget)?.budget == nil)
     }
 
-    @Test func `pods without a controller are named one by one, so that each can be mended or waived`() {
+    @Test func `each pod without a controller gets its own finding`() {
         plan(of: 3) {
             $0.addPod("shell", on: "w-1")
             // As `kubectl debug node` leaves one behind: nobody says that it may come back.
@@ -100,13 +100,13 @@ import Testing
         }.check([], ["two-budgets w-1: shop/a and shop/b", "two-budgets w-2"])
     }
 
-    @Test func `a pod of a strange controller is a warning and moves`() {
+    @Test func `a pod with an unknown controller is a warning and is evicted`() {
         plan(of: 2, nodes: ["w-1"]) { $0.addWorkload("widget", kind: "Widget", on: ["w-1"]) }
             .check(["w-1"], ["unknown-controller w-1: warning"])
     }
 
     @Test
-    func `a pod that may run on no other node is pinned, one too big for any lacks room, and it is told how much`() {
+    func `a pod bound to one node is pinned, and an oversized pod is reported with its shortfall`() {
         plan(of: 3) {
             $0.addWorkload("local", on: ["w-1"]) { $0.pin() }
             $0[node: "w-2"].allocatable.cpu = 8000
@@ -123,7 +123,7 @@ import Testing
         }.check([], ["no-room w-1: the best node, w-2, lacks 2 cores", "no-room w-2"])
     }
 
-    @Test func `broken and foreign nodes are left out`() {
+    @Test func `nodes that are not Ready or externally cordoned are skipped`() {
         plan(of: 4) {
             $0[node: "w-1"].ready = false
             $0[node: "w-2"].unschedulable = true
@@ -131,7 +131,7 @@ import Testing
         }.check(["w-3", "w-4"], ["foreign-cordon w-2", "node-not-ready w-1"])
     }
 
-    @Test func `a cordoned node that suits a pod is named, as to open it is the shortest way`() {
+    @Test func `the fix first suggests uncordoning a node that would fit the pod`() {
         let plan = plan(of: 3, nodes: ["w-1"]) {
             for node in ["w-1", "w-3"] { $0[node: node].labels["disk"] = "ssd" }
             $0[node: "w-3"].unschedulable = true
@@ -142,7 +142,7 @@ import Testing
         #expect(fix.hasPrefix("bring w-3 back to service first, or give another node the label"), "\(fix)")
     }
 
-    @Test func `an ingress on one node alone is missed while its machine is down`() {
+    @Test func `an ingress that runs on only one node is a warning`() {
         plan(of: 4) {
             $0.addNode("cp-1", isControlPlane: true)
             $0.addStaticPod("etcd", on: "cp-1")
@@ -152,7 +152,7 @@ import Testing
         }.check(["cp-1", "w-1", "w-2", "w-3", "w-4"], ["pinned-pod w-1: warning", "pinned-pod w-3: warning"])
     }
 
-    @Test func `another replica is proposed only to a budget that wants a number of pods`() {
+    @Test func `adding a replica is suggested only for a PDB with minAvailable`() {
         func fix(_ rule: DisruptionBudget.Rule) -> String? {
             let cluster = Cluster.with(nodes: 4) {
                 $0.addWorkload("web", on: ["w-1", "w-2", "w-3"])
@@ -168,7 +168,7 @@ import Testing
 
     /// Pods that keep apart, or bind a port, on all nodes but the fourth, if there is one.
     @Test(arguments: [3, 4], [true, false])
-    func `another replica is proposed only if a node has a place for it`(nodes: Int, bindsPort: Bool) {
+    func `adding a replica is suggested only if a node could run it`(nodes: Int, bindsPort: Bool) {
         func fix(replicas: Int, minAvailable: Int) -> String? {
             let cluster = Cluster.with(nodes: nodes) { builder in
                 builder.addWorkload("db", on: ["w-1", "w-2", "w-3"], replicas: replicas) { pod in
@@ -217,14 +217,14 @@ import Testing
         #expect(plan.finding(.unknownController) == nil)
     }
 
-    @Test func `what somebody may feel is a warning, and scratch data of a Deployment a note`() {
+    @Test func `a single replica is a warning, and the emptyDir of a Deployment is a note`() {
         let plan = plan(of: 2) { $0.addWorkload("solo", on: ["w-1"]) { $0.hasEmptyDir = true } }
         #expect(plan.findings.map(\.rule) == [.singleReplica, .emptyDirectory])
         #expect(plan.findings.map(\.severity) == [.warning, .note])
         #expect(plan.nodes.count == 2)
     }
 
-    @Test func `a cluster of services gets no advice for another system`() {
+    @Test func `fixes for a cluster of services do not use commands of another orchestrator`() {
         let plan = plan(of: 3) {
             $0.addWorkload("files", kind: WorkloadID.serviceKind, on: ["w-1"])
             $0[node: "w-2"].unschedulable = true
@@ -234,7 +234,7 @@ import Testing
         plan.check(["w-1", "w-3"], findings)
     }
 
-    @Test func `a cluster whose people have other words gets advice in these`() {
+    @Test func `findings use the wording of the cluster's orchestrator`() {
         var cluster = Cluster.with(nodes: 5) {
             $0.addWorkload("files", kind: WorkloadID.serviceKind, on: ["w-1"]) { $0.hasEmptyDir = true }
             $0.addWorkload("slow", kind: WorkloadID.serviceKind, on: ["w-2"]) { $0.gracePeriod = 7200 }
@@ -259,7 +259,7 @@ import Testing
         }
     }
 
-    @Test func `what serves only its own machine is not called a lone service`() {
+    @Test func `a pod that serves only its own node is not a single-node service`() {
         let cluster = Cluster.with(nodes: 1) {
             for name in ["cp-1", "cp-2"] { $0.addNode(name, isControlPlane: true) }
             $0.addStaticPod("nginx-proxy", on: "w-1")
@@ -268,14 +268,14 @@ import Testing
         #expect(cluster.singleNodeServices.isEmpty)
     }
 
-    @Test func `a budget without pods and a campaign without nodes are told`() {
+    @Test func `a PDB without pods and a request without nodes are reported`() {
         let plan = plan(of: 1, nodes: ["w-9"]) { $0.addBudget("stray", app: "nothing", .minAvailable(.count(1))) }
         #expect(plan.finding(.emptyBudget)?.budget == shop("stray"))
         #expect(plan.finding(.nothingToDo)?.severity == .warning)
         #expect(plan.bounds == PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0))
     }
 
-    @Test func `obstacles of all nodes come first, by rule, node and pod`() {
+    @Test func `findings are sorted with obstacles first, then by rule, node and pod`() {
         let plan = plan(of: 4) {
             $0.addPod("b", on: "w-3")
             $0.addPod("a", on: "w-2")
@@ -291,7 +291,7 @@ import Testing
         (3 << 30, "memory", "3 GiB of memory"), (1 << 20, "memory", "1 MiB of memory"),
         (5, "memory", "5 bytes of memory"), (1, "pods", "1 pod"), (2, "example.com/gpu", "2 example.com/gpu"),
     ])
-    func `amounts read as people write them`(amount: Int64, resource: String, text: String) {
+    func `resource amounts are formatted in readable units`(amount: Int64, resource: String, text: String) {
         #expect(ResourceQuantityFormatter.text(amount, of: resource) == text)
     }
 }

@@ -5,7 +5,7 @@ import Testing
 
 /// Findings of rules between pods, volumes and ports, each with its numbers, and of workloads that are down while pods move.
 @Suite struct PlannerInterPodRuleTests {
-    @Test func `as many replicas as nodes that keep apart leave none that could be replaced`() {
+    @Test func `no node can be replaced if each node has one replica with anti-affinity`() {
         let finding =
             "pod-anti-affinity w-1: shop/web-1 on w-1 must not stand beside pods that stand on 2 of the 2 other nodes it may "
             + "run on, as shop/web-2 on w-2"
@@ -14,7 +14,7 @@ import Testing
         }.check([], [finding])
     }
 
-    @Test func `pods that keep apart are told of from the other side too`() {
+    @Test func `the anti-affinity of another pod is reported for the pod that it excludes`() {
         let plan = plan(of: 2, nodes: ["w-1"]) {
             $0.addWorkload("loud", on: ["w-2"]) { $0.podAntiAffinity = [term("quiet", hostKey)] }
             $0.addWorkload("quiet", on: ["w-1"])
@@ -22,7 +22,7 @@ import Testing
         #expect(plan.nodes(.podAntiAffinity) == ["w-1"])
     }
 
-    @Test func `a pod follows what it needs, and both move in one wave`() {
+    @Test func `a pod and its affinity target move to the same node in one wave`() {
         let plan = plan(of: 3, nodes: ["w-1"]) {
             $0.addWorkload("cache", on: ["w-1"])
             $0.addWorkload("app", on: ["w-1"]) { $0.podAffinity = [term("cache", hostKey)] }
@@ -31,20 +31,20 @@ import Testing
         #expect(moves.count == 2 && Set(moves.map(\.to)).count == 1)
     }
 
-    @Test func `pods that need one another and a budget of one are a deadlock`() {
+    @Test func `pods with mutual affinity under a PDB that allows one eviction are a deadlock`() {
         plan(of: 2, nodes: ["w-1"]) {
             $0.addWorkload("pair", on: ["w-1", "w-1"]) { $0.podAffinity = [term("pair", hostKey)] }
             $0.addBudget("pair", app: "pair", .maxUnavailable(.count(1)))
         }.check([], ["budget-deadlock w-1", "budget-deadlock w-1"])
     }
 
-    @Test func `a spread that every other node would break is named with its skew`() {
+    @Test func `a topology spread that excludes all other nodes is reported with its skew`() {
         plan(of: 2) {
             $0.addWorkload("web", on: ["w-1", "w-2"]) { $0.topologySpread = [evenly("web", over: hostKey)] }
         }.check(["w-1", "w-2"], ["topology-spread w-1: a skew of 1 over \(hostKey)", "topology-spread w-2"])
     }
 
-    @Test func `a port taken everywhere is named`() {
+    @Test func `a host port that is in use on all other nodes is reported`() {
         plan(of: 2, replacing: "w-1") {
             $0.addWorkload("edge", on: ["w-1"]) { $0.hostPorts = [HostPort(port: 443)] }
             let taken = HostPort(port: 443, address: "10.0.0.2")
@@ -52,7 +52,7 @@ import Testing
         }.check([], ["host-port w-1: binds port TCP 443"])
     }
 
-    @Test func `pods that wait for a node and pods of Jobs are told of once`() {
+    @Test func `Pending pods and Job pods each get one summary finding`() {
         plan(of: 2, nodes: ["w-1", "w-7"]) {
             $0.addWorkload("batch", kind: "Job", on: ["w-1", "w-1"])
             $0.addWorkload("web", on: ["w-1", "w-1"])
@@ -91,7 +91,7 @@ import Testing
         #expect(!state.isEmpty || plan.findings.count == (isDown ? 1 : 0), "nothing else is told")
     }
 
-    @Test func `of two workloads under one budget, the one is told of which no pod stays`() {
+    @Test func `of two workloads under one PDB, only the one that loses all pods is reported`() {
         plan(of: 3, nodes: ["w-1"]) {
             $0.addWorkload("api", on: ["w-1", "w-2"])
             $0.addWorkload("web", on: ["w-1", "w-1"])
@@ -101,7 +101,7 @@ import Testing
     }
 
     /// The one on w-2 is told to go, as after a scale-down, and w-3 has no room.
-    @Test func `nobody moves beside a pod that is on its way out`() {
+    @Test func `a terminating pod does not satisfy pod affinity`() {
         let plan = plan(of: 4, nodes: ["w-1"]) {
             $0.addWorkload("cache", on: ["w-2", "w-3"], replicas: 1)
             $0["cache-1"].terminating = true
@@ -111,7 +111,7 @@ import Testing
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != "w-2" })
     }
 
-    @Test func `what was odd in the snapshot is said, each sort once`() {
+    @Test func `snapshot warnings are reported once per kind`() {
         let lost = (1...3).map { SnapshotWarning.unknownNode(pod: shop("p-\($0)"), node: "w-9") }
         let nodes = Cluster.with(nodes: 2).nodes
         let cluster = Cluster(nodes: nodes, pods: [], notes: lost + [.duplicate(object: "Node w-1")])
@@ -131,7 +131,7 @@ import Testing
         return plan(scenario.cluster, defaultBudget: nil, nodes: ["w-1"])
     }
 
-    @Test func `a claim that is missing is an obstacle where the snapshot would show it`() {
+    @Test func `a missing claim is an obstacle only if the snapshot includes volumes`() {
         let shown = database([])
         #expect(shown.obstacles.map(\.rule) == [.volume, .volume] && shown.finding(.missingKind) == nil)
         #expect(shown.obstacles.first?.message.contains("claim shop/data does not exist") == true)

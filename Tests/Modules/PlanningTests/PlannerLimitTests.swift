@@ -15,7 +15,7 @@ import Testing
     @Test(arguments: [
         (CountOrPercent.count(1), 3), (.count(2), 2), (.percent(100), 1), (.percent(1), 3), (.count(.max), 1),
     ])
-    func `a zone has no more nodes out than it may`(perZone: CountOrPercent, waves: Int) {
+    func `a wave respects the per-zone limit`(perZone: CountOrPercent, waves: Int) {
         let cluster = Cluster.with(nodes: 4) { builder in
             for number in 1...4 { builder[node: "w-\(number)"].labels[zoneKey] = number < 4 ? "a" : "b" }
         }
@@ -25,7 +25,7 @@ import Testing
         #expect(plan.nodes.count == 4)
     }
 
-    @Test func `a pool has no more nodes out than it may`() {
+    @Test func `a wave respects the limit of a pool`() {
         let gpu: Set = ["w-1", "w-2", "w-3", "w-4"]
         let cluster = Cluster.with(nodes: 6) { builder in
             for node in gpu { builder[node: node].labels["pool"] = "gpu" }
@@ -45,7 +45,7 @@ import Testing
         #expect(plan.bounds.waves == 3)
     }
 
-    @Test func `a leader is the last of the control plane`() {
+    @Test func `the leader is the last control-plane node to be upgraded`() {
         var cluster = Cluster.with(nodes: 0) { $0.addControlPlane(version: Version("1.35")) }
         cluster.leaders = ["cp-1"]
         let plan = plan(cluster, MaintenancePolicy(), purpose: .upgrade(to: v(36)))
@@ -53,7 +53,7 @@ import Testing
         #expect(plan.waves.map(\.version) == Array(repeating: v(36), count: 3))
     }
 
-    @Test func `a replaced node takes nothing back, dead or not`() {
+    @Test func `a node that is not Ready can be replaced`() {
         let cluster = Cluster.with(nodes: 3) {
             $0.addWorkload("web", on: ["w-1", "w-2"])
             $0[node: "w-1"].ready = false
@@ -65,7 +65,7 @@ import Testing
         #expect(plan.violations(on: cluster).filter { $0.description.contains("not Ready") == false }.isEmpty)
     }
 
-    @Test func `who takes a control-plane node away for good is told of its member of etcd`() {
+    @Test func `replacing a control-plane node gives a finding about its etcd member`() {
         let cluster = Cluster.with(nodes: 2) { builder in
             for name in ["cp-1", "cp-2", "cp-3", "cp-4"] { builder.addNode(name, isControlPlane: true) }
         }
@@ -88,7 +88,7 @@ import Testing
         #expect(plan.waves.isEmpty)
     }
 
-    @Test func `nodes of a service that goes down with them do not all leave together`() {
+    @Test func `the nodes of a node-bound service are not all in one wave`() {
         func cluster(minAvailable: Int?, port: Int = 443) -> Cluster {
             .with(nodes: 8) {
                 $0.addWorkload("ingress", kind: "DaemonSet", on: ["w-1", "w-2", "w-3"])

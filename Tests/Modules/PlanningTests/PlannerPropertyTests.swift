@@ -28,7 +28,7 @@ import Testing
     }
 
     @Test(arguments: 1...TestThoroughness.cases(8, of: 20))
-    func `a plan holds, has each node once or an obstacle for it, and no total below its bound`(seed: Int) {
+    func `a plan is valid, plans or blocks each node once, and has no total below its lower bound`(seed: Int) {
         for (turn, (cluster, plan)) in plans(seed).enumerated() {
             let which: Comment = "seed \(seed), turn \(turn)"
             expectSound(plan, on: cluster, which)
@@ -41,7 +41,7 @@ import Testing
     }
 
     @Test(arguments: 1...TestThoroughness.cases(4, of: 20))
-    func `the same arguments give the same plan, and every waiver that it proposes a sound one`(seed: Int) {
+    func `planning is deterministic, and the suggested waivers give a valid plan`(seed: Int) {
         let again = plans(seed)
         for (turn, (cluster, first)) in plans(seed).enumerated() {
             #expect(again[turn].plan == first, "seed \(seed), turn \(turn)")

@@ -18,7 +18,7 @@ import Testing
     }
 
     @Test(arguments: blocks)
-    func `what can leave at all is planned, and every obstacle is real`(block: Int) {
+    func `every drainable node is planned, and every obstacle is real`(block: Int) {
         for seed in seeds(block) {
             let puzzle = RandomRuleCluster(seed: UInt64(seed))
             let cluster = puzzle.cluster
@@ -69,7 +69,7 @@ import Testing
         )
     }
 
-    @Test(.thorough) func `the seeds meet every rule`() {
+    @Test(.thorough) func `the seeds cover every rule`() {
         let wanted: Set<Finding.Rule> = [
             .noCapacity, .podAntiAffinity, .podAffinity, .topologySpread, .hostPort, .volume,
         ]

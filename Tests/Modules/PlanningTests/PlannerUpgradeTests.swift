@@ -31,7 +31,7 @@ import Testing
         return plan
     }
 
-    @Test func `an upgrade by one minor takes control plane and workers`() {
+    @Test func `an upgrade by one minor plans the control plane, then the workers`() {
         let plan = plan("1.35.1 1.35.1 1.35.1", "1.35.1 1.33.0")
         #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["cp-3"], ["w-1", "w-2"]])
         #expect(plan.findings.map(\.message) == ["no add-on was recognised by its image, so none was checked"])
@@ -56,7 +56,7 @@ import Testing
             ]
         ),
     ])
-    func `a node that cannot get there says why`(
+    func `a node that cannot be upgraded gets a finding with the reason`(
         controlPlane: String,
         workers: String,
         leaving: [String],
@@ -65,24 +65,24 @@ import Testing
         plan(controlPlane, workers).check(leaving, findings)
     }
 
-    @Test func `workers do not overtake a control plane that is not chosen`() {
+    @Test func `workers are not upgraded past a control plane that is not selected`() {
         plan("1.35.0", "1.35.0", nodes: ["w-1"]).check([], ["version-skew w-1"])
     }
 
     @Test(arguments: [("1.36.1", true), ("1.35.1", false), (nil, false)])
-    func `under a managed control plane the stated version counts`(server: String?, isPlanned: Bool) {
+    func `with a managed control plane, the API server's version decides`(server: String?, isPlanned: Bool) {
         let plan = plan("", "1.35.0") { $0.serverVersion = server.flatMap(Version.init) }
         #expect(plan.nodes.isEmpty != isPlanned)
         #expect(plan.nodes(.versionSkew).isEmpty == isPlanned)
     }
 
-    @Test func `an obstacle on a control-plane node keeps the workers, not the other members, and no service`() {
+    @Test func `a blocked control-plane node blocks only the workers, and only in an upgrade`() {
         let plan = plan("1.35.0 1.35.0 1.35.0", "1.35.0") { $0.addPod("debug", on: "cp-2") }
         plan.check(["cp-1", "cp-3"], ["bare-pod cp-2", "control-plane-first w-1"])
         #expect(self.plan("1.35.0", "1.35.0", to: nil) { $0.addPod("debug", on: "cp-1") }.nodes == ["w-1"])
     }
 
-    @Test func `a control-plane node without room keeps the workers too`() {
+    @Test func `a control-plane node whose pods fit nowhere also blocks the workers`() {
         let plan = plan("1.35.0", "1.35.0 1.35.0") {
             $0.addWorkload("api", on: ["cp-1"], cpu: 3000)
             $0.addWorkload("web", on: ["w-1", "w-2"], cpu: 3000)
@@ -90,7 +90,7 @@ import Testing
         plan.check([], ["no-room cp-1", "control-plane-first w-1", "control-plane-first w-2"])
     }
 
-    @Test func `a member that is down costs the others the quorum, and a single one goes with a warning`() {
+    @Test func `a member that is down blocks the others for quorum, and a single member is a warning`() {
         let plan = plan("1.35.0 1.35.0 1.35.0", "", to: nil) { $0[node: "cp-3"].ready = false }
         plan.check([], ["control-plane-quorum cp-1: only 1 of 3", "control-plane-quorum cp-2"])
         self.plan("1.35.0", "", to: nil).check(["cp-1"], ["control-plane-quorum cp-1: warning"])

@@ -5,7 +5,8 @@ import Testing
 
 /// Pods that no other node takes while theirs is out, and that come back with it.
 @Suite struct PlannerWaitingTests {
-    @Test(arguments: [nil, 1]) func `three replicas on three nodes that keep apart leave one after another`(own: Int?) {
+    @Test(arguments: [nil, 1]) func `three nodes with one anti-affine replica each are drained one at a time`(own: Int?)
+    {
         let plan = plan(of: 3, maxOut: 3) {
             $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"])
             if let own { $0.addBudget("db", app: "db", .maxUnavailable(.count(own))) }
@@ -18,7 +19,7 @@ import Testing
         #expect(message.hasSuffix("it waits for w-1 and is away for 2 min 30 s to 13 min"), "\(message)")
     }
 
-    @Test func `a pod takes a place rather than wait`() {
+    @Test func `a pod moves to another node if it can, instead of waiting`() {
         let plan = plan(of: 4, maxOut: 2) { $0.addAntiAffinePods(on: ["w-1", "w-2", "w-3"]) }
         #expect(plan.waves.flatMap(\.moves).allSatisfy { $0.to != $0.from })
     }
@@ -64,7 +65,7 @@ import Testing
         #expect(plan.nodes == (honoursTaints ? [] : ["w-1"]))
     }
 
-    @Test func `databases with budgets of their own wait at once, two pods of one never`() {
+    @Test func `pods of different databases may wait together, but two pods of one database never do`() {
         let plan = plan(of: 4, maxOut: 4) {
             $0.addPinned("red", on: ["w-1", "w-2"], allowed: 2)
             $0.addPinned("blue", on: ["w-3", "w-4"])
@@ -74,7 +75,7 @@ import Testing
     }
 
     @Test(arguments: [nil, CountOrPercent.count(1)])
-    func `pods of an operator's own kind wait one at a time too`(defaultBudget: CountOrPercent?) {
+    func `pods of a custom controller kind also wait one at a time`(defaultBudget: CountOrPercent?) {
         let plan = plan(of: 3, maxOut: 3, defaultBudget: defaultBudget) {
             $0.addPinned("log", kind: "Broker", on: ["w-1", "w-2"])
         }
@@ -92,7 +93,7 @@ import Testing
 
     private static let time = "2 min 30 s to 13 min"
 
-    @Test func `a workload whose pods all wait at once is told to be down as long as its node`() {
+    @Test func `a workload whose pods all wait is reported as down for the whole maintenance`() {
         plan(of: 2, nodes: ["w-1"]) { $0.addPinned("solo", kind: "Deployment", on: ["w-1"]) }
             .check(
                 ["w-1"],
@@ -103,14 +104,14 @@ import Testing
         plan(of: 2, nodes: ["w-1"]) { $0.addPinned("es", on: ["w-1", "w-1"], allowed: 2) }.check(["w-1"], [down, down])
     }
 
-    @Test func `a workload of one pod is not down for want of room, which can be mended`() {
+    @Test func `a lack of capacity blocks the node instead of taking a single-pod workload down`() {
         plan(of: 2, nodes: ["w-1"]) {
             $0[node: "w-1"].allocatable.cpu = 8000
             $0.addWorkload("big", on: ["w-1"], cpu: 6000)
         }.check([], ["no-room w-1"])
     }
 
-    @Test func `pods that may wait are no obstacles where others keep their node in service`() {
+    @Test func `pods that may wait are not listed as obstacles of a node that other pods block`() {
         let plan = plan(of: 2, nodes: ["w-1"]) {
             $0.addPinned("es", on: ["w-1", "w-1"], allowed: 1)
             $0.addPinned("solo", on: ["w-1"])
@@ -118,7 +119,7 @@ import Testing
         #expect(plan.obstacles.compactMap(\.pod?.name) == ["es-1", "es-2"])
     }
 
-    @Test func `a step of a workflow that waits for its node is away, and no service is down`() throws {
+    @Test func `a workflow step that waits for its node is not reported as an outage`() throws {
         let plan = plan(of: 2, nodes: ["w-1"]) {
             $0.addPinned("etl", kind: "Workflow", on: ["w-1"])
             $0["etl-1"].runsToCompletion = true
@@ -130,7 +131,7 @@ import Testing
 
     /// Either it may run on its own node only, or another workload has the room on the other one.
     @Test(arguments: [Finding.Rule.pinnedPod, .noCapacity])
-    func `a waived obstacle tells how long the only pod of a workload is down`(rule: Finding.Rule) {
+    func `a waived obstacle reports how long the only pod of a workload is down`(rule: Finding.Rule) {
         let cluster = Cluster.with(nodes: 2) {
             $0.addWorkload("db", on: ["w-1"], cpu: 3000) { if rule == .pinnedPod { $0.pin() } }
             if rule == .noCapacity { $0.addWorkload("web", on: ["w-2"], cpu: 3000) }

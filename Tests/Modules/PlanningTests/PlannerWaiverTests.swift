@@ -84,7 +84,7 @@ import Testing
 
     /// Both replicas are on the only node of their kind. While one waits for it, the budget would keep the other there, unless
     /// nobody asked for it.
-    @Test(arguments: [nil, 1, 2]) func `where a budget has to allow more no waiver is proposed`(own: Int?) {
+    @Test(arguments: [nil, 1, 2]) func `no waiver is suggested if the PDB has to allow more disruptions`(own: Int?) {
         let cluster = Cluster.with(nodes: 2) {
             $0[node: "w-1"].labels["gpu"] = "yes"
             $0.addWorkload("ai", on: ["w-1", "w-1"]) { $0.nodeSelector = ["gpu": "yes"] }
@@ -97,7 +97,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a pod that has outgrown its node cannot wait for it, by no waiver either`(isWaived: Bool) {
+    func `a pod whose replacement is too big for its node cannot wait for it, even with a waiver`(isWaived: Bool) {
         let cluster = Cluster.with(nodes: 2) {
             $0.addWorkload("big", on: ["w-1"]) { $0.changeReplacement { $0.requests.cpu = 6000 } }
         }
@@ -134,13 +134,13 @@ import Testing
         #expect(plan.violations(on: cluster) == violations[change].map { [refused("db-1", "w-1", $0)] })
     }
 
-    @Test func `a waiver that meets no obstacle is noted`() {
+    @Test func `a waiver that matches no obstacle is a note`() {
         let plan = plan(.with(nodes: 2), [(.barePod, "shop/gone")])
         #expect(plan.finding(.expiredWaiver)?.severity == .note)
         #expect(plan.finding(.expiredWaiver)?.message.contains("meets no obstacle") == true)
     }
 
-    @Test func `no waiver is offered, or counts, for a pod that no run can move`() {
+    @Test func `no waiver is suggested or accepted for an immovable pod`() {
         let cluster = Cluster.with(nodes: 2) {
             let caveat = EvictionRisk.immovable(why: "its update has paused", fix: "finish it")
             $0.addWorkload("web", on: ["w-1"]) { $0.evictionRisks = [caveat] }
@@ -154,12 +154,12 @@ import Testing
         }
     }
 
-    @Test func `a pod that may wait moves all the same where there is room`() {
+    @Test func `a pod that may wait still moves if another node has capacity`() {
         let cluster = Cluster.with(nodes: 2) { $0.addWorkload("web", on: ["w-1"]) }
         #expect(plan(cluster, [(.noCapacity, "shop/web-1")]).waves.flatMap(\.moves).map(\.to) == ["w-2"])
     }
 
-    @Test func `a pod waits for no node that never returns`() {
+    @Test func `a pod never waits for a node that is being replaced`() {
         let cluster = Cluster.with(nodes: 2) { $0.addWorkload("db", on: ["w-1"]) { $0.pin() } }
         let replace = PlanRequest.PlanKind.replace(node: "w-1", with: nil)
         let plan = plan(cluster, [(.pinnedPod, "shop/db-1")], purpose: replace, nodes: nil)
@@ -168,7 +168,7 @@ import Testing
         #expect(plan.finding(.expiredWaiver)?.subject == plan.policy.waivers.first?.text)
     }
 
-    @Test func `a pod that waits holds its node's room again afterwards`() {
+    @Test func `a pod that waited uses its node's capacity again afterwards`() {
         let cluster = Cluster.with(nodes: 2) {
             $0.addWorkload("db", on: ["w-1"], cpu: 3000) { $0.pin() }
             $0.addWorkload("web", on: ["w-2"], cpu: 3000)

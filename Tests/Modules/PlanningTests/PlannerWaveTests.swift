@@ -13,7 +13,7 @@ import Testing
     }
 
     @Test(arguments: [(1, 3), (2, 2), (3, 1)])
-    func `a budget decides in how many rounds its nodes leave together`(maxUnavailable: Int, rounds: Int) {
+    func `the PDB decides how many eviction rounds a wave needs`(maxUnavailable: Int, rounds: Int) {
         let plan = plan(web(maxUnavailable: maxUnavailable), maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
         #expect(plan.waves.map(\.rounds) == [rounds])
         #expect(plan.totals.evictions == 3)
@@ -22,7 +22,7 @@ import Testing
         #expect(plan.violations(on: web(maxUnavailable: maxUnavailable)).isEmpty)
     }
 
-    @Test func `the empty node leaves first so that each pod moves once`() {
+    @Test func `the empty node is drained first, so that each pod moves once`() {
         let plan = plan(web(maxUnavailable: 3))
         #expect(plan.totals == PlanTotals(waves: 4, rounds: 4, evictions: 3, nodes: 4))
         #expect(plan.waves.map(\.number) == [1, 2, 3, 4])
@@ -40,7 +40,7 @@ import Testing
         #expect(plan.bounds == PlanCostLowerBounds(waves: 1, rounds: 2, evictions: 2))
     }
 
-    @Test func `a workload without a budget is held to the default, and without one to nothing`() {
+    @Test func `a workload without a PDB is limited only by the default budget, if there is one`() {
         let cluster = Cluster.with(nodes: 4) { $0.addWorkload("web", on: ["w-1", "w-2"]) }
         let held = plan(cluster, maxOut: 2, nodes: ["w-1", "w-2"])
         #expect(held.waves.map(\.rounds) == [2])
@@ -51,7 +51,7 @@ import Testing
 
     /// Two pools of three nodes. In one of them any first move gives another node two pods of the same workload.
     @Test(arguments: [(1, 6), (2, 3), (3, 2), (4, 2)])
-    func `a further round that cannot be helped costs no wave as well`(maxOut: Int, waves: Int) {
+    func `an unavoidable extra round does not add a wave`(maxOut: Int, waves: Int) {
         let plan = plan(of: 6, maxOut: maxOut) { builder in
             for (pool, places) in [("a", ["w-1", "w-2", "w-3"]), ("b", ["w-4", "w-5"])] {
                 builder.addWorkload(pool, on: places) { $0.nodeSelector = ["pool": pool] }
@@ -73,7 +73,7 @@ import Testing
         #expect(plan.waves.flatMap(\.moves) == [PlannedMove(pod: shop("web-1"), from: "w-1", to: "w-2")])
     }
 
-    @Test func `the nodes of a wave stand in one zone where asked`() {
+    @Test func `with oneZoneAtATime, all nodes of a wave are in one zone`() {
         var builder = ClusterBuilder()
         for (number, zone) in zip(1..., ["a", "b", "a", "b", "a"]) { builder.addNode("w-\(number)", zone: zone) }
         let plan = plan(builder.cluster, maxOut: 3, oneZoneAtATime: true)
@@ -82,7 +82,7 @@ import Testing
         #expect(plan.waves.contains { $0.reason == "zone b; 2 of 3 allowed out" })
     }
 
-    @Test func `control-plane nodes leave alone and before the workers`() {
+    @Test func `control-plane nodes are drained one at a time, before the workers`() {
         let plan = plan(of: 3, maxOut: 3) { builder in builder.addControlPlane() }
         #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["cp-3"], ["w-1", "w-2", "w-3"]])
         #expect(plan.waves[0].reason == "control plane first, one at a time")
@@ -90,7 +90,7 @@ import Testing
         #expect(plan.totals.waves == plan.bounds.waves)
     }
 
-    @Test func `without a spare node, only the pods of the first worker move twice, and no plan can do with less`() {
+    @Test func `without a spare node, only the first worker's pods move twice, which meets the lower bound`() {
         let plan = plan(of: 8) { builder in
             builder.addControlPlane()
             for number in 1...8 { builder.addWorkload("app-\(number)", on: ["w-\(number)", "w-\(number % 8 + 1)"]) }
@@ -99,7 +99,7 @@ import Testing
         #expect(plan.bounds.evictions == 18)
     }
 
-    @Test func `what does not fit at first fits once a wave has made room`() {
+    @Test func `a big pod fits after an earlier wave has freed capacity`() {
         let plan = plan(of: 3) {
             $0.addWorkload("big", on: ["w-1"], cpu: 3500)
             $0.addWorkload("small", on: ["w-2", "w-3"])
@@ -107,7 +107,7 @@ import Testing
         #expect(plan.nodes.sorted() == ["w-1", "w-2", "w-3"] && plan.nodes.first != "w-1")
     }
 
-    @Test func `another pod of the wave steps aside where that makes room`() {
+    @Test func `a placed pod gets another target so that a second pod fits`() {
         // The gpu pod fits on w-3 alone; the big one is placed first and takes w-3, the tighter of the two, before it.
         let plan = plan(of: 2, nodes: ["w-1"]) { builder in
             let small = Resources(cpu: 2000, memory: 1 << 33, pods: 10, extended: ["example.com/gpu": 1])
@@ -120,7 +120,7 @@ import Testing
         #expect(plan.obstacles.isEmpty)
     }
 
-    @Test func `the plan carries what it was made for`() {
+    @Test func `the plan stores its request, policy, playbook and creation time`() {
         let playbook = AttachedPlaybook(file: "service.yaml", text: "steps: []", inputs: ["kernel": "6.1"])
         let policy = MaintenancePolicy(maxOut: .percent(50), oneZoneAtATime: true, defaultBudget: nil)
         let campaign = PlanRequest(purpose: .maintenance, nodeNames: ["w-1"])
@@ -137,7 +137,7 @@ import Testing
         #expect(plan.policy == policy && plan.request == campaign)
     }
 
-    @Test func `a full node leaves before lighter ones, while room is still in one piece`() {
+    @Test func `a node with a big pod is drained early, before free capacity is fragmented`() {
         let plan = plan(of: 5) {
             for node in ["w-1", "w-2", "w-3"] {
                 $0.addWorkload("web-\(node)", on: [node, node])
@@ -148,7 +148,7 @@ import Testing
         #expect(plan.totals.evictions == 7)
     }
 
-    @Test func `full nodes that all belong to the control plane leave one by one`() {
+    @Test func `control-plane nodes that run workloads are drained one at a time`() {
         let plan = plan(of: 0, maxOut: 2) {
             for node in ["cp-1", "cp-2", "cp-3"] {
                 $0.addNode(node, isControlPlane: true)
@@ -159,7 +159,7 @@ import Testing
         #expect(plan.waves.map(\.nodes.count) == [1, 1, 1])
     }
 
-    @Test func `the largest pod is evicted first, before small ones have taken its place`() {
+    @Test func `the largest pod is evicted first, before small pods use the free capacity`() {
         let plan = plan(of: 3, nodes: ["w-1"]) {
             $0.addWorkload("a-small", on: ["w-1"], cpu: 500)
             $0.addWorkload("z-big", on: ["w-1"], cpu: 3000)

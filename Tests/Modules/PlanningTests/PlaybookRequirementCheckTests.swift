@@ -29,7 +29,7 @@ import Testing
         ("kubeadm-upgrade", "1.35.1+rke2r1", "Ubuntu 24.04", ["distributions"]),
         ("kubeadm-upgrade", "1.35.1", "openEuler 22.03", []), ("rke2-upgrade", "1.35.1+rke2r1", "Ubuntu 24.04", []),
     ])
-    func `an upgrade is refused with a playbook for something else`(
+    func `an upgrade rejects a playbook for another purpose, distribution or OS`(
         name: String,
         version: String,
         system: String,
@@ -44,7 +44,7 @@ import Testing
         )
     }
 
-    @Test func `the playbook that fits is named, and none where none is known to fit`() throws {
+    @Test func `a matching playbook is suggested only if one is known to match`() throws {
         func suggestion(_ campaign: PlanRequest, _ cluster: Cluster) throws -> String? {
             try PlaybookRequirementCheck(campaign, in: cluster).suggestion()
         }

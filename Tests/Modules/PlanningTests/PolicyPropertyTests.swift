@@ -44,12 +44,12 @@ struct PolicyPropertyTests {
         return "[\(entries.joined(separator: ", "))]"
     }
 
-    @Test func `every key of the policy is drawn`() {
+    @Test func `every key of the policy has sample values`() {
         #expect(Set(Self.values.keys) == Set(PolicyOption.table.map(\.key)))
     }
 
     @Test(arguments: 1...TestThoroughness.cases(12, of: 100))
-    func `a plan passes the verifier and keeps the canary's promise, whatever the policy`(seed: Int) throws {
+    func `with any policy, a plan passes the verifier and respects the canary size`(seed: Int) throws {
         for turn in 0..<6 {
             let draw = try RandomPlan(seed: UInt64(seed * 10 + turn), minors: [0, 0, 0, 1, 1, 2][turn])
             let (plan, cluster) = (draw.plan, draw.cluster)

@@ -27,7 +27,7 @@ struct ProofFallbackTests {
         }
     }
 
-    @Test func `the last draft that passes is given in place of a better one that fails`() {
+    @Test func `the last valid draft replaces a better draft that fails verification`() {
         guard case .replaced(let plan, let claim) = outcome(refusing: { $0.nodes.count > 1 }) else {
             Issue.record("no earlier draft was given")
             return
@@ -37,7 +37,7 @@ struct ProofFallbackTests {
         #expect(plan.violations(on: cluster).isEmpty)
     }
 
-    @Test func `a plan that passes stays, and there is none if no draft passes`() {
+    @Test func `a valid plan is kept, and there is no plan if no draft is valid`() {
         if case .proven = outcome(refusing: { _ in false }) {} else { Issue.record("a sound plan was not kept") }
         if case .refused = outcome(refusing: { _ in true }) {} else { Issue.record("an unproven plan was given") }
     }

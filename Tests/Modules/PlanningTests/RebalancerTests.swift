@@ -18,13 +18,13 @@ struct RebalancerTests {
         }
     }
 
-    @Test func `pods move from full nodes to the empty one, as long as it pays`() {
+    @Test func `pods move from full nodes to the empty one while the balance improves`() {
         let moves = moves(unbalancedCluster())
         #expect(moves.map(\.to) == ["w-3", "w-3"])
         #expect(Set(moves.map(\.from)) == ["w-1", "w-2"])
     }
 
-    @Test func `what the moves bring is told`() {
+    @Test func `the utilization range reflects the moves`() {
         var rebalancing = Rebalancer(unbalancedCluster(), defaultBudget: .count(1))
         #expect(rebalancing.utilization == NodeUtilizationRange(highest: 75, lowest: 0))
         while rebalancing.next() != nil {}
@@ -39,7 +39,7 @@ struct RebalancerTests {
         #expect(moves(cluster).isEmpty)
     }
 
-    @Test func `single pods, sets with an order, and workloads that miss a pod stay`() {
+    @Test func `single pods, StatefulSets and workloads with a missing pod are not moved`() {
         let cluster = Cluster.with(nodes: 3) { builder in
             builder.addWorkload("single", on: ["w-1"])
             builder.addWorkload("ordered", kind: "StatefulSet", on: ["w-1", "w-2"])
@@ -57,7 +57,7 @@ struct RebalancerTests {
         #expect(moves(cluster).map(\.pod.name) == ["single-1"])
     }
 
-    @Test func `pods without leave to go, or a place elsewhere, stay`() {
+    @Test func `pods that may not be evicted, or fit nowhere else, are not moved`() {
         func pods(_ change: @escaping (inout Pod) -> Void) -> (inout ClusterBuilder) -> Void {
             { builder in for index in builder.pods.indices { change(&builder.pods[index]) } }
         }
@@ -83,7 +83,7 @@ struct RebalancerTests {
         #expect(moves(cluster, sparing: Set(cluster.workloads.keys)).isEmpty)
     }
 
-    @Test func `replicas never come closer together`() {
+    @Test func `rebalancing never worsens the zone spread of replicas`() {
         let cluster = Cluster.with(nodes: 0) { builder in
             for (name, zone) in [("w-1", "a"), ("w-2", "b"), ("w-3", "b")] { builder.addNode(name, zone: zone) }
             for app in ["a", "b", "c"] { builder.addWorkload(app, on: ["w-1", "w-2"]) }
@@ -121,7 +121,7 @@ struct RebalancerTests {
         #expect(count > 100, "\(count)")
     }
 
-    @Test func `a plan says what it will bring`() {
+    @Test func `the rebalance summary of a plan predicts a better balance`() {
         let cluster = Cluster.with(nodes: 4) { builder in
             for app in ["a", "b", "c", "d"] {
                 builder.addWorkload(app, on: ["w-1", "w-2", "w-3", "w-4"].shuffledBy(app))

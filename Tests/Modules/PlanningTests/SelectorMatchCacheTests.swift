@@ -4,7 +4,7 @@ import Testing
 @testable import Planning
 
 struct SelectorMatchCacheTests {
-    @Test func `a neighbour gets the same answer only where budgets see no difference`() {
+    @Test func `a cached result is reused only for a pod that PDBs treat the same`() {
         let budget = DisruptionBudget(
             id: BudgetID(namespace: "shop", name: "web"),
             selector: LabelSelector(matchLabels: ["app": "web"]),

@@ -19,7 +19,7 @@ struct ServiceGroupTests {
         return cluster.withServiceGroup
     }
 
-    @Test func `they leave one after another, and a plan that takes them together is refused`() {
+    @Test func `members are evicted one at a time, and a plan that evicts them together is rejected`() {
         let cluster = quorum(on: ["w-1", "w-2", "w-3"])
         var plan = plan(cluster, maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
         #expect(plan.waves.map(\.rounds) == [3])
@@ -31,7 +31,7 @@ struct ServiceGroupTests {
         #expect(plan.violations(on: cluster).contains(violation))
     }
 
-    @Test func `those that wait for their nodes are never away together`() {
+    @Test func `members that wait for their nodes are never down together`() {
         let cluster = quorum(on: ["w-1", "w-2", "w-3"], pinned: true)
         var plan = plan(cluster, maxOut: 4)
         #expect(plan.nodes.count == 4)
@@ -43,7 +43,7 @@ struct ServiceGroupTests {
         #expect(plan.violations(on: cluster).contains(violation))
     }
 
-    @Test(arguments: [true, false]) func `a node with two of them can leave all the same`(pinned: Bool) {
+    @Test(arguments: [true, false]) func `a node with two members can still be drained`(pinned: Bool) {
         let cluster = quorum(on: ["w-1", "w-1", "w-2"], pinned: pinned)
         let plan = plan(cluster, nodes: ["w-1"])
         #expect(plan.waves.map(\.rounds) == [2])
@@ -51,7 +51,7 @@ struct ServiceGroupTests {
         #expect(plan.violations(on: cluster).isEmpty)
     }
 
-    @Test func `nobody leaves while one is broken`() {
+    @Test func `no healthy member is evicted while another member is not Ready`() {
         var cluster = quorum(on: ["w-1", "w-2", "w-3"])
         var pod = cluster.pods[1]
         pod.ready = false
@@ -65,7 +65,7 @@ struct ServiceGroupTests {
         #expect(plan.violations(on: cluster).isEmpty)
     }
 
-    @Test func `one whose pod is gone is missed too`() {
+    @Test func `a member without a pod counts as unavailable`() {
         let whole = quorum(on: ["w-1", "w-2", "w-3"])
         let cluster = whole.withPods(whole.pods.filter { $0.id.name != "b-1" })
         #expect(

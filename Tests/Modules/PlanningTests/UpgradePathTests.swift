@@ -104,7 +104,7 @@ import Testing
 
     /// By trying out every choice of stops for one worker.
     @Test(arguments: 20..<34, 1..<9)
-    func `a worker stops as rarely as the policy allows`(start: Int, distance: Int) throws {
+    func `a worker is upgraded as few times as the skew policy allows`(start: Int, distance: Int) throws {
         let target = start + distance
         let path = try Self.path("1.\(target)", "1.\(start)", "1.\(start)")
         let visits = path.hops.count { $0.workers == ["w1"] }
@@ -122,7 +122,7 @@ import Testing
         #expect(visits == fewest)
     }
 
-    @Test func `a minor on the way has the patch that is named for it`() throws {
+    @Test func `an intermediate minor uses the patch version that is given for it`() throws {
         let path = UpgradePath(
             to: try #require(Version("1.32.1")),
             by: ["1.29.9", "1.31.4"].compactMap(Version.init),
@@ -142,7 +142,7 @@ import Testing
         #expect(path.unusedIntermediateVersions.map(\.description) == ["v1.29.9", "v1.30.2"])
     }
 
-    @Test func `only nodes that the campaign includes travel`() {
+    @Test func `the path contains only the nodes that the request selects`() {
         var builder = ClusterBuilder()
         builder.addNode("cp-1", isControlPlane: true, version: Version("1.28"))
         for number in 1...3 { builder.addNode("w-\(number)", version: Version("1.28")) }

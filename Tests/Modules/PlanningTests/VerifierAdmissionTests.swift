@@ -16,12 +16,12 @@ struct VerifierAdmissionTests {
             .admissible(among: candidates, beside: out, draining: draining, at: Instant(milliseconds: 0))
     }
 
-    @Test func `as many as the limit lets, with those that are out`() {
+    @Test func `nodes are admitted up to maxOut, including those already out`() {
         let cluster = Cluster.with(nodes: 6)
         #expect(admissible(["w-2", "w-3", "w-4"], beside: ["w-1"], in: cluster) == ["w-2", "w-3"])
     }
 
-    @Test func `nodes whose pods share a budget leave only as far as it is enough for all of them`() {
+    @Test func `nodes that share a PDB are admitted only while it allows all their evictions`() {
         let cluster = Cluster.with(nodes: 6) {
             $0.addWorkload("web", on: ["w-1", "w-2", "w-3", "w-4"])
             $0.addBudget("web", app: "web", .maxUnavailable(.count(2)))
@@ -30,7 +30,7 @@ struct VerifierAdmissionTests {
         #expect(admissible(["w-2", "w-3"], beside: ["w-1"], draining: ["w-1"], in: cluster) == ["w-2"])
     }
 
-    @Test func `a node with more pods of a workload than its budget lets go leaves only by itself`() {
+    @Test func `a node with more pods than their PDB allows at once is admitted only alone`() {
         let cluster = Cluster.with(nodes: 4) {
             $0.addWorkload("web", on: ["w-1", "w-1", "w-2"])
             $0.addBudget("web", app: "web", .maxUnavailable(.count(1)))
@@ -40,7 +40,7 @@ struct VerifierAdmissionTests {
         #expect(admissible(["w-2", "w-1"], in: cluster) == ["w-2"])
     }
 
-    @Test func `a node that somebody else has cordoned holds nobody up`() {
+    @Test func `an externally cordoned node is skipped and blocks no other node`() {
         let cluster = Cluster.with(nodes: 3) { $0[node: "w-1"].unschedulable = true }
         #expect(admissible(["w-1", "w-2"], in: cluster) == ["w-2"])
     }

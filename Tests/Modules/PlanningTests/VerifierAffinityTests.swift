@@ -6,7 +6,7 @@ import Testing
 /// What `VerifierSchedulerTests` does not come upon by chance, or hardly.
 struct VerifierAffinityTests {
     @Test(arguments: affinityCases + selfAffinityCases + antiAffinityCases)
-    func `affinity finds its matching pod in place, and anti-affinity holds both ways`(example: PlacementCase) {
+    func `affinity needs a matching pod in the domain, and anti-affinity applies both ways`(example: PlacementCase) {
         example.check()
     }
 
@@ -145,7 +145,7 @@ struct VerifierAffinityTests {
             (["shop"], ["team": "other"], false), ([], [:], true), ([], nil, false),
         ] as [([String], Labels?, Bool)]
     )
-    func `a term looks at its namespaces and those its selector finds`(
+    func `a term applies to its listed namespaces and to those that its selector matches`(
         namespaces: [String],
         labels: Labels?,
         isBroken: Bool

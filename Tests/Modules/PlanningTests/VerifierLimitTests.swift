@@ -81,7 +81,7 @@ struct VerifierLimitTests {
         },
     ]
 
-    @Test func `on the live cluster a leader waits for those that remain`() {
+    @Test func `on the live cluster, the leader comes after the remaining control-plane nodes`() {
         var scenario = PlacementScenario()
         scenario.builder.addControlPlane()
         scenario.leaders = ["cp-2"]
@@ -92,7 +92,7 @@ struct VerifierLimitTests {
         #expect(refutation(["cp-3", "cp-2"]) == [.controlPlane(.leaderFirst("cp-2", before: "cp-3"), wave: 5)])
     }
 
-    @Test func `a skipped node takes part only as a place`() {
+    @Test func `a skipped node can still be the target of a move`() {
         var scenario = PlacementScenario()
         scenario.campaign.skippedNodes = ["w-2"]
         scenario.add("web-1", on: "w-1")
@@ -101,7 +101,7 @@ struct VerifierLimitTests {
     }
 
     @Test(arguments: [("run-1", true), ("run-2", false), (nil, true)])
-    func `the cordon of another run is foreign to a run that has a name`(run: String?, isOwn: Bool) {
+    func `a named run treats the cordon of another run as external`(run: String?, isOwn: Bool) {
         var scenario = PlacementScenario()
         (scenario[node: "w-3"].unschedulable, scenario[node: "w-3"].cordonOwner) = (true, "run-1")
         scenario.drain(["w-3"], [:])
@@ -113,7 +113,7 @@ struct VerifierLimitTests {
 }
 
 struct VerifierReplacementTests {
-    @Test(arguments: cases) func `a machine is replaced once and for good`(example: PlacementCase) {
+    @Test(arguments: cases) func `a replaced node is drained once and never used again`(example: PlacementCase) {
         example.check(isLive: false)
     }
 
@@ -157,7 +157,7 @@ struct VerifierReplacementTests {
 
     /// `cp-3` is replaced; of the three members those named are dead.
     @Test(arguments: [(["cp-1"], true), (["cp-1", "cp-3"], false), (["cp-3"], false), ([], false)])
-    func `a dead member takes nothing from the majority when it is replaced`(dead: [String], isBroken: Bool) {
+    func `replacing a dead member does not reduce the quorum`(dead: [String], isBroken: Bool) {
         var scenario = PlacementScenario()
         scenario.builder.addControlPlane()
         for name in dead { scenario[node: name].ready = false }

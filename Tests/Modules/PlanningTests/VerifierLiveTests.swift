@@ -13,13 +13,13 @@ struct VerifierLiveTests {
         return scenario
     }
 
-    @Test func `a wave is checked on the cluster as it is`() {
+    @Test func `a wave is checked against the current cluster`() {
         #expect(scenario.verifier.violations(of: scenario.waves[3], settled: members) == [])
         let early = scenario.verifier.violations(of: scenario.waves[4], settled: members)
         #expect(early.contains(.move(shop("web-1"), .needless, wave: 5)))
     }
 
-    @Test func `a settled node is not serviced again, and no control-plane node follows a settled worker`() {
+    @Test func `a finished node is not repeated, and no control-plane node follows a finished worker`() {
         var scenario = scenario
         scenario[node: "w-1"].kubeletVersion = AllRulesPlan.wanted
         let again = scenario.verifier.violations(of: scenario.waves[3], settled: ["w-1"])
@@ -28,7 +28,7 @@ struct VerifierLiveTests {
         #expect(late == [.controlPlane(.afterWorkers("cp-3"), wave: 3)])
     }
 
-    @Test func `a new witness serves pods of new names`() {
+    @Test func `a renamed pod needs a new placement`() {
         var scenario = scenario
         var moves = scenario.waves[3].moves
         scenario["web-1"].id.name = "web-x7k2"
@@ -38,7 +38,7 @@ struct VerifierLiveTests {
         #expect(scenario.verifier.liveViolations(of: ["w-1"], rounds: 1, placements: moves) == [])
     }
 
-    @Test func `without a witness the other rules still hold, and more rounds than needed refute nothing`() {
+    @Test func `without placements the other rules still apply, and extra rounds are no violation`() {
         var scenario = scenario
         func refutation(rounds: Int = 1) -> [PlanViolation] {
             scenario.verifier.liveViolations(of: ["w-1"], rounds: rounds, placements: nil)
@@ -115,7 +115,7 @@ struct PlanViolationTextTests {
             "wave 1: control-plane node cp-1 leads, and comes before cp-2"
         ),
     ])
-    func `a broken claim is one clear line`(violation: PlanViolation, text: String) {
+    func `a violation is described in one clear line`(violation: PlanViolation, text: String) {
         #expect("\(violation)" == text)
     }
 }

@@ -4,7 +4,8 @@ import Testing
 @testable import Planning
 
 struct VerifierMoveTests {
-    @Test(arguments: needless + others) func `a move is refused just where a rule forbids it`(example: PlacementCase) {
+    @Test(arguments: needless + others) func `a move is rejected exactly when a rule forbids it`(example: PlacementCase)
+    {
         example.check()
     }
 
@@ -72,7 +73,7 @@ struct VerifierMoveTests {
         ("cpu", Resources(cpu: 1)), ("memory", Resources(memory: 1)), ("pods", Resources(pods: 1)),
         ("ephemeral-storage", Resources(ephemeralStorage: 1)), ("gpu", Resources(extended: ["gpu": 1])),
     ])
-    func `pods fit to the last bit of every resource, and no further`(resource: String, bit: Resources) {
+    func `pods fit up to the exact allocatable amount of every resource`(resource: String, bit: Resources) {
         let half = Resources(cpu: 32, memory: 32, ephemeralStorage: 32, pods: 32, extended: ["gpu": 32])
         var scenario = PlacementScenario()
         for pod in ["web-1", "db-1"] { scenario.add(pod, on: "w-1") { $0.requests = half } }

@@ -16,11 +16,11 @@ struct VerifierMutationTests {
 
     static let plan = AllRulesPlan().base
 
-    @Test func `the plan as it is holds`() {
+    @Test func `the unchanged plan is valid`() {
         #expect(Self.plan.violations == [])
     }
 
-    @Test(arguments: kinds) func `a plan with one claim broken is refused for that`(kind: Mutation) {
+    @Test(arguments: kinds) func `a plan with one mutation is rejected with the matching violation`(kind: Mutation) {
         let mutants = kind.make()
         #expect(!mutants.isEmpty)
         for (number, mutant) in mutants.enumerated() {

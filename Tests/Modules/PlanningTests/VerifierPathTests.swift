@@ -5,7 +5,7 @@ import Testing
 
 /// Upgrades over several minors: three control-plane nodes and two workers from v1.33.1 to v1.36.2.
 struct VerifierPathTests {
-    @Test(arguments: paths) func `every minor of the way is legal by itself`(example: PlacementCase) {
+    @Test(arguments: paths) func `each hop of an upgrade path is verified separately`(example: PlacementCase) {
         example.check(isLive: false)
     }
 
@@ -88,7 +88,7 @@ struct VerifierPathTests {
         },
     ]
 
-    @Test func `the live check goes by the versions that run`() {
+    @Test func `the live check uses the versions that are currently running`() {
         var path = Self.upgrade
         let members: Set<String> = ["cp-1", "cp-2", "cp-3"]
         for name in members { path[node: name].kubeletVersion = v(34, 1) }

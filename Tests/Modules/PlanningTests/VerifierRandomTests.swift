@@ -6,7 +6,7 @@ import Testing
 
 struct VerifierRandomTests {
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(15, of: 60)))
-    func `verdicts on random plans agree with a naive recount`(seed: UInt64) {
+    func `the verifier agrees with a naive verifier on random plans`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let cluster = Self.cluster(&random)
         let plan = NaivePlanner(cluster: cluster).plan()
@@ -22,7 +22,7 @@ struct VerifierRandomTests {
         }
     }
 
-    @Test func `the random mutations are of both kinds`() {
+    @Test func `the random mutations give both valid and invalid plans`() {
         var verdicts: Set<Bool> = []
         for seed in 0..<20 as Range<UInt64> {
             var random = SplitMix(seed: seed)

@@ -8,7 +8,7 @@ import Testing
 struct VerifierSchedulerTests {
     /// A spread is judged when all have come: an order in which the last breaks it for one before is not relied on.
     @Test(arguments: 0..<600 as Range<UInt64>)
-    func `a wave is accepted just where some order of its moves passes every filter`(seed: UInt64) {
+    func `a wave is accepted exactly when some order of its moves passes every filter`(seed: UInt64) {
         var random = SplitMix(seed: seed)
         let scenario = RandomPlacement(&random).scenario
         let violations = scenario.violations
@@ -19,7 +19,7 @@ struct VerifierSchedulerTests {
         #expect(violations.isEmpty == findsOrder || isOnlySpread, "\(violations) for \(scenario.waves[0].moves)")
     }
 
-    @Test func `the random waves are of both kinds and break every rule`() {
+    @Test func `the random waves include valid and invalid ones, and violate every rule`() {
         var accepted = 0
         var rules: Set<String> = []
         for seed in 0..<600 as Range<UInt64> {

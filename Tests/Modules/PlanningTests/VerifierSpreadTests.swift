@@ -4,7 +4,9 @@ import Testing
 @testable import Planning
 
 struct VerifierSpreadTests {
-    @Test(arguments: skews + eligibleDomainCases) func `the skew is judged in the end state`(example: PlacementCase) {
+    @Test(arguments: skews + eligibleDomainCases) func `the skew is checked after all moves of the wave`(
+        example: PlacementCase
+    ) {
         example.check()
     }
 

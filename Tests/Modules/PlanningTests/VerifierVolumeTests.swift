@@ -4,7 +4,9 @@ import Testing
 @testable import Planning
 
 struct VerifierVolumeTests {
-    @Test(arguments: options + sharing) func `a volume goes only where its pods may`(example: PlacementCase) {
+    @Test(arguments: options + sharing) func `a pod moves only to a node where it can use its volume`(
+        example: PlacementCase
+    ) {
         example.check()
     }
 
@@ -102,7 +104,8 @@ struct VerifierHostPortTests {
         (HostPort(port: 80, address: "10.0.0.1"), HostPort(port: 80), true),
         (HostPort(port: 80, address: ""), HostPort(port: 80, address: "10.0.0.2"), true),
     ])
-    func `two pods of a node bind no port twice`(wanted: HostPort, taken: HostPort, isBroken: Bool) {
+    func `a pod cannot move to a node where its host port is in use`(wanted: HostPort, taken: HostPort, isBroken: Bool)
+    {
         var scenario = PlacementScenario()
         scenario.add("web-1", on: "w-1") { $0.hostPorts = [HostPort(port: 9), wanted] }
         scenario.add("db-1", on: "w-3") { $0.hostPorts = [taken, HostPort(port: 7)] }
@@ -118,7 +121,7 @@ struct VerifierHostPortTests {
         #expect(scenario.violations == [], "a finished pod binds nothing")
     }
 
-    @Test func `two pods that come together bind no port twice either`() {
+    @Test func `two pods with the same host port cannot move to the same node`() {
         func taken(_ pod: String, by other: String) -> PlanViolation {
             refused(pod, "w-3", .hostPort(HostPort(port: 80), with: shop(other)))
         }

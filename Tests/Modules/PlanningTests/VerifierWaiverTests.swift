@@ -33,7 +33,7 @@ struct VerifierWaiverTests {
 
     /// The scheduler gives the only place to whichever of two such pods is evicted first.
     @Test(arguments: [false, true])
-    func `a pod may wait as the last of its budget, unless a shared volume ties it`(isShared: Bool) {
+    func `the last evicted pod of a PDB may wait, unless it shares a volume`(isShared: Bool) {
         var scenario = waived(.pinnedPod, "shop/web-1")
         scenario.volumes = ["one", "two"].map { name in
             Volume(
@@ -51,7 +51,7 @@ struct VerifierWaiverTests {
         #expect(scenario.violations == (isShared ? [conflictingWait] : []))
     }
 
-    @Test(arguments: cases) func `a waiver lets pass what it names until it expires, and nothing else`(
+    @Test(arguments: cases) func `a waiver applies only to its rule and subject, and only until it expires`(
         example: WaiverCase
     ) {
         #expect(example.violations(nil, "").contains(example.without))
@@ -145,7 +145,7 @@ private func waived(_ rule: Finding.Rule, _ subject: String, expires: Int64 = 20
 }
 
 struct VerifierWaivedMoveTests {
-    @Test(arguments: cases) func `a waiver lets pass no more than it names`(example: PlacementCase) {
+    @Test(arguments: cases) func `other rules still apply to a waived move`(example: PlacementCase) {
         example.check()
     }
 
@@ -191,7 +191,7 @@ struct VerifierWaivedMoveTests {
         .expecting(refused("web-1", "w-2", .affinity(in: domain(zoneKey, "a")))),
     ]
 
-    @Test func `a bare pod that has ended holds nothing`() {
+    @Test func `an evicted bare pod no longer uses capacity or blocks other pods`() {
         var scenario = waived(.barePod, "shop/bare-1")
         scenario[node: "w-1"].allocatable.cpu = 1000
         scenario.add("bare-1", on: "w-1") {
@@ -209,7 +209,7 @@ struct VerifierWaivedMoveTests {
         )
     }
 
-    @Test func `a pod that waits is not counted where others are spread`() {
+    @Test func `a waiting pod does not count in the topology spread of other pods`() {
         var scenario = waived(.volume, "shop/web-1")
         for (pod, node) in ["web-1": "w-1", "web-2": "w-3", "web-3": "w-5"] as KeyValuePairs {
             scenario.add(pod, on: node) { $0.topologySpread = [evenly("web", over: zoneKey)] }
@@ -234,7 +234,7 @@ struct VerifierWaivedMoveTests {
         #expect(scenario.violations == [refused("web-2", "w-5", fault)])
     }
 
-    @Test func `the moment of a check decides, and without one no waiver counts`() {
+    @Test func `a waiver counts only if the check has a time before its expiry`() {
         var scenario = waived(.nodeNotReady, "w-1")
         scenario[node: "w-1"].ready = false
         scenario.drain(["w-1"], [:])

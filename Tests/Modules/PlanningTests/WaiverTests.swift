@@ -10,7 +10,10 @@ import Testing
         ("2026-12-24T12:30:00Z", "2026-12-24T12:30:00.000Z"),
         ("2028-02-29", "2028-03-01T00:00:00.000Z"),
     ])
-    func `a waiver is read from its text, a day lasting to its end`(until: String, expires: String) throws {
+    func `a waiver is parsed from text, and a date expires at the end of that day`(
+        until: String,
+        expires: String
+    ) throws {
         let waiver = try Waiver(text: "bare-pod shop/debug until \(until): nobody needs it: ask Kim")
         #expect(waiver.rule == .barePod)
         #expect(waiver.subject == "shop/debug")
@@ -32,7 +35,7 @@ import Testing
         ("bare-pod shop/debug until 2026-13-24: why", .date("2026-13-24")),
         ("bare-pod shop/debug until 2026-02-30: why", .date("2026-02-30")),
     ])
-    func `a text that is no waiver is refused for what is wrong with it`(text: String, error: WaiverError) {
+    func `invalid waiver text is rejected with the matching error`(text: String, error: WaiverError) {
         #expect(throws: error) { try Waiver(text: text) }
         #expect(!error.description.contains("\n"))
     }
@@ -46,7 +49,7 @@ import Testing
         #expect(Set(Finding.Rule.waivable).count == Finding.Rule.waivable.count)
     }
 
-    @Test func `every rule has its row on the page, which says whether it can be waived`() throws {
+    @Test func `every rule has a row in the findings page that says whether it can be waived`() throws {
         let file = Project.file("docs/findings.md")
         let page = try String(contentsOf: file.standardizedFileURL, encoding: .utf8)
         let rows = page.components(separatedBy: "\n").filter { $0.hasPrefix("| `") }

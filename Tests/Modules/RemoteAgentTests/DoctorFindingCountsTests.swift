@@ -4,7 +4,7 @@ import Testing
 
 /// What a site's report tells of the cluster's health.
 struct DoctorFindingCountsTests {
-    @Test func `findings are counted by their checks, and no name leaves the site`() {
+    @Test func `findings are counted per check, without object names`() {
         let text = """
             {"kind": "Diagnosis", "findings": [
             {"check": "missing-pods", "severity": "broken", "subject": "shop/db", "message": "0 of 1", "fix": "start db"},
@@ -14,7 +14,7 @@ struct DoctorFindingCountsTests {
         #expect(DoctorFindingCounts(text).lines == ["1 broken: missing-pods", "2 warnings: unhealthy-pod"])
     }
 
-    @Test func `a cluster that is well has no findings, and a failed check has one`() {
+    @Test func `a healthy cluster has no findings, and a failed check has one`() {
         #expect(DoctorFindingCounts(#"{"findings": []}"#).lines.isEmpty)
         #expect(DoctorFindingCounts("").lines.count == 1)
     }

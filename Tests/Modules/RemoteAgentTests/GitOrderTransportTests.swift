@@ -27,7 +27,7 @@ struct GitOrderTransportTests {
         }
     }
 
-    @Test func `a repository that is too big is not fetched to its end, and leaves nothing behind`() async throws {
+    @Test func `the fetch of an oversized repository is aborted and leaves no temporary files`() async throws {
         try await Self.with("echo order > 1.order; head -c 3000000 /dev/urandom > big") { folder, transport in
             var transport = transport
             transport.maxFileBytes = 1 << 20
@@ -39,7 +39,7 @@ struct GitOrderTransportTests {
         }
     }
 
-    @Test func `locks of a Git that was killed hold nobody up`() async throws {
+    @Test func `stale locks of a killed Git process do not block a fetch`() async throws {
         let locks = "mkdir -p ../own/refs/heads; touch ../own/config.lock ../own/refs/heads/orders.lock"
         try await Self.with("echo order > 1.order; \(locks)") { _, transport async throws in
             #expect(try await transport.orders().map(\.name) == ["1.order"])
@@ -61,7 +61,7 @@ struct GitOrderTransportTests {
         """
 
     @Test(arguments: [("kim:s3%20cret", "kim:s3 cret"), ("token-s3cret", "token-s3cret:")])
-    func `a password or token in the URL reaches the server, and stands in no process's arguments`(
+    func `a password or token in the URL reaches the server but appears in no process arguments`(
         written: String,
         login: String
     ) async throws {

@@ -16,7 +16,7 @@ struct OrderBundleTests {
         return (bundle, files)
     }
 
-    @Test func `what was put into a bundle comes out of it`() async throws {
+    @Test func `unpacking a bundle returns the order and its files`() async throws {
         try await inFolder { folder in
             let (bundle, files) = try Self.bundle(in: folder)
             #expect(try bundle.orderText() == Data("order".utf8))
@@ -25,7 +25,7 @@ struct OrderBundleTests {
         }
     }
 
-    @Test func `a bundle that is cut or changed anywhere lays down no wrong file`() async throws {
+    @Test func `a truncated or corrupted bundle never unpacks a wrong file`() async throws {
         try await inFolder { folder in
             let (bundle, files) = try Self.bundle(in: folder)
             let whole = try Data(contentsOf: URL(fileURLWithPath: bundle.path))

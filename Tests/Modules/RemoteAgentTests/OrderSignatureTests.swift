@@ -30,7 +30,7 @@ struct OrderSignatureTests {
         return made.standardOutput
     }
 
-    @Test func `people who sign by one pattern are told why they count as one`() {
+    @Test func `a hint explains that signers who match one pattern count as one person`() {
         #expect(
             AgentOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).contains(
                 "*@vendor.example counts as one person"
@@ -39,7 +39,7 @@ struct OrderSignatureTests {
         #expect(AgentOrderSignatures.patternSignerHint(about: ["kim@vendor.example"]).isEmpty)
     }
 
-    @Test func `a signature counts here if it counts for ssh-keygen`() async throws {
+    @Test func `the built-in check accepts the same signatures as ssh-keygen`() async throws {
         try await inFolder { folder in
             var keys: [String: String] = [:]
             var text = SignedDocument(payload: Data("an order\n".utf8))

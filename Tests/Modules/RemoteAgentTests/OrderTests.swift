@@ -16,7 +16,7 @@ struct OrderTests {
         Order.ValidationContext(lastSerial: last, cluster: "c1", now: now, latestSeenTime: latest)
     }
 
-    @Test func `an order is followed once, in its time, and on its own cluster`() throws {
+    @Test func `an order is accepted only once, within its validity period, and for its own cluster`() throws {
         try Self.order().validate(Self.site())
         let refused: [(Order, Order.ValidationContext, String)] = [
             (Self.order(serial: 4), Self.site(), "was used already"),
@@ -33,7 +33,7 @@ struct OrderTests {
     }
 
     @Test(arguments: [Order.Action.pause, .abort, .revoke])
-    func `an order that only stops needs no new number, no date and no right clock, but its own cluster`(
+    func `a stop order needs the right cluster, but no new serial, valid date or correct clock`(
         action: Order.Action
     ) throws {
         var order = Order(serial: 4, action: action, cluster: "c1", notAfter: Self.now + .seconds(-1))
@@ -47,7 +47,7 @@ struct OrderTests {
         return (order, try SignedDocument(order))
     }
 
-    @Test func `an order that only stops is followed once, and never against newer work`() throws {
+    @Test func `a stop order is executed once, and never stops work of a newer order`() throws {
         var record = try AgentState.read(from: "/nowhere/agent.json")
         for (order, text) in try [Self.signed(3, .maintain), Self.signed(5, .resume), Self.signed(7, .check)] {
             record.markAccepted(order, text)
@@ -66,7 +66,7 @@ struct OrderTests {
         #expect(record.serial == 7)
     }
 
-    @Test func `the record of an older release lets none of its orders be followed again`() throws {
+    @Test func `the agent state of an older release prevents a replay of its orders`() throws {
         let (last, text) = try Self.signed(4, .abort)
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
         defer { try? FileManager.default.removeItem(at: file) }
@@ -80,7 +80,7 @@ struct OrderTests {
         #expect(record.isPending(stop: other.0, other.1, standing: nil))
     }
 
-    @Test func `a standing order says how long it holds, and with an end is refused by older agents`() throws {
+    @Test func `a standing order shows its validity, and older agents reject one with an end date`() throws {
         var (order, _) = try Self.signed(5, .maintain)
         #expect(order.validityText == "valid until it is revoked, if the site takes it before \(Self.end)")
         let until = Self.now + .seconds(30)
@@ -90,7 +90,7 @@ struct OrderTests {
         try order.validate(Self.site())
     }
 
-    @Test func `signatures stand below the text, and nothing else may`() throws {
+    @Test func `only signatures may follow the signed text`() throws {
         var text = try SignedDocument(Self.order())
         for name in ["one", "two"] { text.add("-----BEGIN SSH SIGNATURE-----\n\(name)\n-----END SSH SIGNATURE-----") }
         let again = try SignedDocument(fileContents: text.fileContents)

@@ -87,7 +87,7 @@ struct SiteMaintenanceTests {
     ]
 
     @Test(arguments: cases)
-    func `a site is good only if its windows and its run need nobody`(
+    func `a site is good only if neither its windows nor its run need a person`(
         report: SiteReport,
         state: String,
         line: String
@@ -103,7 +103,7 @@ struct SiteMaintenanceTests {
         #expect(UntranslatedWordFinder.english(in: korean, names: []).isEmpty)
     }
 
-    @Test func `only the reason of a trouble can take a name from the site`() throws {
+    @Test func `a report without problems contains no node name`() throws {
         let report = Self.report([(.skipped, 0)]) { record in
             record.notices = [Self.notice]
             record.maintainedNodes = ["x1": ["w-7"]]
@@ -111,7 +111,7 @@ struct SiteMaintenanceTests {
         #expect(!String(decoding: try SignedDocument(report).fileContents, as: UTF8.self).contains("w-7"))
     }
 
-    @Test func `the failure of an entry that was revoked needs nobody`() {
+    @Test func `the failure of a revoked maintenance entry is not a problem`() {
         let report = Self.report([(.failed, 0)]) { $0.accountedUntil = [:] }
         #expect(SiteStatus([report], now: Self.now)?.problems == [])
     }

@@ -46,15 +46,14 @@ struct SiteStatusTests {
 
     private static let entries = SiteStatus.all(reports, now: now)
 
-    @Test func `a refused order is shown until a later one is taken`() throws {
+    @Test func `a rejected order is shown until a later order is accepted`() throws {
         func troubles(_ reports: [SiteReport]) -> [String]? { SiteStatus(reports, now: Self.now)?.problems }
         let refusing = Self.reports.filter { $0.site == "refusing" }
         #expect(troubles(refusing) == ["8.order: has expired"])
         #expect(troubles(refusing + [Self.report("refusing", 3, serial: 9)]) == [])
     }
 
-    @Test func `the last report is the newest, also where the agent has lost its count, or its clock was ahead`() throws
-    {
+    @Test func `the newest report is found even if the agent's counter was reset or its clock was ahead`() throws {
         let reports = [
             Self.report("again", 90, ago: 600, serial: 3), Self.report("again", 91, ago: -9000, serial: 4),
             Self.report("again", 1, ago: 60, serial: 5),
@@ -63,7 +62,7 @@ struct SiteStatusTests {
     }
 
     @Test(arguments: [("aborted", 0), ("aborted", 2), ("running", 2)])
-    func `nodes that a run has left cordoned are a trouble`(state: String, cordoned: Int) {
+    func `nodes that an aborted run left cordoned are a problem`(state: String, cordoned: Int) {
         var report = Self.report("left", 1)
         report.run = .init(run: "run-1", state: state, reason: nil, nodesDone: 1, nodesTotal: 4)
         report.run?.nodesCordoned = cordoned
@@ -75,7 +74,7 @@ struct SiteStatusTests {
     }
 
     /// There are no snapshots of ECS, for example, and nobody can change that.
-    @Test func `a note is shown, and the site is good all the same`() throws {
+    @Test func `a note is shown but does not change the state of a good site`() throws {
         var report = Self.report("ecs", 1, ago: 300)
         report.notes = ["no snapshot"]
         let entry = try #require(SiteStatus([report, Self.report("ecs", 2)], now: Self.now))
@@ -85,7 +84,7 @@ struct SiteStatusTests {
         #expect(SitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
     }
 
-    @Test func `a site shows what waits, and its last runs, the newest first`() throws {
+    @Test func `a site lists its waiting orders and runs, and its last runs with the newest first`() throws {
         let entry = try #require(Self.entries.first { $0.site == "waiting" })
         #expect(entry.waiting == ["9.order: 1 of 2 people have signed it", "run-2: waits for a person"])
         #expect(entry.runs.map(\.run) == ["run-2", "run-1"])
@@ -124,7 +123,7 @@ struct SiteStatusTests {
         #expect(page.contains("99.91 %") && page.contains("99.9 % of") && page.contains("99.95 %"), "\(page)")
     }
 
-    @Test func `the page needs nothing else, and takes no markup from a report`() throws {
+    @Test func `the page is self-contained and escapes markup from reports`() throws {
         var odd = Self.report("<script>alert(1)</script>", 1)
         odd.failures = [.init(order: "\"><img src=x>", reason: "&")]
         let page = SitesHTMLRenderer(SiteStatus.all([odd], now: Self.now), now: Self.now).text

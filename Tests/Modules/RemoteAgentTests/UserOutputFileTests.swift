@@ -3,7 +3,7 @@ import Support
 import Testing
 
 struct UserOutputFileTests {
-    @Test func `what a link leads to is replaced, and the link stays`() async throws {
+    @Test func `writing to a symlink replaces its target and keeps the link`() async throws {
         try await inFolder { folder in
             let (file, link) = ("\(folder)/file", "\(folder)/link")
             try UserOutputFile(file).write(Data("old".utf8))

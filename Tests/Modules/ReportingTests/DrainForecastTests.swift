@@ -35,7 +35,7 @@ struct DrainForecastTests {
     ]
 
     @Test(arguments: cases)
-    func `a pod that may leave is told with what its budget makes of that`(_ example: EvictionReasonCase) {
+    func `an evictable pod is listed with the effect of its PDB`(_ example: EvictionReasonCase) {
         var pod = Pod(id: PodID(namespace: "db", name: "pg-1"), labels: ["app": "pg"], node: "w-1")
         (pod.ready, pod.owner) = (example.isReady, OwnerReference(kind: "Cluster", name: "pg"))
         let budget = DisruptionBudget(

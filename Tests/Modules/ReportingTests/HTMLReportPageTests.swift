@@ -8,7 +8,7 @@ import Testing
 struct HTMLReportPageTests {
     static let pages = [ReportLanguage.en, .ko].map { PeriodFixture.whole.page(in: $0) }
 
-    @Test(arguments: pages) func `every figure is the JSON's`(page: String) throws {
+    @Test(arguments: pages) func `every figure matches the JSON`(page: String) throws {
         let json = try TestJSON(of: PeriodFixture.whole)
         let figures = page.matches(of: /<data value="([^"]*)" data-path="([^"]*)">/)
         #expect(figures.count > 40)
@@ -17,7 +17,9 @@ struct HTMLReportPageTests {
         }
     }
 
-    @Test(arguments: pages) func `the page holds its own JSON, which cannot end its element`(page: String) throws {
+    @Test(arguments: pages) func `the page embeds its JSON, escaped so that it cannot close the script element`(
+        page: String
+    ) throws {
         let start = try #require(page.firstRange(of: "id=\"report\">")).upperBound
         let end = try #require(page[start...].firstRange(of: "</script>")).lowerBound
         let report = try JSONDecoder().decode(PeriodReport.self, from: Data(page[start..<end].utf8))
@@ -25,7 +27,7 @@ struct HTMLReportPageTests {
         #expect(page.matches(of: /<script/).count == 1)
     }
 
-    @Test(arguments: pages) func `nothing leaves the page`(page: String) {
+    @Test(arguments: pages) func `the page has no external links or resources`(page: String) {
         #expect(page.matches(of: /href="([^"]*)"/).map(\.1) == ["#content"])
         for part in ["src=", "url(", "@import", "<link", "<iframe", "<img"] { #expect(!page.contains(part), "\(part)") }
         #expect(page.contains("default-src 'none'"))
@@ -49,7 +51,7 @@ struct HTMLReportPageTests {
         for name in page.matches(of: /aria-labelledby="([^"]*)"/) { #expect(page.contains("id=\"\(name.1)\"")) }
     }
 
-    @Test(arguments: pages) func `every drawing says what it shows or is left out for those who listen`(page: String) {
+    @Test(arguments: pages) func `charts and tables are labeled for screen readers, or hidden from them`(page: String) {
         for drawing in page.matches(of: /<svg [^>]*>/) {
             let text = String(drawing.0)
             #expect(text.contains("aria-hidden") || text.contains("role=\"img\" aria-label=\""), "\(text)")
@@ -70,7 +72,7 @@ struct HTMLReportPageTests {
 struct LargeReportPageTests {
     private static let page = HTMLReportPage.render(LargeRunFixture.report, language: .en)
 
-    @Test func `every node is drawn on its way, in parts that fit a sheet each`() {
+    @Test func `every node is drawn, in charts that each fit on one sheet`() {
         for service in LargeRunFixture.report.runs[0].maintenances {
             #expect(Self.page.contains("<title>\(service.node): drain"), "\(service.node)")
         }
@@ -79,7 +81,7 @@ struct LargeReportPageTests {
         #expect(heights.allSatisfy { $0 < 1300 })
     }
 
-    @Test func `every workload that felt something is drawn`() {
+    @Test func `every disrupted workload is drawn`() {
         let disrupted = LargeRunFixture.report.workloads.filter(\.figures.wasAffected)
         #expect(disrupted.count == 120)
         for workload in disrupted {
@@ -87,7 +89,7 @@ struct LargeReportPageTests {
         }
     }
 
-    @Test func `a table that is cut lists the longest`() throws {
+    @Test func `a truncated table lists the longest times`() throws {
         var report = LargeRunFixture.report
         let last = report.nodes.count - 1
         report.nodes[last].secondsOutOfService = 9999
@@ -95,7 +97,7 @@ struct LargeReportPageTests {
         #expect(!Self.page.contains("nodes.\(last).secondsOutOfService"))
     }
 
-    @Test func `it can be sent by mail`() { #expect(Self.page.utf8.count < 1_000_000) }
+    @Test func `the page is small enough to send by mail`() { #expect(Self.page.utf8.count < 1_000_000) }
 }
 
 /// WCAG 2.2: 4.5 to 1 for text (1.4.3), 3 to 1 for what a drawing says (1.4.11).
@@ -114,7 +116,9 @@ struct ColorContrastTests {
         }
     }
 
-    @Test(arguments: palettes) func `marks can be told from their ground`(palette: ColorPalette) throws {
+    @Test(arguments: palettes) func `chart marks have enough contrast with their background`(
+        palette: ColorPalette
+    ) throws {
         for mark in ["drain", "service", "return", "bad", "warn", "accent"] {
             #expect(try palette.contrast(mark, "card") >= 3, "\(mark)")
         }

@@ -24,7 +24,7 @@ struct MeasuredDurationsTests {
         )
     }
 
-    @Test func `no service or four of them leave the defaults, and five are a range`() {
+    @Test func `fewer than five measurements keep the defaults, and five give a range`() {
         #expect(MeasuredDurations([]).estimates() == defaults)
         let nodes = (1...5).map { node("w-\($0)", drain: 0, service: Double($0 * 100)) }
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates() == defaults)
@@ -34,7 +34,7 @@ struct MeasuredDurationsTests {
         #expect(measured.estimates().round == defaults.round)
     }
 
-    @Test func `recoveries of nodes that carried something make a range`() {
+    @Test func `the recovery estimate uses only nodes that had evictions`() {
         let nodes = (1...6).map { node("w-\($0)", drain: 0, service: 1, recovery: Double($0 - 1)) }
         #expect(MeasuredDurations(nodes).estimates().recovery == TimeEstimate(low: 1, high: 5))
         #expect(MeasuredDurations(Array(nodes.dropLast())).estimates().recovery == defaults.recovery)
@@ -54,13 +54,13 @@ struct MeasuredDurationsTests {
         #expect(estimates.maintenance == defaults.maintenance)
     }
 
-    @Test func `all nodes tell together how much a next service may differ`() {
+    @Test func `the spread of a node's estimate comes from the measurements of all nodes`() {
         let nodes = ["w-1", "w-2", "w-3"].flatMap { name in [100, 200].map { node(name, drain: 5, service: $0) } }
         let range = TimeEstimate(low: 150 * 0.5, high: 150 * 2)
         #expect(MeasuredDurations(nodes).estimates().maintenanceByNode == ["w-1": range, "w-2": range, "w-3": range])
     }
 
-    @Test func `a node that failed, or was not serviced, measures nothing`() {
+    @Test func `a failed or unmaintained node gives no measurement`() {
         var nodes = [node("w-1", drain: 5, service: 300), node("w-2", drain: 5, service: 0)]
         nodes[0].state = .failed
         #expect(MeasuredDurations(nodes).maintenanceCount == 0)

@@ -3,7 +3,7 @@ import Rollout
 import Testing
 
 struct NodeReportTests {
-    @Test func `a serviced node has its parts and their sum`() throws {
+    @Test func `a maintained node has its drain, maintenance and return times, and their sum`() throws {
         var journal = TestJournal([0.5: .admission])
         journal.addMaintenance(from: 1)
         journal.add([60: .waveEnd, 61: .finished])
@@ -15,7 +15,7 @@ struct NodeReportTests {
         #expect(report.nodeMeanTimeOut == 42)
     }
 
-    @Test func `a node's time is that of its parts, and recovery comes after it`() throws {
+    @Test func `a node's time out of service is the sum of its phases, without recovery`() throws {
         var journal = TestJournal([0: .admission, 1: .cordon, 2: .eviction(of: "a"), 3: .eviction(of: "a"), 11: .drain])
         journal.add([31: .step("patch"), 36: .rebooting(node: "w-1", step: 1, bootID: "b"), 96: .step("boot", 1)])
         journal.add([103: .verification, 105: .uncordon, 125: .waveEnd, 125: .finished])
@@ -30,7 +30,11 @@ struct NodeReportTests {
         (0, NodePhase.pending, [0.0, 0, 0, 0]), (1, .admitted, [0, 0, 0, 0]), (2, .draining, [98, 98, 0, 0]),
         (3, .inMaintenance, [98, 10, 88, 0]), (4, .inMaintenance, [98, 10, 88, 0]), (5, .returning, [98, 10, 30, 58]),
         (6, .returned, [42, 10, 30, 2]),
-    ]) func `what has not ended counts up to now while the run goes on`(count: Int, state: NodePhase, times: [Double]) {
+    ]) func `an unfinished phase counts up to now while the run is running`(
+        count: Int,
+        state: NodePhase,
+        times: [Double]
+    ) {
         var journal = TestJournal([0.5: .admission])
         journal.addMaintenance(from: 2)
         journal.events = Array(journal.events.prefix(count))
@@ -39,7 +43,7 @@ struct NodeReportTests {
         #expect(report.run.state == .running && report.run.endedAt == nil)
     }
 
-    @Test func `after a halt nothing counts beyond it, but that the node is still out of service`() {
+    @Test func `after a halt, only the time out of service keeps counting`() {
         let journal = TestJournal(waves: [["w-1"], ["w-2"]], [0: .admission, 10: .cordon, 20: .failure, 25: .halt])
         let report = journal.report(now: 5000)
         #expect(report.nodes.map(\.state) == [.failed, .pending] && report.node()?.times == [4990, 15, 0, 0])
@@ -47,7 +51,7 @@ struct NodeReportTests {
     }
 
     /// A wave ends when nothing of it is left to do, and that is no service.
-    @Test func `who was left out, failed or never began is not counted as serviced at the end of the wave`() {
+    @Test func `skipped, failed and unstarted nodes do not count as maintained when the wave ends`() {
         var journal = TestJournal(waves: [["w-1", "w-2", "w-3", "w-4"]], [0: .admission])
         journal.addMaintenance(from: 1)
         journal.add([50: .skipped(node: "w-2", reason: "cordoned"), 51: .cordoned(node: "w-3")])
@@ -59,7 +63,7 @@ struct NodeReportTests {
         #expect(report.totals.returned == 1 && report.totals.failed == 1)
     }
 
-    @Test func `a node that is taken up after a halt was out all the while`() {
+    @Test func `a node that is resumed after a halt was out of service the whole time`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .failure, 21: .halt, 100: .resumed])
         #expect(journal.report(now: 101).node()?.state == .draining)
         journal.add([110: .cordon, 120: .drain, 150: .verification, 151: .uncordon])
@@ -67,20 +71,20 @@ struct NodeReportTests {
     }
 
     /// The process died right after it had given the node back, and was started again the next morning.
-    @Test func `time in which a node was back and nobody knew it is no time out of service`() {
+    @Test func `time after an unrecorded uncordon does not count as out of service`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 50: .verification, 30_000: .resumed])
         journal.add([30_001: .foundOpen(node: "w-1"), 30_001: .uncordon, 30_005: .waveEnd])
         let node = journal.report().node()
         #expect(node?.times == [40, 10, 30, 0] && node?.state == .recovered && node?.recovery == 4)
     }
 
-    @Test func `a node that was given back during a halt and is taken again was out twice`() {
+    @Test func `a node that was uncordoned during a halt and cordoned again was out twice`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 20: .drain, 21: .haltAsAsked, 1000: .resumed])
         journal.add([1001: .foundOpen(node: "w-1"), 1001: .cordon, 1011: .drain, 1021: .verification, 1022: .uncordon])
         #expect(journal.report(now: 2000).node()?.times == [31, 20, 10, 1])
     }
 
-    @Test func `a node given back unserviced waits again, and its times add up`() {
+    @Test func `a node that is uncordoned before its maintenance waits again, and its times add up`() {
         var journal = TestJournal([0: .admission, 10: .cordon, 15: .uncordon])
         #expect(journal.report().node()?.state == .pending)
         journal.add([100: .admission])
@@ -88,14 +92,14 @@ struct NodeReportTests {
         #expect(journal.report().node()?.times == [47, 15, 30, 2] && journal.report().node()?.state == .returned)
     }
 
-    @Test func `a failed node that is given back stays failed until the run is resumed`() {
+    @Test func `an uncordoned failed node stays failed until the run is resumed`() {
         var journal = TestJournal([10: .cordon, 20: .failure, 30: .uncordon])
         #expect(journal.report().node()?.state == .failed)
         journal.add([40: .resumed])
         #expect(journal.report().node()?.state == .pending && journal.report().node()?.outOfService == 20)
     }
 
-    @Test func `a node that a run leaves cordoned is out of service until somebody uncordons it`() {
+    @Test func `a node that a run leaves cordoned is out of service until it is uncordoned`() {
         var journal = TestJournal([
             10: .cordon, 20: .nodeFailed(node: "w-1", phase: .inMaintenance, reason: "x"), 30: .aborted,
         ])
@@ -117,14 +121,14 @@ struct NodeReportTests {
         #expect(report.nodes.map(\.recovery) == [7, 8])
     }
 
-    @Test func `a node that comes again for a further version is out once more`() {
+    @Test func `a node in a later hop of an upgrade is admitted again`() {
         var journal = TestJournal(waves: [["w-1"], ["w-1"]], [0: .admission])
         journal.addMaintenance(from: 1)
         journal.add([50: .waveEnd, 51: .waveAdmitted(wave: 2, healthy: [])])
         #expect(journal.report(now: 52).nodes.map(\.state) == [.admitted])
     }
 
-    @Test func `what a plan before the present one had begun recovers with its wave`() {
+    @Test func `a node that started before a replan recovers with its wave`() {
         var journal = TestJournal(waves: [["w-1", "w-2"], ["w-3"]], [0: .admission, 1: .interrupted, 2: .resumed])
         let rest = ["w-3", "w-2"].map { PlannedWave(rounds: 1, nodes: [$0]) }
         journal.add([3: .replanned(reason: "less room", waves: rest), 4: .admission])
@@ -143,7 +147,7 @@ struct NodeReportTests {
         #expect(steps.map(\.attempts) == [4, 1])
     }
 
-    @Test func `the mean time out leaves nodes aside that never left`() {
+    @Test func `the mean time out of service ignores nodes that were never cordoned`() {
         var journal = TestJournal(waves: [["w-1", "w-2"], ["w-3"]])
         #expect(journal.report().nodeMeanTimeOut == nil)
         journal.addMaintenance(from: 0)
@@ -151,7 +155,7 @@ struct NodeReportTests {
         #expect(journal.report().nodeMeanTimeOut == 31)
     }
 
-    @Test func `nodes stand in the plan's order with their wave`() {
+    @Test func `nodes are listed in the plan's order with their wave`() {
         let nodes = TestJournal(waves: [["w-9", "w-1"], ["w-5"]]).report().nodes
         #expect(nodes.map(\.node) == ["w-9", "w-1", "w-5"] && nodes.map(\.wave) == [1, 1, 2])
     }

@@ -17,19 +17,19 @@ struct OutOfServiceTimeTests {
         return PeriodReport(journals, watch: watch, now: 40_000).node()
     }
 
-    @Test func `a node that an aborted run has left counts until somebody uncordons it`() {
+    @Test func `a node that an aborted run left cordoned counts until it is uncordoned`() {
         var journal = aborted
         #expect(node(after: [journal])?.secondsOutOfService == 39_999, "up to now")
         journal.add([66: .uncordon])
         #expect(node(after: [journal])?.secondsOutOfService == 65)
     }
 
-    @Test func `a watcher that sees the node open ends a cordon that nobody has written down the end of`() {
+    @Test func `a cordon without a recorded end stops counting when a watcher sees the node schedulable`() {
         let node = node(after: [aborted], open: .steps((-9000, 1, 1), (1.2, 0, 1), (3601, 1, 1)))
         #expect(node?.secondsOutOfService == 3600)
     }
 
-    @Test func `of a cordon that another run has found gone, only what is certain counts`() {
+    @Test func `if a later run finds the cordon gone, only the certain time counts`() {
         var next = TestJournal()
         (next.run.id, next.run.startedAt) = ("r-2", TestJournal.at(20_000))
         next.addMaintenance(from: 20_000)
@@ -37,13 +37,13 @@ struct OutOfServiceTimeTests {
         #expect(node(after: [aborted, next])?.secondsOutOfService == 47)
     }
 
-    @Test func `a cordon by somebody else counts, and is no maintenance of Evenkeel's`() {
+    @Test func `an external cordon counts as out of service, but not as maintenance`() {
         let node = node(after: [], open: .steps((-9000, 1, 1), (100, 0, 1), (400, 1, 1)))
         #expect(node?.secondsOutOfService == 300 && node?.maintenanceCount == 0)
     }
 
     /// Drained within four seconds, worked on for an hour, and uncordoned.
-    @Test func `a drain by hand is work, and what it takes down is planned until the node is back`() throws {
+    @Test func `a manual drain is maintenance, and its downtime is planned until the node is back`() throws {
         var journal = TestJournal([
             1: .cordon, 2: .eviction(of: "db-0"), 4: .drain, 4: .verification, 4: .retired(node: "w-1"),
         ])

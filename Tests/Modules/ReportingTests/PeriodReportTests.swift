@@ -7,7 +7,7 @@ import Testing
 
 /// The figures of the whole of `PeriodStory` stand in `Golden/period.json`.
 struct PeriodReportTests {
-    @Test func `a report about one node has the node's own figures, also of a run`() throws {
+    @Test func `a report about one node has only that node's figures, also for each run`() throws {
         let report = PeriodFixture.report(about: .node("worker-2"))
         #expect(report.nodes.map(\.node) == ["worker-2"] && report.workloads.isEmpty && report.objectives.isEmpty)
         #expect(report.totals.secondsDown == 30 && report.changes.maintenances == 1)
@@ -18,7 +18,7 @@ struct PeriodReportTests {
         #expect(first?.evictions == 2 && first?.refusals == 1)
     }
 
-    @Test func `a report about some workloads counts the evictions of their pods, and the services of all nodes`() {
+    @Test func `a report about some workloads counts their evictions, and the maintenance of all nodes`() {
         let report = PeriodFixture.report(about: .workloads { $0.name == "db" })
         #expect(report.workloads.map(\.workload) == ["shop/db"] && report.nodes.isEmpty && report.objectives.count == 1)
         #expect(report.runs.first?.evictions == 1 && report.runs.first?.refusals == 0)
@@ -45,7 +45,7 @@ struct PeriodReportTests {
         #expect(report.observation.secondsUnobserved == 10_000)
     }
 
-    @Test func `a run that was killed and never resumed had ended before the next one began`() {
+    @Test func `a killed run that was never resumed counts as ended before the next run`() {
         var next = TestJournal([510: .cordon, 600: .uncordon, 601: .finished])
         (next.run.id, next.run.startedAt) = ("r-2", TestJournal.at(500))
         let report = PeriodReport([TestJournal([1: .cordon, 21: .drain]), next])
@@ -82,7 +82,7 @@ struct PeriodReportTests {
         #expect(report.node()?.figures.availability == 0.5 && report.zones.first?.figures.availability == 0.5)
     }
 
-    @Test func `what is gone, or wants no pod all the time, has no part in a period`() {
+    @Test func `deleted nodes and workloads without replicas are not in the report`() {
         var watch = RecordedClusterHealth([
             .web: .steps((-50_000, 2, 2), (-45_000, 0, 0)), .database: .steps((-50_000, 0, 1)),
         ])
@@ -92,7 +92,7 @@ struct PeriodReportTests {
         #expect(report.nodes.isEmpty)
     }
 
-    @Test func `a node that comes back under another name is not missed under the old one`() {
+    @Test func `a node that returns under a new name does not count as down under the old one`() {
         let nodes: [String: HealthTimeline] = [
             // Not Ready when it came, and not there before.
             "new": .steps((400, 0, 1), (420, 1, 1)),
@@ -107,7 +107,7 @@ struct PeriodReportTests {
         #expect(report.nodes.map(\.figures.outages) == [1, 1, 1] && report.node("new")?.figures.secondsObserved == 600)
     }
 
-    @Test func `a budget counts from the moment on at which it was made`() {
+    @Test func `a PDB counts only from its creation`() {
         var journal = TestJournal([100: .finished])
         journal.workload(.web, of: 3, [0: 1])
         journal.budget(.web, over: [.web], of: 2, [50: 1, 60: 2])
@@ -171,14 +171,14 @@ struct PeriodReportTests {
 }
 
 struct ObjectiveReportTests {
-    @Test func `of a promise that nobody has watched it is not said that it was kept`() throws {
+    @Test func `an objective without observations is not reported as kept`() throws {
         let report = PeriodReport(probes: [], on: .seconds(0, 900), now: 1000, objectives: [PeriodFixture.objective])
         let objective = try #require(report.objectives.first)
         #expect(objective.isMet == nil && objective.availability == nil)
     }
 
     @Test(arguments: [(0.05, nil as Bool?), (0.95, true)])
-    func `a promise was kept only if most of the time was seen`(seen: Double, kept: Bool?) {
+    func `an objective counts as kept only if most of the time was observed`(seen: Double, kept: Bool?) {
         var watch = RecordedClusterHealth([.web: .steps((0, 3, 3)).lost(at: 86_400 * seen)])
         watch.spans = [.seconds(0, 86_400 * seen)]
         let objectives = [PeriodFixture.objective]
@@ -192,7 +192,7 @@ struct ObjectiveReportTests {
         #expect(report.objectives.map(\.isMet) == [kept])
     }
 
-    @Test func `a workload allows downtime only for the time in which it was there`() throws {
+    @Test func `a workload adds to the error budget only for the time in which it existed`() throws {
         var watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (42_000, 0, 3), (42_100, 3, 3))])
         for start in stride(from: 0.0, to: 20_000, by: 1000) {
             watch.workloads[.deployment("preview-\(Int(start))")] = .steps((start, 1, 1), (start + 3600, 0, 0))
@@ -217,7 +217,7 @@ struct ObjectiveReportTests {
         #expect(objective.burnRates.map(\.rate) == [0])
     }
 
-    @Test func `two objectives for one workload, or a probe with a new interval, are no series that is there twice`() {
+    @Test func `two objectives for one workload, or a changed probe interval, give no duplicate series`() {
         let probes = [1, 5].map { seconds in
             let id = ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .seconds(seconds))
             return ProbeRecord(id, sources: [[.up(0, 60)]])
@@ -245,7 +245,8 @@ struct ReportPeriodTests {
         ("2026-03", "Europe/Berlin", "2026-02-28T23:00:00.000Z", 31 * 24 - 1),
         ("2028-02", "America/New_York", "2028-02-01T05:00:00.000Z", 29 * 24),
     ])
-    func `a month is the zone's own`(month: String, zone: String, start: String, hours: Int) throws {
+    func `a month starts and ends in the given time zone`(month: String, zone: String, start: String, hours: Int) throws
+    {
         let zone = try #require(TimeZone(identifier: zone))
         let period = try #require(ReportPeriod(month: month, zone: zone))
         #expect(period.interval.start.description == start)
@@ -253,7 +254,7 @@ struct ReportPeriodTests {
     }
 
     @Test(arguments: ["2026-13", "2026-1", "26-10", "2026/10", "", "2026-00", "2026-10-01"])
-    func `what is no month is refused`(text: String) {
+    func `an invalid month is rejected`(text: String) {
         #expect(ReportPeriod(month: text, zone: .gmt) == nil)
     }
 
@@ -267,5 +268,5 @@ struct ReportPeriodTests {
     }
 
     @Test(arguments: ["", "yesterday", "2026-10", "2026-10-01T25:00", "2026-10-01 09:30", "2026-99-01", "2026-02-30"])
-    func `what is no moment is refused`(text: String) { #expect(ReportPeriod.parseInstant(text, zone: .gmt) == nil) }
+    func `an invalid time is rejected`(text: String) { #expect(ReportPeriod.parseInstant(text, zone: .gmt) == nil) }
 }

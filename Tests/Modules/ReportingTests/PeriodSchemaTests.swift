@@ -9,7 +9,7 @@ struct PeriodSchemaTests {
 
     init() throws { schema = try TestJSON(file: Project.file("docs/period-report.schema.json")) }
 
-    @Test func `a period's JSON is what the schema says`() throws {
+    @Test func `the JSON of a period report matches the schema`() throws {
         #expect(
             schemaErrors(try TestJSON(file: GoldenFile.folder().appending(path: "period.json")), schema, at: "report")
                 == []
@@ -31,7 +31,7 @@ struct PeriodSchemaTests {
         #expect(schemaErrors(try TestJSON(of: report), schema, at: "report") == [])
     }
 
-    @Test func `the schema finds what is missing, unknown or of another type`() {
+    @Test func `the schema check finds missing keys, unknown keys and wrong types`() {
         #expect(schemaErrors(.object(["cluster": .number(1), "x": .null]), schema, at: "r").count > 3)
     }
 

@@ -39,20 +39,20 @@ struct PlanForecastTests {
         return PlanForecast(Plan(waves), on: cluster, estimates)
     }
 
-    @Test func `pods that leave one at a time take a round each, and only the last one's leaving is downtime`() {
+    @Test func `pods evicted one at a time take a round each, and only a single-pod workload is down`() {
         let effects = forecast(wave(["n-1"], rounds: 2, limit: [.web]), wave(["n-2"], limit: [.web, solo])).impacts
         #expect(effects[.web]?.down == none && effects[.web]?.moves == 3)
         #expect(effects[.web]?.belowDesired == TimeEstimate(low: 30, high: 60))
         #expect(effects[solo]?.down == TimeEstimate(low: 10, high: 20))
     }
 
-    @Test func `pods that leave at once are down together, and one that waits for its node while that is away`() {
+    @Test func `pods evicted together are down for a round, and a waiting pod for the whole maintenance`() {
         let effects = forecast(wave(["n-1", "n-2"], stay: solo)).impacts
         #expect(effects[.web]?.down == TimeEstimate(low: 10, high: 20))
         #expect(effects[solo]?.down == TimeEstimate(low: 310, high: 420))
     }
 
-    @Test func `an objective's budget is that of all its workloads, and none where maintenance is excluded`() throws {
+    @Test func `an error budget covers all workloads of the objective, and excluded maintenance spends none`() throws {
         func expected(_ planned: Bool, _ matches: @escaping @Sendable (WorkloadID) -> Bool) -> ErrorBudgetForecast? {
             let objective = AvailabilityObjective(availability: 0.99, window: .seconds(10_000), countsPlanned: planned)
             let named = NamedObjective(name: "all", objective: objective, matches: matches)

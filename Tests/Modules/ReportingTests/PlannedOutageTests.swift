@@ -18,7 +18,7 @@ struct PlannedOutageTests {
         }
     }
 
-    @Test func `whatever else fails amid a campaign, planned and unplanned downtime are told apart`() throws {
+    @Test func `planned and unplanned downtime are separated when other failures occur during a run`() throws {
         for seed in 0..<UInt64(TestThoroughness.cases(300, of: 1000)) {
             var random = SplitMix(seed: seed)
             // Some node is out of service all the time.
@@ -76,16 +76,16 @@ struct PlannedOutageTests {
         return report.workload(.database)?.figures.plannedAndUnplannedSeconds
     }
 
-    @Test func `a workload that never had all its pods is moved once it has as many as before`() {
+    @Test func `the move of a degraded workload ends once it has as many pods as before`() {
         #expect(down((-50_000, 2, 3), (2, 1, 3), (30, 2, 3), (300, 0, 3), (360, 2, 3)) == [0, 60])
     }
 
-    @Test func `a move ends with the new pod, also if the old one takes long to end`() {
+    @Test func `a move ends when the new pod is healthy, even if the old one is slow to terminate`() {
         let later: TestJournal.TimedEvents = [800: .end(of: "db-0"), 900: .uncordon, 901: .finished]
         #expect(down((-50_000, 1, 1), (3, 0, 1), (20, 1, 1), (100, 0, 1), (700, 1, 1), then: later) == [17, 600])
     }
 
-    @Test func `a workload that was down before is down because of the eviction only if it came back in between`() {
+    @Test func `earlier downtime is unplanned, and the eviction counts only after a recovery`() {
         #expect(down((-50_000, 1, 1), (-10, 0, 1), (1, 1, 1), (3, 0, 1), (20, 1, 1)) == [17, 11])
         #expect(down((-50_000, 1, 1), (-10, 0, 1), (20, 1, 1)) == [0, 30])
     }
@@ -135,13 +135,13 @@ struct PlannedOutageTests {
     }
 
     @Test(arguments: moves)
-    func `a move of a pod belongs to the workload with such pod names`(all: [String], pod: String, owner: String?) {
+    func `an evicted pod is matched to its workload by its name`(all: [String], pod: String, owner: String?) {
         let workloads = report(moving: pod, all).workloads
         let moved = workloads.filter { $0.figures.secondsDownPlanned == 10 }.map { "\($0.kind) \($0.workload)" }
         #expect(workloads.count == 2 && moved == [owner].compactMap(\.self))
     }
 
-    @Test func `a move of a Rollout's pod is not taken for one of the Deployment that only lends its template`() {
+    @Test func `a Rollout's pod is not matched to the Deployment that only provides its template`() {
         let workloads = report(moving: "web-5d8f7c9b4-x2vkq", ["Rollout shop/web"]).workloads
         #expect(workloads.first { $0.kind == "Rollout" }?.figures.plannedAndUnplannedSeconds == [10, 0])
     }
@@ -149,7 +149,8 @@ struct PlannedOutageTests {
     @Test(arguments: [
         ("nginx-proxy", 0.0), ("kube-proxy", 0), ("kube-apiserver-proxy", 0), ("kube-apiserver", 30), ("etcd", 30),
     ])
-    func `an outage of the API is planned only while a node of it or etcd is out`(name: String, planned: Double) {
+    func `an API outage is planned only while a node with the API server or etcd is out`(name: String, planned: Double)
+    {
         let pod = PodID(namespace: "kube-system", name: "\(name)-w-1")
         var journal = TestJournal([0: .measured(node: "w-1", fitness: NodeReadiness(staticPods: [pod]))])
         journal.addMaintenance(from: 1)

@@ -6,7 +6,7 @@ import Testing
 
 /// Every family of our metrics before Prometheus's own checker; with `make conformance`.
 @Suite(.enabled(if: HeadlessBrowser.isEnabled, "make conformance installs Prometheus")) struct PromtoolTests {
-    @Test func `promtool has nothing to say of the metrics`() throws {
+    @Test func `promtool accepts the metrics without warnings`() throws {
         let process = Process()
         let (reading, writing) = (Pipe(), Pipe())
         process.executableURL = URL(fileURLWithPath: "/usr/bin/promtool")

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 
 struct ReportGoldenTests {
-    @Test func `a run that has only begun, one that goes on, and a night that nobody felt`() throws {
+    @Test func `a new run, a running one, and a run without disruption match their golden files`() throws {
         try GoldenFile.expect(TestJournal().text(now: 1), is: "begun.txt")
         var running = Self.quietRun
         running.events = Array(running.events.prefix(4))
@@ -13,14 +13,14 @@ struct ReportGoldenTests {
         try GoldenFile.expect(Self.quietRun.text(), is: "calm.txt")
     }
 
-    @Test func `a night that somebody felt, in each form`() throws {
+    @Test func `a run with disruptions matches its golden files in every format`() throws {
         try GoldenFile.expect(Self.disruptiveRun.text(), is: "felt.txt")
         try GoldenFile.expect(Self.disruptiveRun.text(color: true), is: "felt-color.txt")
         try GoldenFile.expect(Self.disruptiveRun.text(width: 64), is: "felt-narrow.txt")
         try GoldenFile.expect(json(Self.disruptiveRun.report()), is: "felt.json")
     }
 
-    @Test func `a period, in each form`() throws {
+    @Test func `a period report matches its golden files in every format`() throws {
         let report = PeriodFixture.whole
         try GoldenFile.expect(report.table, is: "period.txt")
         try GoldenFile.expect(PeriodCSVRenderer.render(report), is: "period.csv")

@@ -14,7 +14,7 @@ struct RunReportSchemaTests {
         #expect(Self.differences(report, schema, at: "report") == [])
     }
 
-    @Test func `what a report always has is required, and nothing else is`() throws {
+    @Test func `the schema requires exactly the keys that every report has`() throws {
         let running = try TestJSON(of: TestJournal().report())
         #expect(running.keys == schema["required"].strings.sorted())
         #expect(running["run"].keys == schema["properties"]["run"]["required"].strings.sorted())
@@ -32,7 +32,7 @@ struct RunReportSchemaTests {
         #expect(states.sorted() == SingleRunReport.Run.State.allCases.map(\.rawValue).sorted())
     }
 
-    @Test func `a report comes back from its JSON`() throws {
+    @Test func `a report survives a JSON round trip`() throws {
         for report in [ReportGoldenTests.disruptiveRun.report(), TestJournal().report()] {
             #expect(try JSONDecoder().decode(SingleRunReport.self, from: JSONEncoder().encode(report)) == report)
         }

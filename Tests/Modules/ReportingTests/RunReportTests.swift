@@ -22,7 +22,11 @@ struct RunReportTests {
     ]
 
     @Test(arguments: endings)
-    func `a run's end is that of its last stretch`(name: String, events: [RunEvent], state: SingleRunReport.Run.State) {
+    func `a run's state follows from its events since the last resume`(
+        name: String,
+        events: [RunEvent],
+        state: SingleRunReport.Run.State
+    ) {
         var journal = TestJournal()
         for (second, event) in events.enumerated() { journal.add([Double(second + 1): event]) }
         let report = journal.report(now: 100)
@@ -32,7 +36,7 @@ struct RunReportTests {
         #expect(report.run.endedAt == (state == .running ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
     }
 
-    @Test func `evictions count pods and refusals count answers`() {
+    @Test func `evictions are counted per pod, and refusals per response`() {
         var journal = TestJournal([
             1: .refusal(of: "a"), 2: .refusal(of: "a"), 3: .eviction(of: "a"), 4: .eviction(of: "b"),
         ])
@@ -41,7 +45,7 @@ struct RunReportTests {
         #expect(report.evictions == 2 && report.totals.evictions == 2 && report.refusals == 2)
     }
 
-    @Test func `a clock that stands before the run's start makes no negative time`() {
+    @Test func `a clock that is before the run's start gives no negative duration`() {
         #expect(TestJournal().report(now: -50).totals.duration == 0)
     }
 
@@ -78,7 +82,7 @@ struct RunReportTests {
         #expect(text.hasPrefix("Maintenance finished: 1 of 3 nodes done") && text.contains(line), "\(text)")
     }
 
-    @Test func `a node that a resumed run has served after all is not left out`() {
+    @Test func `a skipped node that a resumed run has maintained is no longer listed as skipped`() {
         var journal = skipping()
         #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
         journal.add([60: .resumed])
@@ -87,12 +91,12 @@ struct RunReportTests {
     }
 
     @Test(arguments: [SkipReason.gone, SkipReason.alreadyAt(version: Version(major: 1, minor: 36, patch: 2))])
-    func `a node that is gone, or was there already, is not missed`(reason: SkipReason) {
+    func `a node that is gone, or already at the target version, is not listed as skipped`(reason: SkipReason) {
         let journal = skipping(because: reason)
         #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
     }
 
-    @Test func `a node whose cordon a webhook refused is left out, however the refusal ends`() {
+    @Test func `a node whose cordon a webhook refused is listed as skipped, whatever the message`() {
         let journal = skipping(because: .cordonDenied("a drain is running already"))
         #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
     }
@@ -121,7 +125,7 @@ struct RunReportTests {
     }
 
     @Test(arguments: [(true, 5000.0), (false, 10)])
-    func `a process that was killed has seen nothing since its last entry`(isAtWork: Bool, seen: Double) {
+    func `the observation of a killed process ends at its last journal entry`(isAtWork: Bool, seen: Double) {
         var journal = TestJournal([10: .admission])
         journal.workload(.web, of: 2, [0: 1])
         journal.isRunning = isAtWork

@@ -31,7 +31,7 @@ struct TextTableTests {
         )
     }
 
-    @Test func `a table without rows is nothing`() {
+    @Test func `a table without rows renders as an empty string`() {
         #expect(TextTable([.left("NAME")]).render(width: 80, color: true) == "")
     }
 
@@ -43,7 +43,7 @@ struct TextTableTests {
         #expect(narrow == "A         B            C\na-rathe…  fixed-width  twelve-…\n")
     }
 
-    @Test func `a terminal that is too narrow for all columns goes without the extra ones, the last first`() {
+    @Test func `a narrow terminal drops the extra columns, the last one first`() {
         var table = TextTable([
             .left("NAME"), .right("COUNT", isExtra: true), .left("STATE"), .right("MORE", isExtra: true),
         ])
@@ -69,7 +69,7 @@ struct TextTableTests {
         )
     }
 
-    @Test func `a cell cannot command the terminal or break its line`() {
+    @Test func `control characters in a cell are replaced by spaces`() {
         var table = TextTable([.left("A")])
         table.add([.init("a\u{1B}[2J\nb\u{202E}c")])
         #expect(table.render(color: false) == "A\na [2J b c\n")

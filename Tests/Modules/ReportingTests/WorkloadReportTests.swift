@@ -16,14 +16,14 @@ struct WorkloadReportTests {
         try #require(story.report().workload(.web))
     }
 
-    @Test func `down is no healthy pod though some are wanted`() throws {
+    @Test func `a workload is down when it wants pods but has no healthy one`() throws {
         let story = journal([60: .finished], web: [0: 1, 10: 0, 14.5: 1, 30: 0, 31.5: 1])
         let (report, web) = (story.report(), try web(story))
         #expect(web.secondsDown == 6 && web.outages == 2 && report.mttr == 3 && report.totals.secondsDown == 6)
         #expect(!web.hasBudget && web.secondsBelowBudget == 0 && web.budgets.isEmpty)
     }
 
-    @Test func `a workload that wants nothing is never down`() throws {
+    @Test func `a workload with zero replicas is never down`() throws {
         var story = TestJournal()
         story.workload(.web, of: 0, [0: 0])
         #expect(try web(story).secondsDown == 0 && story.report().mttr == nil)
@@ -35,7 +35,7 @@ struct WorkloadReportTests {
         #expect(story.text().contains("\nstill down when last seen: shop/web\n"))
     }
 
-    @Test func `what is felt most comes first, then the names`() {
+    @Test func `workloads are sorted by impact, then by name`() {
         var story = TestJournal([10: .finished])
         for name in ["c", "a", "b", "e", "d"] {
             story.workload(.deployment(name, in: "x"), of: 1, [0: name == "d" ? 0 : 1])
@@ -82,11 +82,11 @@ struct WorkloadReportTests {
         return [web.secondsDown, web.secondsUnobserved, Double(web.outages)]
     }
 
-    @Test func `time that nobody looked at is neither up nor down`() throws {
+    @Test func `unobserved time is neither up nor down`() throws {
         #expect(try sums([60: .finished], web: [5: 0, 10: nil, 40: 1]) == [5, 30, 1])
     }
 
-    @Test func `between a halt and its resumption nobody looks`() throws {
+    @Test func `the time between a halt and a resume is unobserved`() throws {
         #expect(try sums([10: .halt, 100: .resumed, 110: .finished], web: [0: 0, 101: 1]) == [10, 91, 1])
         #expect(TestJournal([10: .halt, 100: .resumed, 110: .finished]).report().totals.duration == 110)
         #expect(try sums([10: .halt, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
@@ -95,15 +95,15 @@ struct WorkloadReportTests {
         #expect(try sums([10: .halt, 500: kim, 500: .resumed, 600: .finished], web: [0: 1, 501: 1]) == [0, 491, 0])
     }
 
-    @Test func `after a kill nobody has looked since the last entry`() throws {
+    @Test func `after a kill, the time since the last journal entry is unobserved`() throws {
         #expect(try sums([10: .cordon, 50: .resumed, 60: .finished], web: [0: 1, 12: 0, 52: 0, 55: 1]) == [3, 40, 1])
     }
 
-    @Test func `a thing that is not looked at again after a resumption stays unobserved`() throws {
+    @Test func `a workload without a sample after a resume stays unobserved`() throws {
         #expect(try sums([10: .interrupted, 20: .resumed, 60: .finished], web: [0: 1]) == [0, 50, 0])
     }
 
-    @Test func `what the machine saw that had the run before is not known here, and the report says so`() throws {
+    @Test func `after a takeover, the report shows the earlier time as unobserved`() throws {
         var story = journal([1: .admission, 2: .cordon, 50: .resumed, 60: .finished], web: [52: 1])
         story.workload(.database, of: 1, [55: 1])
         #expect(try web(story).secondsUnobserved == 52)
@@ -112,7 +112,7 @@ struct WorkloadReportTests {
         #expect(PeriodReport([story], on: .seconds(0, 60), now: 100).workload(.web)?.figures.secondsUnobserved == 52)
     }
 
-    @Test func `what a watcher saw while the run had no process counts, as in the report on a period`() throws {
+    @Test func `a watcher's data fills the time in which the run had no process`() throws {
         var story = TestJournal([10: .cordon, 50: .resumed, 60: .finished])
         story.workload(.database, of: 1, [0: 1, 52: 1])
         let watch = RecordedClusterHealth([

@@ -15,19 +15,19 @@ struct EarlyStartTests {
         return machine
     }
 
-    @Test func `all waves to come are asked for at once, but nobody while as many nodes are out as the limit lets`() {
+    @Test func `all later nodes are candidates for an early start, unless maxOut is reached`() {
         var (free, limited) = (ready(), ready { $0.maxOut = .count(1) })
         #expect(free.admit(1).earlyStartCandidates == [["b", "c", "d"]])
         #expect(limited.admit(1).earlyStartCandidates.isEmpty)
     }
 
-    @Test func `machines that have been slow before are asked for first, the slowest at the head`() {
+    @Test func `nodes that were slow before are proposed first, the slowest at the top`() {
         let seconds = ["a": 60, "b": 60, "c": 300, "d": 600, "e": 60, "f": 60]
         var machine = ready { $0.expected.maintenanceByNode = seconds.mapValues { .seconds($0) } }
         #expect(machine.admit(1).earlyStartCandidates == [["d", "c", "b"]])
     }
 
-    @Test func `nobody starts any more once a workload has missed a pod for longer than a wave may take to recover`() {
+    @Test func `early starts stop once a workload is degraded for longer than the recovery timeout`() {
         var machine = ready { $0.timeouts.recover = .seconds(600) }
         machine.admit(1)
         machine.pods[1].ready = false
@@ -37,7 +37,7 @@ struct EarlyStartTests {
         #expect(machine.askAgain(after: 10).isEmpty)
     }
 
-    @Test func `nobody is asked for whose StatefulSet still makes an earlier pod`() {
+    @Test func `a node gets no early start while its StatefulSet waits for an earlier pod`() {
         var machine = ready { $0.defaultBudget = nil }
         machine.workloads[0].isOrdered = true
         machine.pods = [.named("web-0", on: "b", ready: false), .named("web-1", on: "c")]
@@ -47,7 +47,7 @@ struct EarlyStartTests {
         #expect(machine.askAgain(after: 10) == [["b", "c", "d"]])
     }
 
-    @Test func `a node has recovered once the workloads that it had carried are whole, whoever else is out`() {
+    @Test func `a node has recovered once its own workloads are healthy, even if other nodes are out`() {
         var machine = ready().begun([.joined(node: "b", healthy: []), .cordoned(node: "a"), .cordoned(node: "b")]) {
             $0.pods[0].node = "a"
         }
@@ -70,7 +70,7 @@ struct EarlyStartTests {
         #expect(machine.observe(after: .seconds(901)) == [.halt(reason)])
     }
 
-    @Test func `a node is not asked for whose pods' budget is promised to one that is being emptied`() {
+    @Test func `a node gets no early start if a draining node needs the same budget`() {
         var machine = ready()
         machine.pods = .web(on: "b", "c")
         machine.observe()

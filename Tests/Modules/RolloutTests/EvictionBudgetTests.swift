@@ -18,7 +18,7 @@ struct EvictionBudgetTests {
             .begun { $0.budgets = [budget("web", of: ["app": "web"], keeping: 2)] }
     }
 
-    @Test func `past a waived budget one pod is deleted, and the next only once its replacement is there`() {
+    @Test func `under a waived PDB, one pod is deleted, and the next only after its replacement is there`() {
         var machine = stuck([.agreed(.impossibleBudget, "shop/web")])
         let waiver = "impossible-budget of shop/web is waived: agreed"
         machine.stateMachine.receive(.recorded(.cordoned(node: "a")), at: machine.now)
@@ -39,14 +39,17 @@ struct EvictionBudgetTests {
     @Test(arguments: [
         [], [Waiver.agreed(.impossibleBudget, "shop/other")], [.agreed(.impossibleBudget, "shop/web", for: .zero)],
     ])
-    func `without a valid waiver of its own a budget is never passed: the API server is asked`(waivers: [Waiver]) {
+    func `without a valid waiver for the PDB, pods are evicted and never deleted`(waivers: [Waiver]) {
         var machine = stuck(waivers)
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p"), .eviction(of: "q")])
     }
 
     @Test(arguments: [(0, true, 0), (1, true, 1), (2, true, 1), (1, false, 0)])
-    func `no pod is asked for before its controller has counted it as spare`(free: Int, isCurrent: Bool, evictions: Int)
-    {
+    func `no pod is evicted before the PDB's current status allows a disruption`(
+        free: Int,
+        isCurrent: Bool,
+        evictions: Int
+    ) {
         var counted = budget("web", of: ["app": "web"], keeping: 1)
         counted.status = .init(disruptionsAllowed: free, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2)
         counted.status?.isCurrent = isCurrent
@@ -65,7 +68,7 @@ struct EvictionBudgetTests {
         .begun { $0.budgets = [budget("db", of: ["role": "primary"], keeping: 1)] }
     }
 
-    @Test func `the operator of a primary is asked once the others have left, and asked again`() {
+    @Test func `a primary is evicted after the other pods, and a refused eviction is retried`() {
         var machine = guarded()
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
         machine.record(.evicted("p"))
@@ -77,7 +80,7 @@ struct EvictionBudgetTests {
         #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "db-0")])
     }
 
-    @Test func `a waived pod is asked for first, and deleted once its operator had a minute`() {
+    @Test func `a waived pod is first evicted, and deleted after its operator has had a minute`() {
         var machine = guarded(waivers: [.agreed(.impossibleBudget, "shop/db")])
         machine.pods.remove(at: 1)
         machine.observe()
@@ -93,7 +96,7 @@ struct EvictionBudgetTests {
 
     // MARK: The policy's limits
 
-    @Test func `no more pods leave at once than the policy lets`() {
+    @Test func `no more pods are evicted at once than the policy allows`() {
         let pods: [Pod] = ["p", "q", "r", "s"].map { .named($0, on: "a") }
         var machine = StateMachineHarness(pods: pods) { ($0.defaultBudget, $0.maxConcurrentEvictions) = (nil, 2) }
             .begun()
@@ -111,7 +114,7 @@ struct EvictionBudgetTests {
     }
 
     @Test(arguments: [[], [Waiver.agreed(.exhaustedBudget, "shop/web")]])
-    func `beside a broken pod one leaves at a time, the next once as many are healthy as before`(waivers: [Waiver]) {
+    func `with an unready pod, each eviction waits until as many pods are healthy as before`(waivers: [Waiver]) {
         let pods: [Pod] = .web(on: "a", "a") + [.named("broken", on: "b", ready: false)]
         var machine = StateMachineHarness(pods: pods) { $0.waivers = waivers }.begun { $0.workloads[0].replicas = 3 }
         #expect(machine.record(.cordoned(node: "a")) == [.eviction(of: "p")])
@@ -125,7 +128,7 @@ struct EvictionBudgetTests {
 
     /// Members of a StatefulSet may need a majority, and the last healthy pod of a Deployment is all that serves.
     @Test(arguments: [("StatefulSet", 2), ("Deployment", 1)])
-    func `no pod leaves beside a broken one that is missed`(kind: String, healthy: Int) {
+    func `with an unready pod, a StatefulSet pod or the last healthy pod is not evicted`(kind: String, healthy: Int) {
         let id = WorkloadID.shop(kind, "db")
         var machine = StateMachineHarness(
             pods: (1...3).map { .named("db-\($0)", on: $0 == 1 ? "a" : "b", ready: $0 <= healthy) }
@@ -137,7 +140,7 @@ struct EvictionBudgetTests {
     }
 
     @Test(arguments: [("rook-ceph-exporter", true), ("rook-ceph-osd", false)])
-    func `a pod that its operator makes for the node asks for no room`(app: String, isHelper: Bool) {
+    func `an operator's per-node helper pod is evicted regardless of the default budget`(app: String, isHelper: Bool) {
         var pod = Pod.named("p", on: "a")
         (pod.labels, pod.nodeSelector) = (["app": app], ["kubernetes.io/hostname": "a"])
         var machine = StateMachineHarness(pods: [pod]) { $0.defaultBudget = .count(0) }.begun()
@@ -162,7 +165,7 @@ struct EvictionBudgetTests {
         return .waveAdmitted(wave: 1, healthy: healthy)
     }
 
-    @Test func `the second partner leaves once the first is back`() {
+    @Test func `the second member of a service group is evicted once the first is back`() {
         var machine = StateMachineHarness([["a", "b"]])
         let next = RunEffect.eviction(of: "y-0", from: "b")
         observe(at: ["a", "b"], &machine)
@@ -173,7 +176,9 @@ struct EvictionBudgetTests {
         #expect(!early.contains(next) && late.contains(next))
     }
 
-    @Test(arguments: [1, nil]) func `on one node nobody stays for a partner that waits for that node`(waiting: Int?) {
+    @Test(arguments: [1, nil]) func `a group member that waits for its node does not block another member on that node`(
+        waiting: Int?
+    ) {
         var machine = StateMachineHarness()
         observe(at: ["a", "a"], &machine)
         #expect(machine.record(admission(waiting: waiting), .cordoned(node: "a")) == [.eviction(of: "x-0")])
@@ -182,7 +187,7 @@ struct EvictionBudgetTests {
         #expect(machine.record(.gone("x-0")) == (waiting == nil ? [] : [.eviction(of: "y-0")]))
     }
 
-    @Test func `a node is not asked for while the partner of its pod has still to leave its own`() {
+    @Test func `a node gets no early start while another member of its service group awaits eviction`() {
         var machine = StateMachineHarness([["a"], ["b"], ["c"]]) { $0.pace = .eager }
         observe(at: ["a", "b"], &machine)
         #expect(machine.record(admission()).earlyStartCandidates == [["c"]])

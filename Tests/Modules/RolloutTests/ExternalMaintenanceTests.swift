@@ -5,7 +5,7 @@ import Testing
 
 /// Colleagues who do something of their own while a campaign runs, and waves that have no proof.
 struct ExternalMaintenanceTests {
-    @Test func `a node that a colleague has cordoned waits for the others, and is skipped in the end`() {
+    @Test func `an externally cordoned node is postponed, and skipped in the end`() {
         var machine = StateMachineHarness([["a"], ["b"]], steps: [])
         machine.nodes[0].unschedulable = true
         #expect(machine.observe() == [.prove(wave: 1)])
@@ -17,7 +17,7 @@ struct ExternalMaintenanceTests {
         #expect(machine.record(skip) == [.record(.waveFinished(wave: 2))])
     }
 
-    @Test func `a node that somebody needs for a time is held until then by the clock, also after that was set back`() {
+    @Test func `a hold lasts until its wall-clock end, even after the clock was set back`() {
         let end = StateMachineHarness.start + .seconds(60 - 600)
         var early = StateMachineHarness { $0 = $0.ahead(by: .seconds(600)) }
         early.nodes[0].externalMaintenance = ExternalMaintenance(
@@ -49,7 +49,7 @@ struct ExternalMaintenanceTests {
         #expect(reason.hasSuffix(", and comes last now: web is spent"), "\(reason)")
     }
 
-    @Test func `workers of an upgrade that cannot be proven let the others go first that go to the same version`() {
+    @Test func `an unproven worker wave is moved behind the other waves of the same version`() {
         var machine = StateMachineHarness([["a"], ["b"], ["c"]], pods: .web(on: "b", "c")) {
             for (index, text) in ["1.35", "1.35", "1.36"].enumerated() { $0.waves[index].version = Version(text) }
         }

@@ -6,7 +6,7 @@ struct LastWaveTests {
     private let waves = [["a"], ["b"], ["c"]]
     private let reason = "wave 2 is done, and the run was to end there"
 
-    @Test func `it ends once that wave is over, and a later run goes on with the next`() {
+    @Test func `the run ends after that wave, and a resumed run continues with the next`() {
         var machine = StateMachineHarness(waves) { $0.lastWave = 2 }.begun(.maintained() + [.waveFinished(wave: 1)])
         #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: reason, code: .lastWave))])
         machine.record(.halted(reason: reason, code: .lastWave))
@@ -17,13 +17,13 @@ struct LastWaveTests {
         #expect(!next.stateMachine.isDoneForNow)
     }
 
-    @Test func `no node of a later wave starts beside the others`() {
+    @Test func `no node after the last wave starts early`() {
         var machine = StateMachineHarness(waves) { ($0.lastWave, $0.pace) = (2, .eager) }
         machine.observe()
         #expect(machine.admit(1).earlyStartCandidates == [["b"]])
     }
 
-    @Test func `a node that failed on the way is named, and the run is not done`() {
+    @Test func `a failed node is named in the halt reason, and the run does not count as done`() {
         var machine = StateMachineHarness(waves) { ($0.lastWave, $0.maxFailures) = (2, 2) }.begun(.emptied())
         machine.record(.failed(.inMaintenance, "exit status 1"), .waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("\(reason), but a: exit status 1")])

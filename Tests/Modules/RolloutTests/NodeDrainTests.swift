@@ -23,20 +23,20 @@ struct NodeDrainTests {
 
     /// Also where the clock was set back by ten minutes since the run began.
     @Test(arguments: [Duration.zero, .seconds(600)])
-    func `a node that leaves for good is drained once its pods run elsewhere for as long as they ask`(lead: Duration) {
+    func `a replaced node is drained once the new pods have been Ready for minReadySeconds`(lead: Duration) {
         var machine = emptied(ahead: lead) { $0.workloads[0].minReadySeconds = 30 }
         #expect(machine.observe(after: .seconds(29)).isEmpty)
         #expect(machine.observe(after: .seconds(1)) == [.record(.drained(node: "a"))])
     }
 
-    @Test func `a machine keeps no volume that nothing on it uses`() {
+    @Test func `a replaced node is drained only after its volumes are detached`() {
         var machine = emptied { $0.nodes[0].attachedVolumes = 1 }
         #expect(machine.observe().isEmpty)
         machine.nodes[0].attachedVolumes = 0
         #expect(machine.observe() == [.record(.drained(node: "a"))])
     }
 
-    @Test func `pods that wait for their own node do not keep it from being served`() {
+    @Test func `pods that wait for their own node do not block its maintenance`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         machine.observe()
         machine.admit(1, waiting: 1)
@@ -50,7 +50,7 @@ struct NodeDrainTests {
         #expect(machine.observe() == [.record(.waveFinished(wave: 1))])
     }
 
-    @Test func `a node goes back where its budget waits for a pod that has no other place`() {
+    @Test func `a node is uncordoned if its PDB waits for an unschedulable pod`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
         machine.record(.refused("p", until: machine.now + .seconds(3600)))
         machine.pods[1] = .named("q", on: nil)
@@ -59,7 +59,7 @@ struct NodeDrainTests {
         #expect(machine.observe(after: .seconds(1)) == [.uncordon(node: "a")])
     }
 
-    @Test func `a pod that does not end in its own time is named before the node's time is over`() {
+    @Test func `a pod that exceeds the pod timeout fails the node before the drain timeout`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.timeouts.pod = .seconds(300) }.begun()
         machine.record(.cordoned(node: "a"), .evicted("p"))
         machine.pods[0].terminating = true
@@ -69,7 +69,7 @@ struct NodeDrainTests {
     }
 
     @Test(arguments: [("Job", [], true), ("Job", ["data"], false), ("StatefulSet", [], false)])
-    func `an evicted pod that has ended and stays counts as gone only if it is a Job's, and has no volume`(
+    func `an evicted pod that has ended but remains counts as gone only for a Job without volumes`(
         kind: String,
         claims: [String],
         isGone: Bool
@@ -83,14 +83,14 @@ struct NodeDrainTests {
         if isGone { #expect(machine.record(.gone("p")) == [.record(.drained(node: "a"))]) }
     }
 
-    @Test func `a node that cannot be emptied is given back, and the others are served`() {
+    @Test func `a node that cannot be drained is uncordoned, and the run continues`() {
         var machine = StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")).begun([.cordoned(node: "a")])
         #expect(machine.record(.failed(.draining, "shop/db-0 is still there")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
     }
 
-    @Test func `of a StatefulSet the last pod leaves first`() {
+    @Test func `the StatefulSet pod with the highest ordinal is evicted first`() {
         let owner = OwnerReference(kind: "StatefulSet", name: "db")
         let pods: [Pod] = ["db-0", "db-2", "db-10"].map { name in .named(name, on: "a") { $0.owner = owner } }
         var machine = StateMachineHarness(pods: pods).begun { $0.workloads[0].replicas = 3 }
@@ -133,14 +133,14 @@ struct NodeDrainTests {
         #expect(machine.stateMachine.podsToLeave("a") == 1, "the one that was always there still has to leave")
     }
 
-    @Test func `a pod that came once its node had been given back is evicted as any other`() {
+    @Test func `a pod that arrived after an uncordon is evicted like any other`() {
         var machine = resumed(tolerant("web-new", age: -20), .uncordoned(node: "a"))
         machine.admit(1)
         machine.record(.cordoned(node: "a"))
         #expect(machine.stateMachine.podsToLeave("a") == 2)
     }
 
-    @Test func `a pod goes down with its node when its budget lets it, and then no other one goes`() {
+    @Test func `a pod that goes down with its node uses its budget until the node is back`() {
         var machine = StateMachineHarness(
             [["a", "b"]],
             pods: [tolerant("p"), .named("q", on: "b"), .named("r", on: "b")]

@@ -20,7 +20,7 @@ struct NodePreparationTests {
         #expect(machine.record(prepared("b")) == [.prove(wave: 1)])
     }
 
-    @Test func `a node on which nothing is to be done stays in service, and nobody misses it`() {
+    @Test func `a node that needs no maintenance is skipped and does not count as unfinished`() {
         var machine = machine()
         machine.record(.skipped(node: "a", because: .notNeeded))
         #expect(machine.record(prepared("b")) == [.record(.waveFinished(wave: 1))])
@@ -35,7 +35,7 @@ struct NodePreparationTests {
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: disk is full")])
     }
 
-    @Test func `nothing goes on without the node that the others follow`() {
+    @Test func `the run halts if the node that must go first fails or is skipped`() {
         var (failing, skipping) = (machine(leader: "a"), machine(leader: "a"))
         #expect(failing.record(prepared("b"), .failed(.pending, "disk is full")) == [.halt("a: disk is full")])
         let skip = RunEvent.skipped(node: "a", because: .cordoned(by: nil))

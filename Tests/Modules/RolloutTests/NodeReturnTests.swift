@@ -34,14 +34,14 @@ struct NodeReturnTests {
         #expect(machine.observe() == [verified])
     }
 
-    @Test func `a limit on a node's pods is no device that has to be ready again`() {
+    @Test func `a pod limit such as ENI is not a device that must come back`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c"))
         (machine.nodes[0].allocatable.extended, machine.nodes[0].limits) = (["ENI": 2], ["ENI"])
         machine.observe()
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
 
-    @Test func `a node that had nothing ready before is still not back while its taints say so`() {
+    @Test func `a readiness taint blocks the return of a node that had no agents or devices`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun()
         machine.nodes[0].taints = [Taint(key: "readiness.k8s.io/acme.com/network", effect: .noSchedule)]
         machine.observe()
@@ -50,7 +50,7 @@ struct NodeReturnTests {
         #expect(machine.observe() == [verified])
     }
 
-    @Test func `what a returned node lacks is named when its time is over`() {
+    @Test func `the failure after the timeout names what the node lacks`() {
         var machine = withAgent.begun([.measured(node: "a", fitness: NodeReadiness(agents: [network]))])
         machine.record(.afterFirstStep)
         machine.pods[2].ready = false
@@ -71,7 +71,7 @@ struct NodeReturnTests {
     }
 
     /// A machine may be back before the cluster has noticed that it was away: its Node says what it said before.
-    @Test func `a node goes back once its kubelet has reported the new boot, and not by its word from before`() {
+    @Test func `a rebooted node is verified only after its kubelet reports the new boot ID`() {
         var report = StepReport(name: "patch", outcome: .done)
         report.bootID = "new"
         var silent = StateMachineHarness().begun(.emptied() + [.stepFinished(node: "a", step: 0, report: report)]) {

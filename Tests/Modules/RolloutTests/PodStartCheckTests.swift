@@ -63,7 +63,7 @@ struct PodStartCheckTests {
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
-    @Test func `no other node is invited while a probe pod is slow`() {
+    @Test func `no other node starts early while a probe pod is slow`() {
         var machine = maintained { $0.pace = .eager }
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(5)).earlyStartCandidates == [["b"]])
@@ -102,7 +102,7 @@ struct PodStartCheckTests {
 
     // MARK: Without a probe pod
 
-    @Test func `a Ready from before the step counts only when a dead kubelet would have been noticed`() {
+    @Test func `an old Ready status counts only after a dead kubelet would have been noticed`() {
         var machine = maintained { $0.timeouts.nodeReady = .seconds(20) }
         #expect(machine.record(Self.noProbe).isEmpty)
         #expect(machine.observe(after: .seconds(59)).isEmpty)
@@ -110,7 +110,7 @@ struct PodStartCheckTests {
     }
 
     @Test(arguments: [("containerd://1.7.24", true), ("containerd://Unknown", false)])
-    func `a heartbeat after the step ends that wait, unless the kubelet has lost its runtime`(
+    func `a heartbeat after the step verifies the node, unless the kubelet has lost its runtime`(
         runtime: String,
         isVerified: Bool
     ) {

@@ -15,7 +15,7 @@ struct PoweredOffNodeTests {
         return machine
     }
 
-    @Test func `its pods are not asked to leave but removed without it, and it has no service`() {
+    @Test func `its pods are force-removed instead of evicted, and no steps run`() {
         var machine = evacuating()
         #expect(machine.observe(after: .seconds(1)).isEmpty, "that is under way")
         machine.pods.removeFirst()
@@ -24,7 +24,7 @@ struct PoweredOffNodeTests {
         #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
     }
 
-    @Test func `one that reports again is drained like any other`() {
+    @Test func `a node that reports again is drained like any other`() {
         var machine = evacuating()
         (machine.nodes[0].ready, machine.pods[0].ready) = (true, true)
         #expect(machine.observe() == [.eviction(of: "p")])
@@ -34,7 +34,7 @@ struct PoweredOffNodeTests {
         #expect(machine.observe().isEmpty, "it may only have lost its network, while its pods still write")
     }
 
-    @Test func `a run that is told to stop lets go of it first, and knows later that it is off`() {
+    @Test func `a stop cancels the evacuation, and a resumed run still knows that the node is off`() {
         var machine = evacuating()
         #expect(machine.record(.interrupted).isEmpty)
         #expect(!machine.stateMachine.isEvacuating("a"))

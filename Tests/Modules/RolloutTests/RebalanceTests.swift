@@ -23,7 +23,7 @@ struct RebalanceTests {
         if case .rebalanced(let sum)? = machine.stateMachine.nextRelocation(mayMove: true) { sum } else { nil }
     }
 
-    @Test func `one pod is evicted, its successor awaited, and then the next one chosen`() throws {
+    @Test func `one pod is evicted, and the next is chosen after its replacement is Ready`() throws {
         var machine = try moving()
         #expect(machine.record(.evicted("1")).isEmpty)
         machine.pods[0] = .named("3", on: "b", ready: false)
@@ -46,7 +46,7 @@ struct RebalanceTests {
         #expect(sum(refused)?.pods == 0 && sum(back)?.pods == 0)
     }
 
-    @Test func `a stop during a move ends the run, and a resumed one waits for the same successor`() throws {
+    @Test func `a stop during a move ends the run, and a resumed run waits for the same replacement`() throws {
         var machine = try moving()
         #expect(machine.record(.interrupted).isEmpty, "the eviction is on its way")
         #expect(machine.record(.evicted("1")) == [.haltOnRequest])
@@ -58,7 +58,7 @@ struct RebalanceTests {
         #expect(machine.observe() == [.record(.relocated(pod: .shop("1"), hasLeft: true))])
     }
 
-    @Test func `a workload that does not get whole again halts the run`() throws {
+    @Test func `a workload that does not recover halts the run`() throws {
         var machine = try moving()
         machine.record(.evicted("1"))
         machine.pods[0] = .named("3", on: nil)
@@ -68,7 +68,7 @@ struct RebalanceTests {
         #expect(reason.contains("Deployment shop/web is not whole again"))
     }
 
-    @Test func `nothing moves where nobody asked for it`() {
+    @Test func `no pod is moved unless rebalancing is enabled`() {
         var machine = StateMachineHarness([["c"]], pods: ["1", "2"].map(heavy)).begun(.maintained("c"))
         #expect(machine.record(.waveFinished(wave: 1)) == .end)
     }

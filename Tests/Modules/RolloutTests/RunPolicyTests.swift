@@ -15,7 +15,7 @@ struct RunPolicyTests {
         .begun(.maintained())
     }
 
-    @Test func `no wave is proven before the canary has been watched for its soak time, and only a canary is`() {
+    @Test func `the next wave waits for the soak time, but only after a canary wave`() {
         var (canary, other) = (soaking(), soaking(isCanary: false))
         canary.record(.waveFinished(wave: 1))
         #expect(canary.observe(after: .seconds(59)).isEmpty)
@@ -23,7 +23,7 @@ struct RunPolicyTests {
         #expect(other.record(.waveFinished(wave: 1)) == [.prove(wave: 2)])
     }
 
-    @Test func `a canary that hurts a workload holds the next wave back, and halts the run if that lasts`() {
+    @Test func `a degraded workload after the canary delays the next wave, and later halts the run`() {
         var machine = soaking()
         machine.record(.waveFinished(wave: 1))
         machine.pods.removeLast()
@@ -62,7 +62,7 @@ struct RunPolicyTests {
         #expect(machine.observe(after: .seconds(60)) == [.prove(wave: 3)])
     }
 
-    @Test func `a canary that a new plan has dropped comes back`() {
+    @Test func `a canary that a replan dropped is restored`() {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) { $0.waves[0].isCanary = true }
         machine.replay([.replanned(reason: "less room", waves: [PlannedWave(rounds: 1, nodes: ["b", "c"])])])
         let reason = "the canary lacks 1 maintained node, so b goes first"
@@ -71,7 +71,7 @@ struct RunPolicyTests {
 
     // MARK: Several versions
 
-    @Test func `a node that comes again for a further version is cordoned and served again`() {
+    @Test func `a node in a later hop is cordoned and maintained again`() {
         var machine = StateMachineHarness([["a"], ["a"]], pods: .web(on: "b", "c")) {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
         }.begun(.maintained())
@@ -107,7 +107,7 @@ struct RunPolicyTests {
 
     // MARK: Replacement
 
-    @Test func `a node that leaves for good is drained and stays cordoned`() {
+    @Test func `a replaced node is drained and stays cordoned`() {
         var machine = StateMachineHarness(steps: [], pods: .web(on: "b", "c")) { $0.returnsNodes = false }
             .begun { $0.nodes[0].ready = false }
         #expect(machine.record(.cordoned(node: "a")) == [.record(.drained(node: "a"))])

@@ -5,14 +5,14 @@ import Testing
 
 /// The machine as tables of events and effects: no I/O, no clock, no waiting.
 struct RunStateMachineTests {
-    @Test func `nothing is done before the cluster was seen, and a wave begins with its proof and nothing else`() {
+    @Test func `nothing happens before the cluster is observed, and a wave starts with its proof`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         #expect(machine.handle(.tick).isEmpty)
         #expect(machine.observe() == [.prove(wave: 1)])
         #expect(machine.observe().isEmpty, "the proof is under way")
     }
 
-    @Test func `a proof that does not hold is asked for again only after a pause`() {
+    @Test func `a failed proof is retried only after a pause`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b"))
         machine.observe()
         #expect(machine.handle(.unproven(wave: 1)).isEmpty)
@@ -21,14 +21,14 @@ struct RunStateMachineTests {
     }
 
     /// RabbitMQ's operator allows a week for the end of a broker, and a drain lasts half an hour at most.
-    @Test func `a pod that has a week to end does not make a wave too long for its window`() {
+    @Test func `a grace period of a week does not make a wave too long for its window`() {
         let window = MaintenanceWindow(days: Set(0...6), start: 0, end: 120, zone: .utc)
         var machine = StateMachineHarness(pods: .web(on: "a", "b")) { $0.windows = WindowSchedule([window]) }
         machine.pods[0].gracePeriod = 604_800
         #expect(machine.observe() == [.prove(wave: 1)])
     }
 
-    @Test func `no pod leaves before every node of the wave is cordoned`() {
+    @Test func `no pod is evicted before every node of the wave is cordoned`() {
         var machine = StateMachineHarness([["a", "b"]], pods: .web(on: "a", "c"))
         machine.observe()
         #expect(Set(machine.admit(1)) == [.cordon(node: "a"), .cordon(node: "b")])
@@ -36,14 +36,14 @@ struct RunStateMachineTests {
         #expect(machine.record(.cordoned(node: "b")).contains(.eviction(of: "p")))
     }
 
-    @Test func `a refused pod is asked for again only after its pause`() {
+    @Test func `a refused eviction is retried only after its pause`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a")])
         #expect(machine.record(.refused("p", until: machine.now + .seconds(10))).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(9)).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(2)) == [.eviction(of: "p")])
     }
 
-    @Test func `a node that comes back is drained once its pods are gone`() {
+    @Test func `a node that will return counts as drained once its pods are gone`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         machine.showsCordons = false
         machine.pods.removeFirst()
@@ -59,14 +59,14 @@ struct RunStateMachineTests {
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
-    @Test func `an interrupted run gives back the nodes whose service has not begun`() {
+    @Test func `an interrupted run uncordons the nodes whose maintenance has not begun`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
         #expect(machine.stateMachine.cordonedNodes.isEmpty)
     }
 
-    @Test func `a run ends when its last wave is whole again`() {
+    @Test func `a run ends when its last wave has recovered`() {
         var machine = StateMachineHarness(pods: .web(on: "b", "c")).begun(.afterFirstStep)
         #expect(machine.record(.verified(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.record(.waveFinished(wave: 1))])
@@ -96,7 +96,7 @@ struct RunStateMachineTests {
         #expect(machine.observe() == [.record(.verified(node: "a"))])
     }
 
-    @Test func `a run interrupted in mid-wave proves and serves the nodes that it had given back`() {
+    @Test func `a run resumed in mid-wave proves and maintains the nodes that it had uncordoned`() {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
         #expect(machine.observe() == [.prove(wave: 1)])
@@ -104,26 +104,26 @@ struct RunStateMachineTests {
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
-    @Test func `a node that was begun with goes on while the others of its wave wait for their proof`() {
+    @Test func `a started node continues while the rest of its wave waits for a proof`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed])
         #expect(machine.observe() == [.prove(wave: 1), .step(0)])
     }
 
-    @Test func `a new plan for the rest keeps the node that was begun with`() {
+    @Test func `a replan keeps the node that was already started`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed, newPlan])
         #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a", "c"], ["b"]])
         #expect(machine.observe().contains(.step(0)))
     }
 
     /// At the eager pace `a` is done before its wave is, and the run was paused then.
-    @Test func `a new plan for the rest serves no node again that is done`() {
+    @Test func `a replan does not repeat a finished node`() {
         var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
         #expect(machine.stateMachine.waveToProve?.nodes == ["c"])
         #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
     }
 
-    @Test func `a node that somebody gives back after the run keeps its state`() {
+    @Test func `a node that is uncordoned after the run keeps its state`() {
         var machine = replayed([["a", "b"]], .emptied("a") + .emptied("b"))
         machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .inMaintenance, reason: "exit status 3")])
         machine.replay([.finished, .uncordoned(node: "a"), .uncordoned(node: "b")])

@@ -12,19 +12,19 @@ struct RunStopTests {
         StateMachineHarness { $0.gates = GateNames(nodes: ["driver"]) }.begun(.afterFirstStep + last)
     }
 
-    @Test func `a run that is told to stop gives no node back before its gate has opened`() {
+    @Test func `a stopping run does not uncordon a node before its gate has opened`() {
         var machine = maintained(.interrupted)
         #expect(machine.record(.verified(node: "a")) == [gateCheck])
         #expect(machine.record(closed) == [.haltOnRequest])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
-    @Test func `a run that is hurried leaves such a node for later`() {
+    @Test func `a hurried stop halts without checking the node's gate`() {
         var machine = maintained(.interrupted, .hurried)
         #expect(machine.record(.verified(node: "a")) == [.haltOnRequest])
     }
 
-    @Test func `an abort asks the gate again, and leaves the node out where it stays closed`() {
+    @Test func `an abort checks the gate again, and leaves the node cordoned if it stays closed`() {
         var machine = maintained(.verified(node: "a"), closed, .halted(reason: "no driver"))
         #expect(machine.record(.aborting(by: "kim")) == [gateCheck])
         var open = machine
@@ -33,7 +33,7 @@ struct RunStopTests {
         #expect(machine.stateMachine.nodes["a"]?.remark?.contains("no driver") == true)
     }
 
-    @Test func `a node that could not be given back before its service still gets it`() {
+    @Test func `a node whose uncordon failed before its maintenance is maintained after a resume`() {
         var machine = StateMachineHarness().begun()
         #expect(machine.record(.interrupted, .cordoned(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.failed(.returning, "may not be uncordoned")) == [.haltOnRequest])
@@ -41,7 +41,7 @@ struct RunStopTests {
         #expect(machine.admit(1) == [.cordon(node: "a")])
     }
 
-    @Test func `after a crash a node that was only being emptied needs a new proof, and goes back without one`() {
+    @Test func `after a crash, a draining node needs a new proof, and is uncordoned without one`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun()
         #expect(machine.record(.cordoned(node: "a"), .resumed) == [.prove(wave: 1)], "no pod leaves before")
         var refuted = machine
@@ -49,7 +49,7 @@ struct RunStopTests {
         #expect(machine.admit(1) == [.eviction(of: "p")])
     }
 
-    @Test func `a node whose machine refuses the login costs the others nothing, and is named at the end`() {
+    @Test func `a node that refuses the login blocks no other node, and is named at the end`() {
         var machine = StateMachineHarness([["a"], ["b"]]).begun()
         let reason = SkipReason.unreachable("login refused")
         #expect(machine.record(.skipped(node: "a", because: reason)) == [.record(.waveFinished(wave: 1))])
@@ -57,13 +57,13 @@ struct RunStopTests {
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason.text)")])
     }
 
-    @Test func `a run that is resumed is not given up any more`() {
+    @Test func `a resume cancels an unfinished abort`() {
         var machine = StateMachineHarness([["a"], ["b"]]).begun(.maintained())
         machine.record(.waveFinished(wave: 1), .aborting(by: "kim"), .halted(reason: "a is not back"), .resumed)
         #expect(machine.record(.interrupted) == [.haltOnRequest])
     }
 
-    @Test func `nodes that were drained ahead are not all serviced at once after a crash`() {
+    @Test func `after a crash, nodes that were drained ahead still respect maxOut`() {
         let nodes = ["a", "b", "c"]
         var machine = StateMachineHarness([nodes]) {
             ($0.maxOut, $0.drainAhead, $0.pace, $0.maxFailures) = (.count(1), .count(2), .eager, 2)

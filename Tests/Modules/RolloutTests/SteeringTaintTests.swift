@@ -10,7 +10,7 @@ struct SteeringTaintTests {
 
     private func marked(_ nodes: String...) -> RunEvent { .steered(nodes: nodes, trouble: nil) }
 
-    @Test func `nodes to come are written down and marked before the first proof, and unmarked before their wave`() {
+    @Test func `later nodes are recorded and tainted before the first proof, and untainted before their wave`() {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         #expect(machine.observe() == [.record(written)])
         #expect(machine.record(written) == [marking])
@@ -23,7 +23,7 @@ struct SteeringTaintTests {
         #expect(machine.record(.maintained("c") + [marked(), .waveFinished(wave: 3)]) == .end)
     }
 
-    @Test func `a halt waits until the marks are gone`() {
+    @Test func `a halt waits until the steering taints are removed`() {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         machine.observe()
         machine.record(written, marked("b", "c"), .admitted(0), .interrupted, .cordoned(node: "a"))
@@ -32,7 +32,7 @@ struct SteeringTaintTests {
     }
 
     @Test(arguments: [false, true])
-    func `a run that was killed amid marking sets the marks again, and knows all of them`(isConfirmed: Bool) {
+    func `a run that was killed while tainting sets all steering taints again`(isConfirmed: Bool) {
         var machine = StateMachineHarness(waves) { $0.steers = true }
         machine.replay(isConfirmed ? [written, marked("b", "c"), .resumed] : [written, .resumed])
         #expect(machine.observe() == [marking])
@@ -40,13 +40,13 @@ struct SteeringTaintTests {
         #expect(machine.stateMachine.taintedNodes == ["b", "c"])
     }
 
-    @Test func `who does not steer marks nothing`() {
+    @Test func `without steering, no node is tainted`() {
         var machine = StateMachineHarness(waves)
         #expect(machine.observe() == [.prove(wave: 1)])
         #expect(machine.stateMachine.taintedNodes.isEmpty)
     }
 
-    @Test func `nodes that have their turn anew in a later hop are not marked for it`() {
+    @Test func `nodes of a later hop are not tainted`() {
         let hops = zip(waves, ["1.31", "1.31", "1.32"]).enumerated().map { number, hop in
             Wave(number: number + 1, rounds: 1, nodes: hop.0, moves: [], version: Version(hop.1))
         }

@@ -7,13 +7,13 @@ struct StepReportTests {
         StepReport(name: "upgrade", outcome: .failed, output: output, failure: "exit status 1").failureMessage
     }
 
-    @Test func `a failed step is told by its last line`() {
+    @Test func `the message of a failed step has the last line of its output`() {
         #expect(failureMessage("copying\nno space left\n \n") == "step “upgrade”: exit status 1: no space left")
         #expect(failureMessage("") == "step “upgrade”: exit status 1")
     }
 
     /// As kubeadm writes it.
-    @Test func `what the program marks as an error tells more than the hint after it`() {
+    @Test func `a line marked as an error is preferred over the hint after it`() {
         let hint = "To see the stack trace of this error execute with --v=5 or higher"
         let preflight = """
             [preflight] Some fatal errors occurred:

@@ -22,19 +22,19 @@ struct StepUndoTests {
         .undone(node: "a", step: step, report: StepReport(name: "undo", outcome: outcome))
     }
 
-    @Test func `a step that has taken itself back is not taken back again`() {
+    @Test func `a step that has already undone itself is not undone again`() {
         var machine = failing(isUndone: true)
         #expect(machine.record(failure) == [.uncordon(node: "a")])
     }
 
-    @Test func `any other is, and a node whose undo has failed stays known as cordoned`() {
+    @Test func `a failed step is undone, and the node stays cordoned if the undo fails`() {
         var machine = failing(isUndone: false)
         #expect(machine.record(failure) == [.undo(node: "a", step: 0)])
         #expect(machine.record(undone(0, .failed), .left(node: "a", reason: "no")) == [.halt("a: exit status 3")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
     }
 
-    @Test func `a node whose service has failed goes back only where the policy says so, or by an abort`() {
+    @Test func `a failed node is uncordoned only by the undo policy or by an abort`() {
         var machine = failing(isUndone: true, undoesFailures: false)
         #expect(machine.record(failure) == [.halt("a: exit status 3")])
         #expect(machine.stateMachine.cordonedNodes == ["a"])
@@ -52,7 +52,7 @@ struct StepUndoTests {
         return machine
     }
 
-    @Test func `a step is done again if the process died while it was taken back, or if that failed`() {
+    @Test func `a step runs again if its undo failed or the process died during it`() {
         var killed = resumed(after: undone(1), undoing)
         #expect(killed.observe() == [.step(0)])
         var failed = resumed(after: undone(1), undoing, undone(0, .failed), .left(node: "a", reason: "no"))
@@ -61,13 +61,13 @@ struct StepUndoTests {
         #expect(untouched.observe() == [.step(1)], "nobody began with step 0")
     }
 
-    @Test func `a node that was not fit after its service gets the steps again that were taken back since`() {
+    @Test func `a node that failed verification repeats the steps that were undone since`() {
         var machine = resumed(after: .undoing(node: "a", step: 1), failing: .verifying)
         #expect(machine.observe() == [.step(1)])
         #expect(resumed(failing: .verifying).stateMachine.nodes["a"]?.phase == .verifying, "no step was taken back")
     }
 
-    @Test func `an abort takes a step back once more if the one before died on the way`() {
+    @Test func `an abort repeats an undo during which the previous process died`() {
         var machine = resumed(after: undone(1), undoing)
         #expect(machine.record(.aborting(by: "kim")) == [.undo(node: "a", step: 0)])
         #expect(machine.record(undone(0)) == [.uncordon(node: "a")])

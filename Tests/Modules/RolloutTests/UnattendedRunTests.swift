@@ -23,7 +23,8 @@ struct UnattendedRunTests {
     private func waits(_ reason: String) -> [RunEffect] { [.record(.halted(reason: reason, code: .awaitsWindow))] }
 
     @Test(arguments: [true, false])
-    func `it finishes its node after the closing, and halts where another run waits`(isUnattended: Bool) {
+    func `after the window closes, an unattended run finishes its node and halts instead of waiting`(isUnattended: Bool)
+    {
         var machine = machine { $0.isUnattended = isUnattended }.begun(.emptied())
         machine.observe(after: Self.hour)
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
@@ -32,7 +33,7 @@ struct UnattendedRunTests {
         #expect(effects == (isUnattended ? waits(reason) : [.record(.held(reason: reason))]))
     }
 
-    @Test func `with the policy to pause it halts after the present step, and keeps its node`() {
+    @Test func `with the pause policy, the run halts after the current step and keeps its node cordoned`() {
         var machine = machine(steps: ["patch", "reboot"]) { $0.onWindowClose = .pause }.begun(.emptied())
         machine.handle(.stepStarted(node: "a"))
         #expect(machine.observe(after: Self.hour).isEmpty)
@@ -43,7 +44,7 @@ struct UnattendedRunTests {
     }
 
     @Test(arguments: [600, 7200])
-    func `it watches a canary only if that ends before the closing`(seconds: Int) {
+    func `the run waits for the canary's soak time only if it ends before the window closes`(seconds: Int) {
         var machine = machine { ($0.waves[0].isCanary, $0.soak) = (true, .seconds(seconds)) }
         machine.observe()
         let effects = machine.play(wave: 1, on: "a")
@@ -63,21 +64,21 @@ struct UnattendedRunTests {
         #expect(machine.record(rest) == waits("wave 2 does not start now"))
     }
 
-    @Test func `a run that starts no wave gives back a node on which nothing has begun`() {
+    @Test func `a run that starts no wave uncordons a node on which nothing has begun`() {
         var machine = machine { $0.startsNoWave = true }
         machine.replay([.admitted(0), .resumed])
         #expect(machine.observe() == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == waits("wave 1 does not start now"))
     }
 
-    @Test func `it finishes although a node could not be prepared`() {
+    @Test func `the run finishes although a node could not be prepared`() {
         var machine = machine { $0.nodesToPrepare = ["a", "b"] }
         machine.observe()
         machine.record(.failed(.pending, "its mirror is away"), .prepared(node: "b", steps: []), .waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == .end)
     }
 
-    @Test func `it does not finish after a node has failed in its steps`() {
+    @Test func `the run does not finish if a node has failed in its maintenance`() {
         var machine = machine { $0.maxFailures = 2 }.begun(.afterFirstStep + [.failed(.verifying, "not Ready")])
         machine.record(.waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: not Ready")])

@@ -32,7 +32,7 @@ struct UnknownReplicaCountTests {
         return planner.plan().waves.count == 1
     }
 
-    @Test func `a wave ends only once the pod that it has taken is there again`() throws {
+    @Test func `a wave ends only after its evicted pod is replaced`() throws {
         var machine = machine()
         #expect(try mayLeave("b", machine))
         machine.record(.cordoned(node: "a"), .evicted("p"))
@@ -63,19 +63,19 @@ struct UnknownReplicaCountTests {
     }
 
     @Test(arguments: ["CloneSet", "StrimziPodSet", "InstanceSet", "StatefulSet"])
-    func `the default budget also holds where nobody can read how many pods are wanted`(kind: String) {
+    func `the default budget also applies if the replica count cannot be read`(kind: String) {
         _ = halfEmptied(kind: kind)
     }
 
     /// Nobody knows whether its controller ever makes a pod again.
-    @Test func `an unknown controller has a minute to make a pod again before the next one leaves`() {
+    @Test func `an unknown controller gets a minute to recreate a pod before the next eviction`() {
         var machine = halfEmptied(kind: "VitessShard")
         #expect(machine.observe(after: .seconds(59)).isEmpty)
         #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "q")])
     }
 
     @Test(arguments: [false, true])
-    func `a pod that somebody else has taken is missed for a minute, also if nobody could look`(isInWatchGap: Bool) {
+    func `an externally deleted pod counts as missing for a minute, also after a watch gap`(isInWatchGap: Bool) {
         var machine = machine()
         machine.pods.removeLast()
         machine.handle(isInWatchGap ? .watchLost(since: machine.now) : .changed(.podGone(.shop("r"), uid: "r")))
@@ -85,7 +85,7 @@ struct UnknownReplicaCountTests {
         #expect(machine.handle(.tick, after: .seconds(1)) == [.eviction(of: "p")])
     }
 
-    @Test func `pods that were replaced between two looks are not given up`() {
+    @Test func `pods that were replaced between two observations still count as expected`() {
         var machine = machine()
         machine.pods = ["q", "r"].map { pod($0, uid: "\($0)-next") }
         machine.observe()
@@ -95,7 +95,7 @@ struct UnknownReplicaCountTests {
         #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 2)
     }
 
-    @Test func `a pod that comes back in time is wanted as before`() {
+    @Test func `a pod that comes back in time keeps the expected count`() {
         var machine = machine()
         machine.handle(.changed(.podGone(.shop("r"), uid: "r")))
         machine.handle(.changed(.pod(pod("r", uid: "next"))), after: .seconds(5))
@@ -116,7 +116,7 @@ struct UnknownReplicaCountTests {
         return machine
     }
 
-    @Test func `a resumed run misses what it took a short time before, but not for ever`() throws {
+    @Test func `a resumed run waits for a recently evicted pod, but not forever`() throws {
         #expect(try mayLeave("b", resumed(after: .seconds(3600))))
         var machine = resumed(after: .seconds(60))
         #expect(try !mayLeave("b", machine))

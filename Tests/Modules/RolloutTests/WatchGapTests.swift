@@ -14,14 +14,16 @@ struct WatchGapTests {
     }
 
     @Test(arguments: [(true, 660), (false, 601)])
-    func `a node that is well when it is looked at is not late, be it after an outage`(isInWatchGap: Bool, seconds: Int)
-    {
+    func `a node that is healthy when it is observed does not time out, even after an outage`(
+        isInWatchGap: Bool,
+        seconds: Int
+    ) {
         var machine = maintained(isInWatchGap: isInWatchGap)
         machine.nodes[0].ready = true
         #expect(machine.observe(after: .seconds(seconds)) == [.record(.verified(node: "a"))])
     }
 
-    @Test func `a node that is not Ready after an outage of the API still has all of its time`() {
+    @Test func `a node that is not Ready after an API outage still gets its full timeout`() {
         var machine = maintained(isInWatchGap: true)
         #expect(machine.observe(after: .seconds(660)).isEmpty)
         #expect(machine.observe(after: .seconds(600)).isEmpty)
@@ -29,7 +31,7 @@ struct WatchGapTests {
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 
-    @Test func `a run that is told to stop during the outage checks the node after it, too`() {
+    @Test func `a run that is stopped during an outage still verifies the node afterwards`() {
         var machine = maintained(isInWatchGap: true)
         #expect(machine.record(.interrupted).isEmpty)
         #expect(machine.handle(.tick, after: .seconds(660)).isEmpty)
@@ -37,7 +39,7 @@ struct WatchGapTests {
         #expect(machine.observe(after: .seconds(1)) == [.record(.verified(node: "a"))])
     }
 
-    @Test func `a silence that is noticed at its end counts from its begin`() {
+    @Test func `a watch gap that is noticed late counts from its start`() {
         var machine = maintained(isInWatchGap: false)
         machine.stateMachine.receive(
             .watchLost(since: StateMachineHarness.start),
@@ -47,7 +49,7 @@ struct WatchGapTests {
         #expect(machine.observe(after: .seconds(500)).isEmpty)
     }
 
-    @Test func `an outage of the API takes no time from a drain`() {
+    @Test func `an API outage does not count against the drain timeout`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         machine.pods[0].terminating = true
         #expect(machine.observe(after: .seconds(600)).isEmpty)

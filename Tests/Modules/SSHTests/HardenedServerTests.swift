@@ -21,7 +21,11 @@ import Testing
         !LibSSH2.version.split(separator: ".").compactMap { Int($0) }.lexicographicallyPrecedes([1, 11, 1])
 
     @Test(arguments: servers)
-    func `a server is reached whatever it accepts`(kind: String, settings: [String], keys: [String]) async throws {
+    func `a server is reached with any of these algorithm settings`(
+        kind: String,
+        settings: [String],
+        keys: [String]
+    ) async throws {
         try await TestSSHServer.run(settings + ["LogLevel DEBUG1"], hostKeys: keys) { server in
             let known = try server.trust(keys[keys.count - 1])
             let connection = try await server.connect(trusting: known)
@@ -50,7 +54,7 @@ import Testing
     }
 
     @Test(.disabled(if: isLibraryCurrent))
-    func `without the program ssh, the message names what is missing and two ways out`() async throws {
+    func `without the ssh program, the message names the missing algorithm and two fixes`() async throws {
         try await TestSSHServer.run(Self.macs) { server in
             await expectFailure("hmac-sha2-512-etm@openssh.com", "install OpenSSH's client", "hmac-sha2-256 to MACs") {
                 try await server.connect(program: nil)
@@ -58,7 +62,8 @@ import Testing
         }
     }
 
-    @Test func `a hardened jump host leads to others and carries ports, and a refusal names the keys`() async throws {
+    @Test func `a hardened jump host forwards connections and ports, and a refused login names the keys`() async throws
+    {
         try await TestSSHServer.connected(Self.ciphers) { server, jump in
             let last = try await server.connect(through: jump)
             let port = try await last.forward(to: "127.0.0.1", port: server.port).port

@@ -106,7 +106,7 @@ import Testing
         ),
     ]
 
-    @Test(arguments: cases) func `a file's verdict`(_ entry: HostKeyCase) throws {
+    @Test(arguments: cases) func `a known_hosts file gives the expected verdict`(_ entry: HostKeyCase) throws {
         #expect(try entry.ask() == entry.verdict)
     }
 
@@ -157,14 +157,14 @@ import Testing
     }
 
     @Test(arguments: 0..<300)
-    func `random text never vouches for a stranger`(seed: Int) throws {
+    func `random text never makes an unknown key trusted`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed))
         let text = (0..<generator.below(200)).map { _ in Self.tokens[generator.below(Self.tokens.count)] }
         #expect(try judge(text.joined()) != .trusted)
     }
 
     @Test(arguments: 0..<300)
-    func `a good file with some bytes changed never vouches for a stranger`(seed: Int) throws {
+    func `a mutated file never makes an unknown key trusted`(seed: Int) throws {
         var generator = SplitMix(seed: UInt64(seed) &+ 5_000)
         var bytes = Array("# hosts\nhost,other ssh-ed25519 \(Self.key)\n@revoked * ssh-ed25519 \(Self.key)\n".utf8)
         for _ in 0..<(1 + generator.below(6)) {

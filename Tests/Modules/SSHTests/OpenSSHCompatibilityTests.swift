@@ -30,16 +30,16 @@ import Testing
         #expect(refused < cases.count / 2)
     }
 
-    @Test func `configurations that people have lead where ssh goes`() async throws {
+    @Test func `real configurations resolve as in ssh`() async throws {
         let data = try Data(contentsOf: URL(filePath: testData("ssh-configs.json")))
         try await compare(JSONDecoder().decode([SSHConfigCase].self, from: data))
     }
 
-    @Test func `the version is the one that the installed ssh tells`() {
+    @Test func `the version is that of the installed ssh`() {
         #expect(Self.environment.version()?.hasPrefix("OpenSSH_") == true)
     }
 
-    @Test func `random configurations lead where ssh goes`() async throws {
+    @Test func `random configurations resolve as in ssh`() async throws {
         try await compare((0..<TestThoroughness.cases(60, of: 1_000)).map(RandomSSHConfig.make))
     }
 }

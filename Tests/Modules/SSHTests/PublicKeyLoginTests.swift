@@ -58,7 +58,10 @@ import Testing
             ("Go", "rsa-sha2-512"),
         ]
     )
-    func `servers from before SHA-2 are offered what they know`(software: String, algorithm: String) throws {
+    func `a server is offered the RSA signature algorithm that its version supports`(
+        software: String,
+        algorithm: String
+    ) throws {
         let key = try #require(
             SSHPublicKey(blob: SSHWireReader.encodeString(Array("ssh-rsa".utf8)) + [UInt8](repeating: 1, count: 99))
         )
@@ -68,7 +71,7 @@ import Testing
         #expect(name == algorithm)
     }
 
-    @Test func `what is refused or not there is passed over, and named where nothing gets in`() async throws {
+    @Test func `refused or missing credentials are skipped, and are listed if the login fails`() async throws {
         try await TestSSHServer.run { server in
             try await server.withAgent { agent in
                 for first in [Self.unknownKey, Self.noAgent, agent] {
@@ -118,8 +121,7 @@ import Testing
         }
     }
 
-    @Test func `of an agent's many keys those that were asked for come first, for thirty logins at once`() async throws
-    {
+    @Test func `the requested keys of an agent are tried first, also in thirty concurrent logins`() async throws {
         // The server ends the login after two attempts.
         try await TestSSHServer.run(["MaxAuthTries 2"]) { server in
             try await server.withAgent { agent in
@@ -157,7 +159,7 @@ import Testing
         }
     }
 
-    @Test func `an agent that misbehaves is passed over within the login's limit`() async throws {
+    @Test func `a misbehaving agent fails the login within its timeout`() async throws {
         try await TestSSHServer.run { server in
             let (key, limit) = (try KnownHostsTests.key(server.publicKey("user")).blob, Duration.seconds(3))
             try await atOnce(AgentMisbehaviour.allCases.count) { number in

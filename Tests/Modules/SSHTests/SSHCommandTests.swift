@@ -12,7 +12,7 @@ import Testing
         ("exec >&- 2>&- <&-; sleep 0.3; exit 9", .status(9)),
     ]
 
-    @Test func `how a command ends is its result, also if it closes its streams early or reads nothing`() async throws {
+    @Test func `a command's exit is reported, even if it closes its streams early or reads no input`() async throws {
         try await TestSSHServer.connected { _, connection in
             for (command, exit) in Self.ends {
                 let result = try await connection.execute(command)
@@ -24,7 +24,7 @@ import Testing
         }
     }
 
-    @Test func `the two streams stay apart, and beyond the limit keep head and tail and count the rest`() async throws {
+    @Test func `stdout and stderr stay separate, and long output keeps its head and tail`() async throws {
         try await TestSSHServer.connected { _, connection in
             let result = try await connection.execute("echo out; echo err >&2; echo more")
             #expect(result.standardOutput.text == "out\nmore\n" && result.standardError.text == "err\n")
@@ -36,7 +36,7 @@ import Testing
         }
     }
 
-    @Test func `output is handed over as it comes, by its stream`() async throws {
+    @Test func `output is delivered as it arrives, with its stream`() async throws {
         let (stream, continuation) = AsyncStream.makeStream(of: SSHOutput.self)
         try await TestSSHServer.connected { _, connection async throws in
             let command = "echo first; cat >/dev/null; echo late >&2"
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func `a command that takes too long, silent or not, or is cancelled, ends and the connection goes on`()
+    @Test func `a command that times out or is cancelled ends, and the connection stays usable`()
         async throws
     {
         try await TestSSHServer.connected { _, connection in
@@ -120,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func `closing ends what runs and refuses what comes`() async throws {
+    @Test func `closing a connection ends running commands and rejects new ones`() async throws {
         try await TestSSHServer.connected { server, connection in
             let command = await connection.startLongCommand()
             for _ in 0..<2 { await connection.close() }

@@ -37,7 +37,7 @@ import Testing
 
     // MARK: Files
 
-    @Test func `the user's file comes before the machine's, and one that is named in place of both`() throws {
+    @Test func `the user's file overrides the system's, and an explicit file replaces both`() throws {
         let files = [
             "/home/ops/.ssh/config": "User one", "/etc/ssh/ssh_config": "User two\nPort 2\nInclude more",
             "/etc/ssh/more": "HostKeyAlias x", "other": "Port 3",
@@ -65,7 +65,7 @@ import Testing
         #expect(error?.description.hasPrefix("/home/ops/.ssh/config: others may write to it") == true)
     }
 
-    @Test func `files that include each other are told with their line`() {
+    @Test func `an include loop is reported with its line`() {
         let files = ["/home/ops/.ssh/config": "Include loop", "/home/ops/.ssh/loop": "\nInclude loop"]
         let error = #expect(throws: SSHConfigError.self) { try SSHConfig(environment(files)) }
         #expect(error?.description.hasPrefix("/home/ops/.ssh/loop:2: Include goes deeper") == true)
@@ -81,13 +81,13 @@ import Testing
         ("HostName %n", "`%n` means nothing here"), ("IdentityFile ${NONE}", "the variable NONE is not set"),
         ("ProxyJump b", "reaches b through b: write `ProxyJump none` in a `Host b` block"),
     ])
-    func `what ssh refuses is one line with its place and a fix`(text: String, clue: String) {
+    func `an invalid configuration gives a one-line error with its location`(text: String, clue: String) {
         #expect(errorMessage(text)?.contains(clue) == true, "\(errorMessage(text) ?? "nothing")")
     }
 
     // MARK: Options
 
-    @Test func `what is not supported is told only for machines that it concerns`() throws {
+    @Test func `an unsupported option is reported only for the hosts that it applies to`() throws {
         let config = try config("ForwardAgent yes\nHost a\n BindInterface eth0\nHost b\n BindInterface none")
         #expect(
             try config.host("a").unsupportedOptions == [
@@ -116,7 +116,7 @@ import Testing
 
     // MARK: Conditions
 
-    @Test func `a condition that nobody can judge counts only where it would change something`() throws {
+    @Test func `an unknown Match condition is an error only if it would change the result`() throws {
         let text =
             "Port 7\nMatch moon full\n Port 9\n ForwardAgent yes\nMatch host b moon full\n User x\nHost *\n User y"
         let found = try config(text).host("a")
@@ -154,7 +154,7 @@ import Testing
 
     // MARK: Names
 
-    @Test func `what is given comes first, and an address only where no line has one`() throws {
+    @Test func `explicit options win, and a fallback address applies only without a HostName`() throws {
         let config = try config("Host w*\n User core\nHost 10.*\n Port 2\n User late\nHost w2\n HostName h")
         let found = try config.host("w1", address: "10.0.0.1")
         #expect(found.host == "10.0.0.1" && found.port == 2 && found.user == "core")
@@ -163,7 +163,7 @@ import Testing
         #expect(given.host == "10.0.0.2" && given.port == 7 && given.user == "me")
     }
 
-    @Test func `a short name becomes the first full one that resolves, and then counts for Host, too`() throws {
+    @Test func `a short name becomes the first canonical name that resolves, which Host then matches`() throws {
         let text = """
             CanonicalizeHostname yes
             CanonicalDomains a.example b.example
@@ -193,7 +193,7 @@ import Testing
         return [way.command].compactMap(\.self) + way.jumps.map { "\($0.user)@\($0.host):\($0.port)" }
     }
 
-    @Test func `the servers on the way have their own ways and users`() throws {
+    @Test func `jump hosts have their own routes and users`() throws {
         let text = """
             Host a\n HostName 10.0.0.1\n User one
             Host b\n HostName 10.0.0.2\n Port 2\n ProxyJump a
@@ -236,7 +236,7 @@ import Testing
     }
 
     @Test(arguments: ["", "@h", "h:0", "h:x", "h:65536", "[::1", "[::1]x", "a b", "u@"])
-    func `a wrong jump host is none`(text: String) { #expect(SSHJumpHost(text) == nil) }
+    func `an invalid jump host is rejected`(text: String) { #expect(SSHJumpHost(text) == nil) }
 
     // MARK: Random input
 

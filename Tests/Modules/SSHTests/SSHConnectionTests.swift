@@ -21,7 +21,7 @@ import Testing
         }
     }
 
-    @Test func `a server that never sends its banner is left when time is up, or on cancellation`() async throws {
+    @Test func `a connection without a banner is closed on timeout or cancellation`() async throws {
         try await ScriptedServer.run(.silent) { server in
             let limit = Duration.milliseconds(100)
             await #expect(throws: SSHError.timedOut(server.endpoint, .banner, after: limit)) {
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test(arguments: ["", "Exceeded MaxStartups\r\n", "SSH-2.0-test\r\n"])
-    func `a server that leaves is dialled again with growing pauses, unless it sent its banner`(
+    func `a server that disconnects is retried with backoff, unless it has sent its banner`(
         greeting: String
     )
         async throws
@@ -73,7 +73,7 @@ import Testing
         }
     }
 
-    @Test func `a command carries a connection and ends with it, or is told with its last words`() async throws {
+    @Test func `a ProxyCommand carries a connection and ends with it, and its error output is reported`() async throws {
         try await TestSSHServer.run { server in
             func connect(by script: String) async throws -> SSHConnection {
                 var endpoint = server.endpoint
@@ -99,7 +99,9 @@ import Testing
 
     /// With libssh2, and with the program `ssh` where that lacks the cipher.
     @Test(arguments: ["", "Ciphers chacha20-poly1305@openssh.com"])
-    func `a new server is recorded once, in a new folder too, and held to its key`(setting: String) async throws {
+    func `a new host key is recorded once, also in a new folder, and a changed key is rejected`(
+        setting: String
+    ) async throws {
         try await TestSSHServer.run([setting]) { server in
             let path = server.path("new/known")
             let file = try KnownHostsFile(path)

@@ -197,7 +197,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
 
 @Suite(.serialized) struct SSHFaultTests {
     @Test(arguments: FaultScenario.all)
-    func `a fault ends in its time with its own message, on one line`(fault: FaultScenario) async throws {
+    func `a fault ends in time with its own one-line message`(fault: FaultScenario) async throws {
         let start = ContinuousClock.now
         let error = try await #require(throws: (any Error).self) { try await fault.happen() }
         let message = "\(error)"

@@ -10,7 +10,7 @@ import Testing
 @Suite struct SSHForwardingTests {
     // MARK: Jump hosts
 
-    @Test func `a server is reached through any number of others, and the end of one ends what goes through it`()
+    @Test func `a server is reached through a chain of jump hosts, and closing one ends those behind it`()
         async throws
     {
         try await TestSSHServer.connected { server, first in
@@ -138,7 +138,7 @@ import Testing
         }
     }
 
-    @Test func `a destination that refuses closes the local connection and is told`() async throws {
+    @Test func `a destination that refuses closes the local connection and is reported`() async throws {
         try await TestSSHServer.connected { _, connection in
             let closed = FreePort.take()
             let (failures, failure) = AsyncStream.makeStream(of: String.self)

@@ -35,7 +35,7 @@ import Testing
         ("has bash as sh", "", "ln -sf /bin/bash ~/sh; PATH=~:$PATH"),
         ("allows one session", "MaxSessions 1", ""), ("lets everybody write by default", "", "umask 0"),
     ])
-    func `another content is replaced, and the same one only gets its permissions, on a server that`(
+    func `different content is replaced, and equal content only gets its permissions, on any server`(
         _: String,
         setting: String,
         login: String
@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test(arguments: [(1_234_567, 1, 1_234_567), (500_000, 9, 0), (3_000_000, 9, 0), (4_000_000, 9, 0)])
-    func `a beginning is gone on with if it is this file's`(left: Int, seed: Int, resumed: UInt64) async throws {
+    func `a partial upload is resumed only if it matches the file`(left: Int, seed: Int, resumed: UInt64) async throws {
         try await TestSSHServer.connected { server, connection in
             let file = try await server.file(.sample(3_000_000))
             _ = try await server.file(.sample(left, seed: seed), partial(of: file))
@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    @Test func `a slow upload tells what has arrived, and is not given up while that grows`() async throws {
+    @Test func `a slow upload reports progress, and does not time out while it progresses`() async throws {
         try await TestSSHServer.connected { server, connection in
             let seen = Mutex<[UInt64]>([])
             var options = SSHTransferOptions.pausing {
@@ -103,7 +103,7 @@ import Testing
         }
     }
 
-    @Test func `what is wrong with a target or with the file here is named, and nothing is left`() async throws {
+    @Test func `a bad target or a changed local file is reported, and no file is left`() async throws {
         try await TestSSHServer.connected { server, connection in
             let file = try await server.file(.sample(10_000))
             func expect(_ problem: SSHTransferError, at target: String) async {
@@ -124,7 +124,7 @@ import Testing
         }
     }
 
-    @Test func `what the server has not taken of a file is never run as commands`() async throws {
+    @Test func `unread file content is never run as commands`() async throws {
         try await TestSSHServer.connected(["ForceCommand PATH=~:$PATH; $SSH_ORIGINAL_COMMAND"]) { server, connection in
             try await runProgram("chmod", "700", server.write("#!/bin/sh\nread -r line\n", to: "head"))
             let file = try await server.file(Data("first\ntouch ~/ran\n".utf8))
@@ -138,7 +138,7 @@ import Testing
         await #expect(throws: SSHError.fileUnreadable(path: path, reason: reason)) { try await SSHLocalFile.open(path) }
     }
 
-    @Test func `a rate is kept to`() async throws {
+    @Test func `the rate limit is respected`() async throws {
         try await TestSSHServer.connected { server, connection in
             let (clock, file) = (RecordingClock(), try await server.file(.sample(1_000_000)))
             let options = SSHTransferOptions(bytesPerSecond: 100_000, clock: clock)
@@ -147,7 +147,7 @@ import Testing
         }
     }
 
-    @Test func `many files go up over one connection at once, into a folder that none of them finds`() async throws {
+    @Test func `concurrent uploads share one connection and create their missing folder`() async throws {
         try await TestSSHServer.connected { server, connection in
             let files = try await atOnce(6) { try await server.file(.sample(2_000_000, seed: $0), "local\($0)") }
             try await atOnce(6) { try await connection.upload(files[$0], to: server.path("new/folder/\($0)")) }
@@ -156,7 +156,7 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `an upload that is cancelled or loses its connection places nothing, and the next one goes on from there`(
+    func `a cancelled or disconnected upload installs nothing, and the next one resumes it`(
         isCancelled: Bool
     ) async throws {
         try await TestSSHServer.connected { server, first in
@@ -181,8 +181,7 @@ import Testing
     }
 
     @Test(.enabled(if: getuid() == 0))
-    func `a disk without room is told, before anything is sent or half-way, and what was sent is removed`() async throws
-    {
+    func `a full disk is reported before or during the upload, and the partial file is removed`() async throws {
         try await TestSSHServer.connected { server, connection in
             try await server.withDisk("size=1m") {
                 let target = server.path("disk/file")

@@ -81,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func `a limit of nothing keeps nothing`() {
+    @Test func `a limit of zero keeps no output`() {
         var collector = OutputCollector(limit: 0)
         [UInt8](repeating: 1, count: 10).withUnsafeBytes { collector.append($0) }
         #expect(collector.captured == SSHCapturedOutput(head: [], tail: [], droppedBytes: 10))
@@ -137,7 +137,7 @@ import Testing
     }
 
     @Test(arguments: texts)
-    func `an error says in one line where, what and what to do`(error: SSHError, parts: [String]) {
+    func `an error gives the location, the cause and a fix in one line`(error: SSHError, parts: [String]) {
         for part in parts { #expect(error.description.contains(part)) }
         #expect(!error.description.contains("\n"))
         #expect(error.description.count > 40)

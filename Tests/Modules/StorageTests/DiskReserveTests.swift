@@ -8,7 +8,7 @@ import Testing
 @Suite(.enabled(if: geteuid() == 0)) struct DiskReserveTests {
     private let site = TemporaryStateFolder()
 
-    @Test func `on a full disk a run's last words still fit, and the journal says that room is short`() async throws {
+    @Test func `on a full disk, the last events of a run still fit, and the journal reports low space`() async throws {
         try await withFullDisk { journal in
             for number in 1...500 { try await journal.record(.halted(reason: "\(number)")) }
             #expect(journal.isLowOnSpace)
@@ -17,7 +17,7 @@ import Testing
         }
     }
 
-    @Test func `the reserve is made again once there is room`() async throws {
+    @Test func `the reserve is recreated once there is free space`() async throws {
         try await withFullDisk { journal in
             for _ in 1...50 { try await journal.record(.resumed) }
             #expect(journal.isLowOnSpace)

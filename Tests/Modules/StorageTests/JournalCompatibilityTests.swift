@@ -5,10 +5,12 @@ import Testing
 /// The text that stands in state files already: what this release writes, every later one must read.
 struct JournalCompatibilityTests {
     @Test(arguments: zip(JournalExamples.events, events))
-    func `an event keeps its form`(event: RunEvent, text: String) throws { try expect(event, isStoredAs: text) }
+    func `an event keeps its JSON format`(event: RunEvent, text: String) throws { try expect(event, isStoredAs: text) }
 
     @Test(arguments: zip(JournalExamples.effects, effects))
-    func `an effect keeps its form`(effect: RunEffect, text: String) throws { try expect(effect, isStoredAs: text) }
+    func `an effect keeps its JSON format`(effect: RunEffect, text: String) throws {
+        try expect(effect, isStoredAs: text)
+    }
 
     private static let events = [
         #"{"waveAdmitted":{"healthy":[{"healthy":3,"workload":"Deployment shop/web"}],"wave":1}}"#,

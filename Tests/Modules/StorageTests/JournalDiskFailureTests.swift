@@ -12,7 +12,7 @@ struct JournalDiskFailureTests {
     /// Leaves a closed journal with every event.
     private func fill() async throws { try await site.begun(JournalExamples.events).close() }
 
-    @Test func `a full disk is one clear line, and what was acknowledged is there afterwards`() async throws {
+    @Test func `a full disk gives a one-line error, and all acknowledged events are kept`() async throws {
         let journal = try await site.begun()
         try await journal.database.writeWithoutTransaction { db in
             let pages = try Int.fetchOne(db, sql: "PRAGMA page_count") ?? 0
@@ -34,7 +34,7 @@ struct JournalDiskFailureTests {
         try await next.record(.resumed)
     }
 
-    @Test func `a disk that became read-only is one clear line`() async throws {
+    @Test func `a disk that became read-only gives a clear error`() async throws {
         let journal = try await site.begun()
         try await journal.database.writeWithoutTransaction { try $0.execute(sql: "PRAGMA query_only = 1") }
         let error = await #expect(throws: HistoryError.self) { try await journal.record(.resumed) }
@@ -46,7 +46,7 @@ struct JournalDiskFailureTests {
         "UPDATE events SET event = replace(event, 'w-1', 'w-3')", "UPDATE events SET at = at + 1",
         "UPDATE events SET sequence = sequence + 1000", "DELETE FROM events",
     ])
-    func `an entry that is missing or not as it was written is noticed`(change: String) async throws {
+    func `a missing or modified entry is detected`(change: String) async throws {
         try await fill()
         try site.execute(change + " WHERE kind = 'drained'")
         for journal in [try site.read(), try site.open()] {
@@ -55,7 +55,7 @@ struct JournalDiskFailureTests {
         }
     }
 
-    @Test func `an entry of an unknown kind names its place`() async throws {
+    @Test func `the error for an unknown kind of entry names its position`() async throws {
         let journal = try await site.begun([.finished])
         try site.execute(#"UPDATE events SET event = '{"paused":{}}', seal = NULL"#)
         let error = HistoryError.unreadable(file: site.file, run: "r-1", sequence: 1)
@@ -93,7 +93,7 @@ struct JournalDiskFailureTests {
         #expect(throws: HistoryError.damaged(file: site.file)) { try site.read() }
     }
 
-    @Test func `a file that was cut short is refused`() async throws {
+    @Test func `a truncated file is rejected`() async throws {
         try await fill()
         let intact = try Data(contentsOf: URL(filePath: site.file))
         for length in [100, 4096, 8192, 20_000] {
@@ -102,7 +102,7 @@ struct JournalDiskFailureTests {
         }
     }
 
-    @Test func `a file of the first schema is read, goes on, and is sealed from there`() async throws {
+    @Test func `a file with the first schema can be read and continued`() async throws {
         try await fill()
         try site.execute("ALTER TABLE events DROP COLUMN seal; DELETE FROM grdb_migrations WHERE identifier LIKE '2 %'")
         let journal = try site.open()

@@ -9,7 +9,7 @@ import Testing
 struct JournalFileTests {
     private let site = TemporaryStateFolder()
 
-    @Test func `a new folder and its files are for their owner only`() async throws {
+    @Test func `a new folder and its files are accessible only to their owner`() async throws {
         let file = site.folder + "/a/b/state.db"
         let journal = try SQLiteJournal.open(path: file)
         try await journal.begin(JournalExamples.run)
@@ -17,7 +17,7 @@ struct JournalFileTests {
         for suffix in ["", "-wal", "-shm"] { #expect(try permissions(file + suffix) == 0o600, "\(suffix)") }
     }
 
-    @Test func `only a folder of records is closed to others, and one where all may replace them is refused`() throws {
+    @Test func `a folder is made private only if it has no other files; a world-writable one is rejected`() throws {
         chmod(site.folder, 0o755)
         _ = try site.open()
         #expect(try permissions(site.folder) == 0o700)
@@ -29,7 +29,7 @@ struct JournalFileTests {
         #expect(throws: HistoryError.self) { try site.open() }
     }
 
-    @Test func `the cluster's identity is for its owner only, also where an earlier release has written it`() throws {
+    @Test func `the cluster identity file is made private, also if an earlier release wrote it`() throws {
         for _ in 0..<2 {
             try StateFolder.claim(site.file, for: "1234")
             #expect(try permissions(site.folder + "/cluster") == 0o600)
@@ -37,8 +37,7 @@ struct JournalFileTests {
         }
     }
 
-    @Test func `two readers see what a run has written so far and cannot write, and its writing goes on`() async throws
-    {
+    @Test func `two readers see all events so far, cannot write, and do not block the writer`() async throws {
         let journal = try await site.begun()
         let readers = [try site.read(), try site.read()]
         await #expect(throws: HistoryError.self) { try await readers[0].begin(JournalExamples.run("r-2")) }
@@ -55,7 +54,7 @@ struct JournalFileTests {
         }
     }
 
-    @Test func `a second connection sees all that a process wrote which never closed the file`() async throws {
+    @Test func `a second connection sees all writes of a process that never closed the file`() async throws {
         let killed = try await site.begun([.cordoned(node: "w-1")])
         try await killed.intend(.cordon(node: "w-1"))
         try await killed.recordSamples(JournalExamples.samples, run: "r-1")
@@ -68,7 +67,7 @@ struct JournalFileTests {
         #expect(try await killed.lastSequence(of: "r-1") == 3)
     }
 
-    @Test func `the files hold everything as they lie on the disk in mid-run, and when they are closed`() async throws {
+    @Test func `the files on disk are complete both during a run and after closing`() async throws {
         let (journal, copy) = (try await site.begun(JournalExamples.events), TemporaryStateFolder())
         for end in ["", "-wal"] { try FileManager.default.copyItem(atPath: site.file + end, toPath: copy.file + end) }
         try journal.close()
@@ -108,7 +107,7 @@ struct JournalFileTests {
     }
 
     /// POSIX drops all locks of a process on a file as soon as it closes any descriptor of it.
-    @Test func `opening a record once more keeps the lock of who writes it already`() async throws {
+    @Test func `opening a database a second time keeps the lock of the existing writer`() async throws {
         func isLocked() throws -> Bool {
             try String(contentsOfFile: "/proc/locks", encoding: .utf8).contains(
                 ":\(status(site.observationsFile).st_ino) "

@@ -13,7 +13,7 @@ struct JournalOpenErrorTests {
         #expect(!error.description.contains("\n"), sourceLocation: sourceLocation)
     }
 
-    @Test func `a missing file says how to get one`() {
+    @Test func `the error for a missing file says how to create one`() {
         let error = #expect(throws: HistoryError.self) { try site.read() }
         let line = "no runs are recorded in \(site.file): run one first or name another with --state-dir"
         #expect(error?.description == line)
@@ -21,7 +21,7 @@ struct JournalOpenErrorTests {
     }
 
     @Test(arguments: [nil, "CREATE TABLE grdb_migrations (identifier TEXT PRIMARY KEY)"])
-    func `a file that is empty or half made has no runs to read, and can be written`(made: String?) async throws {
+    func `an empty or half-initialized file has no runs, and can be written`(made: String?) async throws {
         try Data().write(to: URL(filePath: site.file))
         if let made { try site.execute(made) }
         #expect(throws: HistoryError.noRuns(file: site.file)) { try site.read() }
@@ -43,12 +43,12 @@ struct JournalOpenErrorTests {
         #expect(try queue.read { try String.fetchAll($0, sql: "SELECT name FROM sqlite_master") } == ["runs"])
     }
 
-    @Test func `a file that is no SQLite file says so in one line`() throws {
+    @Test func `a file that is not an SQLite file gives a one-line error`() throws {
         try Data(String(repeating: "not a database\n", count: 100).utf8).write(to: URL(filePath: site.file))
         expectOpenError(.damaged(file: site.file))
     }
 
-    @Test func `a folder that cannot be made is named`() throws {
+    @Test func `a folder that cannot be created gives an error with the path`() throws {
         try Data().write(to: URL(filePath: site.folder + "/file"))
         let file = site.folder + "/file/state.db"
         let error = try #require(throws: HistoryError.self) { try SQLiteJournal.open(path: file) }

@@ -6,7 +6,7 @@ import Testing
 struct JournalTests {
     private let site = TemporaryStateFolder()
 
-    @Test func `every kind of event comes back as it was, in the order it was written`() async throws {
+    @Test func `every kind of event is read back unchanged, in the order of writing`() async throws {
         // There are 35 cases: stepFinished stands there twice.
         #expect(Set(JournalExamples.events.map { event in "\(event)".prefix { $0 != "(" } }).count == 36)
         let journal = try await site.begun()
@@ -16,7 +16,7 @@ struct JournalTests {
         #expect(try await journal.events(of: "r-1") == entries)
     }
 
-    @Test func `every effect comes back as it was, numbered together with the events`() async throws {
+    @Test func `every effect is read back unchanged, and shares its sequence numbers with the events`() async throws {
         let journal = try await site.begun([.cordoned(node: "w-1")])
         for effect in JournalExamples.effects { try await journal.intend(effect) }
         try await journal.record(.finished)
@@ -36,7 +36,7 @@ struct JournalTests {
         #expect(requests == ["u-1", "u-2"].map { EvictionRequest(node: "w-1", pod: pod, uid: $0, at: at(1)) })
     }
 
-    @Test func `samples come back as they were`() async throws {
+    @Test func `samples are read back unchanged`() async throws {
         let journal = try await site.begun()
         for part in [0..<2, 2..<2, 2..<4] {
             try await journal.recordSamples(Array(JournalExamples.samples[part]), run: "r-1")
@@ -57,7 +57,7 @@ struct JournalTests {
         #expect(try await [journal.lastSequence(of: "r-0"), journal.lastSequence(of: "r-1")] == [1, 0])
     }
 
-    @Test func `a run may begin again as it is, but not as another`() async throws {
+    @Test func `beginning the same run twice is allowed, but a different run with that ID is rejected`() async throws {
         let journal = try await site.begun()
         try await journal.begin(JournalExamples.run)
         #expect(try await journal.runs().count == 1)
@@ -75,7 +75,7 @@ struct JournalTests {
         #expect(try await journal.events().isEmpty)
     }
 
-    @Test func `an outcome is written down even by a task that was cancelled`() async throws {
+    @Test func `an event is recorded even by a cancelled task`() async throws {
         let journal = try await site.begun()
         let task = Task {
             while !Task.isCancelled { await Task.yield() }
@@ -86,7 +86,7 @@ struct JournalTests {
         #expect(try await journal.events() == [.drained(node: "w-1")])
     }
 
-    @Test func `entries written at the same time get numbers of their own`() async throws {
+    @Test func `concurrent entries get distinct sequence numbers`() async throws {
         let journal = try await site.begun()
         try await withThrowingTaskGroup(of: Void.self) { group in
             for index in 0..<20 {

@@ -33,7 +33,7 @@ struct ObservationDatabaseTests {
         return file
     }
 
-    @Test func `what was written is read with its gaps`() async throws {
+    @Test func `observations are read back with their gaps`() async throws {
         let file = try await filled()
         let record = try await file.record(in: Self.window)
         #expect(record.spans.map(\.duration) == [.seconds(100), .seconds(100)])
@@ -45,7 +45,7 @@ struct ObservationDatabaseTests {
         #expect(record.selections[Self.budget] == [JournalExamples.database, Self.web])
     }
 
-    @Test func `the file tells which times to come it holds already`() async throws {
+    @Test func `the file lists the spans that end after a given time`() async throws {
         let file = try await filled()
         let later = try await file.spans(endingAfter: at(200))
         #expect(later.map(\.start) == [at(300)])
@@ -53,7 +53,7 @@ struct ObservationDatabaseTests {
         #expect(try await file.spans(endingAfter: at(400)).isEmpty)
     }
 
-    @Test func `a later window knows what held when it began, or that it began in a gap`() async throws {
+    @Test func `a later period starts with the last known state, or with a gap`() async throws {
         let file = try await filled()
         let late = between(350, 1000)
         let record = try await file.record(in: late)
@@ -65,7 +65,7 @@ struct ObservationDatabaseTests {
         #expect(web.observed(in: fromGap).duration == .seconds(100))
     }
 
-    @Test func `of an outage that reaches beyond a window the file tells the whole`() async throws {
+    @Test func `an outage that extends beyond the period is known in full`() async throws {
         let file = try site.observations()
         let first = try await file.beginSpan([Self.seen(0, 3)], at: at(0))
         try await file.extendSpan(first, with: [Self.seen(100, 0)], until: at(150))
@@ -79,7 +79,7 @@ struct ObservationDatabaseTests {
         #expect(ended.down == .seconds(50) && ended.repairTime == .seconds(150))
     }
 
-    @Test func `a node that was taken away before the window and comes back in it is missed until then`() async throws {
+    @Test func `a node that was deleted before the period counts as down until it returns`() async throws {
         let file = try site.observations()
         let seen = [(0, 1), (100, 0), (400, 1)].map { second, there in
             WatchedHealthSample(at: at(second), subject: .node("n-1"), healthy: there, wanted: there)
@@ -90,14 +90,14 @@ struct ObservationDatabaseTests {
         #expect(try await file.record(in: late).nodes["n-1"]?.down(in: late).duration == .seconds(100))
     }
 
-    @Test func `another process goes on from the newest of each thing`() async throws {
+    @Test func `another process continues from the latest observation of each subject`() async throws {
         _ = try await filled()
         let latest = try await site.observations().latest()
         #expect(Set(latest.map(\.at)) == [at(0), at(40), at(300)])
         #expect(latest.first { $0.subject == .node("n-1") }?.zone == "a")
     }
 
-    @Test func `forgetting keeps what still holds`() async throws {
+    @Test func `deleting old observations keeps the state that is still current`() async throws {
         let file = try await filled()
         try await file.forget(before: at(50))
         let record = try await file.record(in: Self.window)
@@ -106,7 +106,7 @@ struct ObservationDatabaseTests {
         #expect(record.nodes["n-1"]?.down(in: Self.window).duration == .seconds(100))
     }
 
-    @Test func `a missing file is none, and the record of runs is another program's`() throws {
+    @Test func `a missing file gives nil, and a run journal is rejected as the wrong kind of file`() throws {
         #expect(try ObservationDatabase.openForReading(path: site.observationsFile) == nil)
         try site.open().close()
         #expect(throws: HistoryError.foreignFile(file: site.file)) {
@@ -114,7 +114,7 @@ struct ObservationDatabaseTests {
         }
     }
 
-    @Test func `an exported history can be taken in elsewhere, and twice changes nothing`() async throws {
+    @Test func `an exported history can be imported elsewhere, and a second import changes nothing`() async throws {
         let (journal, seen, elsewhere) = (try await site.begun(), try await filled(), TemporaryStateFolder())
         for effect in JournalExamples.effects { try await journal.intend(effect) }
         for event in JournalExamples.events { try await journal.record(event, second: 2) }
@@ -170,13 +170,17 @@ struct ObservationDatabaseTests {
     ]
 
     @Test(arguments: pairs)
-    func `two histories join in any order`(one: [String], other: [String], both: [Interval]) async throws {
+    func `two histories merge to the same result in any order`(
+        one: [String],
+        other: [String],
+        both: [Interval]
+    ) async throws {
         #expect(try await down(after: one, other) == both)
         #expect(try await down(after: other, one) == both)
         #expect(try await down(after: one, other, one, other) == both)
     }
 
-    @Test func `what another machine no longer finds is gone`() async throws {
+    @Test func `a workload that another machine no longer observes counts as deleted`() async throws {
         let (seen, empty) = (Self.lines([(0, 100)], [(0, 0)]), Self.lines([(200, 900)], []))
         #expect(try await down(after: seen, empty) == [between(0, 100)])
     }
@@ -190,7 +194,7 @@ struct ObservationDatabaseTests {
     ]
 
     @Test(arguments: invalidImports)
-    func `lines that are no history are refused`(lines: [String], error: HistoryTransfer.ImportError) async {
+    func `lines that are not a valid history are rejected`(lines: [String], error: HistoryTransfer.ImportError) async {
         await #expect(throws: error) { try await site.importHistory(lines) }
     }
 }

@@ -14,7 +14,7 @@ struct OldReleaseJournalTests {
 
     /// A folder takes the place of the file that SQLite needs beside a log, as if nobody might write there.
     @Test(arguments: folders, [true, false])
-    func `a released program's record is read, and stays as it is`(name: String, isArchive: Bool) async throws {
+    func `the journal of an earlier release is read without being changed`(name: String, isArchive: Bool) async throws {
         let file = try copy(name)
         let files = FileManager.default
         if isArchive { try files.createDirectory(atPath: file + "-shm", withIntermediateDirectories: false) }
@@ -26,7 +26,7 @@ struct OldReleaseJournalTests {
         #expect(["", "-wal"].map { files.contents(atPath: file + $0) ?? Data() } == before)
     }
 
-    @Test(arguments: folders) func `a released program's record is gone on with`(name: String) async throws {
+    @Test(arguments: folders) func `the journal of an earlier release can be continued`(name: String) async throws {
         let journal = try SQLiteJournal.open(path: copy(name))
         let run = try #require(try await journal.lastRun())
         let known = try await journal.events(of: run.id)

@@ -37,7 +37,7 @@ struct ProbeStorageTests {
         return file
     }
 
-    @Test func `what was probed is read with its gaps, and what was written twice counts once`() async throws {
+    @Test func `probe results are read with their gaps, and a span that was written twice counts once`() async throws {
         let file = try await filled()
         let record = try #require(try await file.probes(in: Self.window).first)
         #expect(record.id == Self.id)
@@ -54,7 +54,7 @@ struct ProbeStorageTests {
         )
     }
 
-    @Test func `a window that begins in a gap of a probe has that gap`() async throws {
+    @Test func `a period that starts in a probe's gap includes that gap`() async throws {
         let file = try await filled()
         let late = between(200, 400)
         let timeline = try #require(try await file.probes(in: late).first?.timeline)
@@ -62,7 +62,7 @@ struct ProbeStorageTests {
         #expect(try await file.probes(in: between(200, 250)).isEmpty)
     }
 
-    @Test func `an outage that reaches beyond a window has its end`() async throws {
+    @Test func `an outage that extends beyond the period is known to have ended`() async throws {
         let file = try site.observations()
         let probe = try await file.beginProbe(Self.id, at: at(0))
         let spans = [span(0, 12, true), span(12, 30, false), span(30, 40, true)]
@@ -72,7 +72,7 @@ struct ProbeStorageTests {
         #expect(outage.down == .seconds(8) && outage.isOver)
     }
 
-    @Test func `an exported history has the probes in it, and taking it twice changes nothing`() async throws {
+    @Test func `an exported history includes the probes, and a second import changes nothing`() async throws {
         let (file, elsewhere) = (try await filled(), TemporaryStateFolder())
         for _ in 0..<2 {
             try await elsewhere.importHistory(export(nil, file).0)
@@ -81,7 +81,7 @@ struct ProbeStorageTests {
         }
     }
 
-    @Test func `what is forgotten takes its probes along`() async throws {
+    @Test func `deleting old observations also deletes old probe results`() async throws {
         let file = try await filled()
         try await file.forget(before: at(200))
         let record = try #require(try await file.probes(in: Self.window).first)

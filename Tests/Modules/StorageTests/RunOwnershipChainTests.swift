@@ -11,7 +11,7 @@ struct RunOwnershipChainTests {
     private let third = TemporaryStateFolder()
 
     /// It learns from the cluster how the run ended, and that story has no measurements.
-    @Test func `what the first machine has measured stays when another one has ended the run`() async throws {
+    @Test func `the first machine keeps its health samples when another machine finishes the run`() async throws {
         try await first.work([1])
         let (journal, story) = (try first.open(), [entry(1), entry(2)])
         try await journal.recordSamples(JournalExamples.samples, run: "r-1")
@@ -20,7 +20,7 @@ struct RunOwnershipChainTests {
         #expect(try await journal.samples(of: "r-1") == JournalExamples.samples)
     }
 
-    @Test func `a colleague's history completes what was taken over, and harms nobody's`() async throws {
+    @Test func `an imported history completes a run that was taken over, and damages no history`() async throws {
         try await first.work([1, 2, 3, 4, 5])
         // The fifth entry never came to the cluster, and the story there is shorter than what was.
         try await second.takeOver(from: first, story: [4])
@@ -32,7 +32,7 @@ struct RunOwnershipChainTests {
         #expect(try await second.open().events(of: "r-1") == [4, 6, 7].map(entry))
     }
 
-    @Test func `a run that was taken back in the same folder keeps both of that machine's terms`() async throws {
+    @Test func `a run that is taken back into the same folder keeps both ownerships of that machine`() async throws {
         try await first.work([1])
         try await second.takeOver(from: first, story: [1])
         try await second.work([2])
@@ -44,7 +44,7 @@ struct RunOwnershipChainTests {
         #expect(try await first.open().runs() == [JournalExamples.run])
     }
 
-    @Test func `an imported run is never the one to go on with, however new it is`() async throws {
+    @Test func `an imported run is never the run to resume, even if it is newer`() async throws {
         let newer = JournalExamples.run("r-2", at: 3600)
         try await first.work([])
         try await second.open().begin(newer)
@@ -58,7 +58,7 @@ struct RunOwnershipChainTests {
         #expect(try await own.lastRun() == newer)
     }
 
-    @Test func `a run that somebody removes is missed`() async throws {
+    @Test func `a deleted run is detected as missing`() async throws {
         let journal = try first.open()
         for id in ["r-1", "r-2", "r-3"] {
             try await journal.begin(JournalExamples.run(id))
@@ -73,7 +73,7 @@ struct RunOwnershipChainTests {
 
     /// What three machines and an empty folder know of a run that goes from hand to hand, while files travel in any order.
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(3, of: 60)))
-    func `histories that travel in any order tell the same in the end`(seed: UInt64) async throws {
+    func `histories that are imported in any order give the same result`(seed: UInt64) async throws {
         var random = SplitMix(seed: seed)
         let sites = [first, second, third, TemporaryStateFolder()]
         var (holder, clock, expected) = (0, 1, [Int]())

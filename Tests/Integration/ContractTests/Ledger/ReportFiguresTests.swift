@@ -19,7 +19,7 @@ struct ReportFiguresTests {
     )
 
     @Test(arguments: 0..<UInt64(blocks))
-    func `every figure equals that of a second calculation`(block: UInt64) async throws {
+    func `every figure equals that of an independent calculation`(block: UInt64) async throws {
         var (down, below, unseen) = (0.0, 0.0, 0.0)
         for seed in stride(from: block + 1, through: Self.count, by: Self.blocks) {
             var simulation = RandomIncidentSimulation(seed: seed)

@@ -85,7 +85,7 @@ struct DeadMachineControllerTests {
         return cluster
     }
 
-    @Test func `the pods of a dead machine are freed after ten minutes, of one machine a day`() async throws {
+    @Test func `the pods of a dead machine are freed after ten minutes, for one machine per day`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         try await site.simulate(dead: ["n4", "n5"], for: .seconds(300))
         #expect(site.freed.isEmpty, "they may come back")
@@ -109,7 +109,7 @@ struct DeadMachineControllerTests {
         return (FakeDeadMachineEnvironment(cluster), homes)
     }
 
-    @Test func `a majority never moves, until the first machine is back`() async throws {
+    @Test func `a second machine of a quorum is not freed until the first is back`() async throws {
         let (site, homes) = try Self.siteWithKafka()
         try await site.simulate(perDay: 5, dead: Array(homes.prefix(2)), for: .seconds(90_000))
         #expect(site.freed.count == 1)
@@ -131,7 +131,7 @@ struct DeadMachineControllerTests {
         #expect(site.freed == ["n4"])
     }
 
-    @Test func `a hold gives a notice while it lasts, and counts no more after its end`() async throws {
+    @Test func `a hold blocks freeing and causes a notification until it expires`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.hold("n4", "\(site.now + .seconds(3600)) month-end run")
         try await site.simulate(dead: ["n4"], for: .seconds(3500))
@@ -141,7 +141,7 @@ struct DeadMachineControllerTests {
         #expect(site.freed == ["n4"])
     }
 
-    @Test func `while a run has the lock a person is told, also if the hook is down at first`() async throws {
+    @Test func `a run's lock blocks freeing and causes a notification, even if the hook fails at first`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.state.withLock { $0.isHookDown = true }
         try await site.simulate(dead: ["n4"], lock: "run-1", for: .seconds(900))
@@ -153,7 +153,7 @@ struct DeadMachineControllerTests {
         #expect(site.freed == ["n4"])
     }
 
-    @Test func `a node counts for the day also if the process dies while it frees it`() async throws {
+    @Test func `a node counts against the daily limit even if the process dies while freeing it`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.state.withLock { $0.dies = true }
         await #expect(throws: CancellationError.self) {
@@ -171,7 +171,7 @@ struct DeadMachineControllerTests {
         #expect(site.freed.isEmpty && site.notifications.first?.contains("allows 1 node in 24 hours") == true)
     }
 
-    @Test func `a machine that runs keeps its pods, and a person hears of it once`() async throws {
+    @Test func `a running machine keeps its pods, and the user is notified once`() async throws {
         let site = FakeDeadMachineEnvironment(Self.cluster(), running: ["n2"])
         try await site.simulate(dead: ["n2"], for: .seconds(3600))
         #expect(site.freed.isEmpty && site.notifications == ["n2: is not proven off by `is-off`"])

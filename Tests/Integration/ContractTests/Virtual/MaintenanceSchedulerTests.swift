@@ -18,14 +18,14 @@ struct MaintenanceSchedulerTests {
         #expect(site.folderRecord?.lastSuccess?["patches"] == site.outcomes.last?.at)
     }
 
-    @Test func `a long campaign is partly done until its last window, and each window counts its own nodes`() {
+    @Test func `a long run is partly done until its last window, and each window counts its own nodes`() {
         let site = MaintenanceScenario { $0.makeLong() }.play(weeks: 3)
         #expect(site.results == [.partlyDone, .partlyDone, .done])
         #expect(site.outcomes.map(\.nodesDone) == [1, 2, 2] && site.outcomes.map(\.nodesLeft) == [4, 2, 0])
         #expect(site.patched == nodes && site.blockedNoticeCount("") == 0)
     }
 
-    @Test func `a run that finishes after the closing has done its window`() {
+    @Test func `a run that finishes after its window closes counts as done`() {
         let site = MaintenanceScenario {
             ($0.entries[0].window, $0.traits.stepTime, $0.traits.expectedTime) = (.short, .seconds(120), .seconds(30))
         }.play()
@@ -41,7 +41,7 @@ struct MaintenanceSchedulerTests {
         #expect(site.outcomes.map(\.text) == ["2027-01-09 is in `skip`", "its entry has `paused: true`"])
     }
 
-    @Test func `a paused entry holds no other up, and starts later in the same window`() {
+    @Test func `a paused entry blocks no other entry, and starts in the same window once unpaused`() {
         let site = MaintenanceScenario([(.minutes(30), .edit { $0.isPaused = false })]) {
             $0.entries = [SimulatedMaintenanceEntry(isPaused: true), SimulatedMaintenanceEntry(name: "reboots")]
         }.play()
@@ -54,7 +54,8 @@ struct MaintenanceSchedulerTests {
     }
 
     @Test(arguments: [EnvironmentFault.keyRefused, .apiDown, .unreadableSettings, .signerRemoved, .playbookMissing])
-    func `what keeps a run from beginning fails each window, and is told once in each`(fault: EnvironmentFault) {
+    func `a fault that prevents the start fails each window, with one notification per window`(fault: EnvironmentFault)
+    {
         let site = MaintenanceScenario([(.days(-1), .begin(fault))]) { $0.traits.hasOrder = fault == .signerRemoved }
             .play(weeks: 2)
         #expect(
@@ -67,7 +68,7 @@ struct MaintenanceSchedulerTests {
         #expect(site.results == [.failed] && site.blockedNoticeCount("no node is chosen") == 1)
     }
 
-    @Test func `an entry that fails again and again holds no other up`() {
+    @Test func `an entry that keeps failing blocks no other entry`() {
         let site = MaintenanceScenario([(.days(-1), .begin(.playbookMissing))]) {
             $0.entries.append(SimulatedMaintenanceEntry(name: "reboots"))
         }
@@ -75,19 +76,19 @@ struct MaintenanceSchedulerTests {
         #expect(site.outcomes.map(\.maintenance) == ["reboots", "patches"] && site.results == [.done, .failed])
     }
 
-    @Test func `windows that pass while the service is down have failed, which is told once`() {
+    @Test func `windows missed while the service is down count as failed, with one notification`() {
         let site = MaintenanceScenario([(.days(-1), .restart(.graceful, after: .days(10)))]).play(weeks: 3)
         #expect(
             site.results == [.failed, .failed, .done] && site.blockedNoticeCount("while the service was down") == 1
         )
     }
 
-    @Test func `new windows count from the edit on`() {
+    @Test func `edited windows apply from the time of the edit`() {
         let site = MaintenanceScenario([(.days(6), .edit { $0.window = .twice })]).play(weeks: 2)
         #expect(site.results == [.done, .nothingNeeded], "Wednesday's window was before the edit")
     }
 
-    @Test func `a notice waits for a hook that is down, also through a new pod`() {
+    @Test func `a notification is retried while its hook is down, even across a pod replacement`() {
         let site = MaintenanceScenario([
             (.zero, .begin(.hooksDown)), (.hours(5), .restart(.killed, asNewPod: true)), (.days(1), .end(.hooksDown)),
         ]) { $0.traits.isPod = true }.play()
@@ -117,7 +118,7 @@ struct MaintenanceSchedulerTests {
     }
 
     @Test(arguments: [SimulatedIncident.killRun, .restart(.graceful), .restart(.killed), .restart(.killedAlone)])
-    func `a run that ended with its process or service is continued`(incident: SimulatedIncident) {
+    func `a run is resumed after its process or the service ended`(incident: SimulatedIncident) {
         let site = MaintenanceScenario([(.minutes(1), incident)]).play()
         #expect(site.results == [.done] && site.patched == nodes && site.outcomes[0].nodesDone == 5)
     }
@@ -130,22 +131,22 @@ struct MaintenanceSchedulerTests {
         #expect(site.results == [.done] && site.run?.summary(isAtWork: false).sessionCount == processes)
     }
 
-    @Test func `a run that is still at work when the next window opens is stopped`() {
+    @Test func `a run that is still active when the next window opens is stopped`() {
         let site = MaintenanceScenario { $0.traits.stepTime = .days(4) }.play(weeks: 2)
         #expect(site.run?.events.contains { $0.event == .stopRequested(by: .service, who: nil) } == true)
     }
 
-    @Test func `after the closing a crashed run only finishes the node that is out`() {
+    @Test func `after the window closes, a crashed run only finishes the node that is out`() {
         let site = MaintenanceScenario([(.minutes(1), .restart(.killed, after: .hours(3)))]).play()
         #expect(site.patched == ["node-a"] && site.cordoned.isEmpty && site.blockedNoticeCount("has broken off") == 1)
     }
 
-    @Test func `a node that was cordoned without a word goes back to service`() {
+    @Test func `a node whose cordon was not recorded before a crash is uncordoned`() {
         let site = MaintenanceScenario([(.seconds(25), .restart(.killed, after: .hours(3)))]).play()
         #expect(site.patched.isEmpty && site.cordoned.isEmpty && site.blockedNoticeCount("out of service: node-a") == 1)
     }
 
-    @Test func `a pause of a waiting run holds through a new pod until a person resumes`() {
+    @Test func `a pause of a waiting run survives a pod replacement until the user resumes`() {
         let site = MaintenanceScenario([
             (.days(1), .pause), (.days(2), .restart(.killed, asNewPod: true)), (.days(9), .resume),
         ]) {
@@ -163,7 +164,8 @@ struct MaintenanceSchedulerTests {
     }
 
     @Test(arguments: [(true, 5), (false, 1)])
-    func `a run that an older release has stopped with its service is continued`(isAtWork: Bool, patched: Int) throws {
+    func `a run that an older release stopped together with its service is resumed`(isAtWork: Bool, patched: Int) throws
+    {
         var site = MaintenanceScenario().site
         site.advance(to: SimulatedMaintenanceWindow.start + .days(5))
         let terms = RunStartConditions(maintenance: "patches")
@@ -181,14 +183,14 @@ struct MaintenanceSchedulerTests {
     // MARK: Harmless failures
 
     @Test(arguments: [Duration.zero, .seconds(12)])
-    func `a node whose mirror is away stays in service with a notice, and the next window does it`(from: Duration) {
+    func `a node whose mirror is down is skipped with a notification, and patched in the next window`(from: Duration) {
         let site = MaintenanceScenario([(from, .begin(.mirrorAway)), (.days(1), .end(.mirrorAway))]).play(weeks: 2)
         #expect(site.results == [.partlyDone, .done] && site.outcomes.map(\.nodesLeft) == [1, 0])
         #expect(site.patched == ["node-a", "node-b", "node-d", "node-e", "node-c"])
         #expect(site.blockedNoticeCount("its mirror is away") == 1)
     }
 
-    @Test func `a mirror that is away for weeks keeps no other node from a later patch`() {
+    @Test func `a mirror that is down for weeks does not block later patches of other nodes`() {
         let site = MaintenanceScenario([(.zero, .begin(.mirrorAway)), (.days(3), .patch())]) { $0.makeLong() }.play(
             weeks: 6
         )
@@ -201,7 +203,7 @@ struct MaintenanceSchedulerTests {
     }
 
     @Test(arguments: [false, true])
-    func `a node that still needs it after its turn gets a notice and no second turn`(isPod: Bool) {
+    func `a node that still needs the patch afterwards is reported and not patched again`(isPod: Bool) {
         let site = MaintenanceScenario([(.zero, .begin(.stuckPackage))]) { $0.traits.isPod = isPod }.play()
         #expect(site.results == [.partlyDone] && site.patched.sorted() == nodes)
         #expect(site.blockedNoticeCount("node-c was not done: it still needs") == 1)
@@ -209,19 +211,19 @@ struct MaintenanceSchedulerTests {
 
     // MARK: Rounds
 
-    @Test func `a pod does its own node last, and its next pod continues`() {
+    @Test func `a pod patches its own node last, and its replacement pod continues`() {
         let site = MaintenanceScenario { $0.traits.isPod = true }.play()
         #expect(site.patched == ["node-a", "node-c", "node-d", "node-e", "node-b"])
         #expect(site.results == [.done] && site.service.number == 2)
     }
 
-    @Test func `a campaign is not done while nodes of its earlier windows need a newer patch`() {
+    @Test func `maintenance is not done while nodes of earlier windows need a newer patch`() {
         let site = MaintenanceScenario([(.days(10), .patch())]) { $0.makeLong() }.play(weeks: 5)
         #expect(site.results == [.partlyDone, .partlyDone, .partlyDone, .partlyDone, .done])
         #expect(site.needs["patches"] == [])
     }
 
-    @Test func `without needed a round takes each node once, and the next window begins another`() {
+    @Test func `without a needed check, each round maintains every node once, then a new round begins`() {
         let site = MaintenanceScenario {
             $0.makeLong()
             $0.traits.asksNodes = false
@@ -229,7 +231,7 @@ struct MaintenanceSchedulerTests {
         #expect(site.results == [.partlyDone, .partlyDone, .done, .partlyDone] && site.patched == nodes + ["node-a"])
     }
 
-    @Test func `a waiting run gives way only to an entry that has work, and its nodes keep their turn`() {
+    @Test func `a waiting run yields only to an entry that has work, and keeps its progress`() {
         let site = MaintenanceScenario([(.days(3), .patch("reboots"))]) {
             $0.makeLong()
             $0.traits.asksNodes = false
@@ -238,7 +240,7 @@ struct MaintenanceSchedulerTests {
         #expect(site.patched == ["node-a"] + nodes + ["node-b"] + nodes)
     }
 
-    @Test func `a run whose playbook has changed is given up, and planned anew`() {
+    @Test func `a run whose playbook has changed is discarded and planned again`() {
         let site = MaintenanceScenario([(.days(1), .edit { $0.playbook += 1 })]) { $0.makeLong() }.play(weeks: 2)
         #expect(site.run?.playbook == 1 && site.patched == ["node-a", "node-b"])
     }

@@ -82,14 +82,14 @@ struct OutageAndFailoverTests {
         return try SnapshotReader.read(paths: [file.path()], startsFirst: true)
     }
 
-    @Test func `no single pod is missed, and each database changes its primary once at most`() throws {
+    @Test func `no single-replica workload has an outage, and each database fails over at most once`() throws {
         let seeds = 1...UInt64(TestThoroughness.cases(10, of: 120))
         let all = try seeds.map { try compareStrategies(on: Self.cluster(seed: $0), "seed \($0)") }
         #expect(all.contains { $0.before.longestOutage > .zero })
         #expect(all.map(\.before.failovers).reduce(0, +) > all.map(\.after.failovers).reduce(0, +))
     }
 
-    @Test func `on the demo's cluster, too`() throws {
+    @Test func `the demo cluster has no outage and at most one failover per database`() throws {
         var cluster = FakeKubernetes.demo(seed: 1)
         for (name, label) in zip(["postgres", "redis"], OutageAndFailoverRecorder.labels.keys.sorted()) {
             let patch: FakeAPIJSONValue = [

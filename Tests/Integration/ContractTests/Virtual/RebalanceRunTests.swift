@@ -19,7 +19,7 @@ struct RebalanceRunTests {
         return cluster
     }
 
-    @Test func `the last node does not stay empty, and no user notices`() throws {
+    @Test func `the last node does not stay empty, and no workload has an outage`() throws {
         var sums: [RebalanceSummary] = []
         for seed in 1...UInt64(TestThoroughness.cases(5, of: 60)) {
             let cluster = cluster(seed: seed)

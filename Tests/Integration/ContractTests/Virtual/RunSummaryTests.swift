@@ -74,7 +74,10 @@ struct RunSummaryTests {
     ]
 
     @Test(arguments: stops)
-    func `the journal and the cluster's copy name the same stop`(events: [RunEvent], stop: RunSummary.StopCause) {
+    func `the journal and the copy in the cluster give the same stop reason`(
+        events: [RunEvent],
+        stop: RunSummary.StopCause
+    ) {
         var run = run(Self.canary + events)
         #expect(run.summary(isAtWork: false).state == .stopped(stop))
         run.loseJournal()
@@ -82,7 +85,7 @@ struct RunSummaryTests {
         #expect(run.summary(isAtWork: false).doneNodes == ["a"])
     }
 
-    @Test func `a pause that was resumed does not come back with the cluster's copy`() {
+    @Test func `a resumed pause does not reappear when only the copy in the cluster is left`() {
         var run = run([Self.byPerson] + Self.halt + [Self.takenUp, .resumed] + Self.canary)
         run.loseJournal()
         #expect(
@@ -90,12 +93,12 @@ struct RunSummaryTests {
         )
     }
 
-    @Test func `a signal long before the service's own stop is a person's`() {
+    @Test func `a signal long before the service's stop request counts as a stop by the user`() {
         let summary = summary([Self.bySignal, Self.byService] + Self.halt, gap: .seconds(6))
         #expect(summary.state == .stopped(.person) && summary.reason == "it was paused by a signal")
     }
 
-    @Test func `a run is at work only until its end is recorded`() {
+    @Test func `a run is active only until its end is recorded`() {
         #expect(summary([], isAtWork: true).state == .running)
         #expect(summary([Self.awaitsWindow], isAtWork: true).state == .stopped(.window))
         #expect(summary([.finished], isAtWork: true).state == .finished)
@@ -109,7 +112,7 @@ struct RunSummaryTests {
         #expect(summary([Self.admitted, Self.byService] + Self.halt).cordonedNodes.isEmpty)
     }
 
-    @Test func `nodes are left out only while they still need the maintenance`() {
+    @Test func `skipped nodes are reported only while they still need maintenance`() {
         let events: [RunEvent] = [
             .nodeFailed(node: "b", phase: .pending, reason: "no mirror"), .skipped(node: "c", because: .notNeeded),
             .skipped(node: "d", reason: "is held", code: .other),

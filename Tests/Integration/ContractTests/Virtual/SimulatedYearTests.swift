@@ -8,7 +8,7 @@ struct SimulatedYearTests {
     private static let year = Duration.days(400)
 
     @Test(arguments: 1...UInt64(TestThoroughness.cases(20, of: 1000)))
-    func `the judge finds nothing in a year of mishaps`(seed: UInt64) {
+    func `no rule is violated in a year of random incidents`(seed: UInt64) {
         let site = MaintenanceSimulation.play(SimulatedMaintenanceEnvironment(seed: seed), for: Self.year)
         if let violation = site.checker.violations.first {
             var again = SimulatedMaintenanceEnvironment(seed: seed)
@@ -27,7 +27,7 @@ struct SimulatedYearTests {
         #expect(years[0].notices == years[1].notices && !years[0].notices.isEmpty)
     }
 
-    @Test func `random years show that the former loop breaks every rule`() {
+    @Test func `the legacy loop violates every rule in some random year`() {
         var unbroken = Set(MaintenanceRuleChecker.MaintenanceRule.allCases)
         for seed: UInt64 in 1...40 where !unbroken.isEmpty {
             let site = MaintenanceSimulation.play(
@@ -40,7 +40,7 @@ struct SimulatedYearTests {
         #expect(unbroken.isEmpty)
     }
 
-    @Test func `the judge has nothing against the former loop where nothing goes wrong`() {
+    @Test func `the legacy loop violates no rule without incidents`() {
         let site = MaintenanceSimulation.play(
             MaintenanceScenario().site,
             for: .days(21),
@@ -116,7 +116,7 @@ struct SimulatedYearTests {
     ]
 
     @Test(arguments: faults)
-    func `the judge finds a fault of the former loop, and not in the present one`(fault: LegacyBugCase) {
+    func `the checker finds each bug in the legacy loop, and none in the current loop`(fault: LegacyBugCase) {
         let former = MaintenanceSimulation.play(fault.scene.site, for: .days(21), serve: LegacyMaintenanceLoop.serve)
         #expect(former.checker.violations.contains { $0.rule == fault.rule }, "\(former.checker.violations)")
         _ = fault.scene.play(weeks: 3)

@@ -16,7 +16,7 @@ struct VirtualTimeRunTests {
     }
 
     @Test(arguments: 0..<blocks)
-    func `no campaign exceeds a budget by an eviction or forgets a node`(block: Int) {
+    func `no run violates a PDB by an eviction or misses a node`(block: Int) {
         var (evictions, finished, nodes) = (0, 0, 0)
         for index in stride(from: block, to: Int(Self.count), by: Self.blocks) {
             let seed = Self.start + UInt64(index)

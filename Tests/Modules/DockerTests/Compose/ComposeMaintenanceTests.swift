@@ -11,7 +11,7 @@ struct ComposeMaintenanceTests {
     private static let gone = PodID(namespace: "shop", name: "any")
 
     @Test(arguments: BackendContract.allCases)
-    func `hosts keep the contract of all backends`(rule: BackendContract) async throws {
+    func `Compose hosts fulfill the backend contract`(rule: BackendContract) async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             let time = try #require(hosts.time as? AutoAdvancingClock)
             let other = try await ComposeCluster.connect(by: [engine], addresses: [:], balancer: nil, time: time)
@@ -33,7 +33,7 @@ struct ComposeMaintenanceTests {
         }
     }
 
-    @Test func `a job that ends in the moment in which it would be stopped is not started again`() async throws {
+    @Test func `a job that exits just before it is stopped is not started again`() async throws {
         try await FakeComposeEngine.serve(["job", "web"]) { engine, hosts async throws in
             engine.state.withLock { $0.endsFirst = ["job"] }
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
@@ -46,7 +46,7 @@ struct ComposeMaintenanceTests {
         }
     }
 
-    @Test func `a container that has been stopped comes back, whoever asks for that a second time`() async throws {
+    @Test func `a container is restarted even if it was stopped twice`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
             let link = try #require(hosts.client("web-1"))
@@ -68,7 +68,7 @@ struct ComposeMaintenanceTests {
         }
     }
 
-    @Test(arguments: [true, false]) func `the last note of a maintenance goes, though whoever removed them was killed`(
+    @Test(arguments: [true, false]) func `a leftover maintenance marker of a killed run is removed`(
         _ isRun: Bool
     ) async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
@@ -84,7 +84,7 @@ struct ComposeMaintenanceTests {
         }
     }
 
-    @Test func `nothing is planned for hosts of which one is there twice`() async throws {
+    @Test func `connecting fails if a host is listed twice`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             await #expect(throws: ClusterAPIError.self) {
                 _ = try await ComposeCluster.connect(
@@ -97,7 +97,7 @@ struct ComposeMaintenanceTests {
         }
     }
 
-    @Test func `while a host is silent, the others do not pass for another cluster`() async throws {
+    @Test func `the cluster identity is unknown while a host is unreachable`() async throws {
         try await FakeComposeEngine.serve(["web"]) { engine, hosts async throws in
             #expect(try await hosts.identity() == "engine-1")
             let routes: [any DockerRoute] = [engine, LocalDockerEngine(socket: "/tmp/evenkeel-nobody")]

@@ -39,7 +39,7 @@ struct ComposeTests {
         ).plan()
     }
 
-    @Test func `a service that runs on several hosts is one workload, and its hosts leave one after another`() throws {
+    @Test func `a service on several hosts is one workload, and its hosts drain in different waves`() throws {
         let cluster = ComposeSnapshotBuilder(hosts: try hosts()).cluster()
         #expect(
             cluster.workloads.values.map { "\($0.id.name) \($0.replicas ?? 0)" }.sorted() == [
@@ -56,13 +56,13 @@ struct ComposeTests {
         #expect(!texts.isEmpty && kubernetesWords(in: texts).isEmpty, "\(texts)")
     }
 
-    @Test func `only a service that is on no other host is told to run on a second one`() throws {
+    @Test func `only a service that runs on a single host gets a pinned-pod finding`() throws {
         let waits = plan(try hosts()).findings.filter { $0.rule == .pinnedPod }
         #expect(waits.map(\.workload?.name) == ["db"], "\(waits)")
     }
 
     @Test(arguments: [(false, "8080:0.0.0.0", true), (true, "8080:0.0.0.0", false), (false, "8080:127.0.0.1", false)])
-    func `without a balancer people are told that users notice, if others reach a port`(
+    func `a public port causes a warning if there is no load balancer`(
         _ hasBalancer: Bool,
         _ port: String,
         _ isWarned: Bool
@@ -84,7 +84,7 @@ struct ComposeTests {
     }
 
     @Test(arguments: [(255, true), (1, true), (137, true), (0, false)])
-    func `a service of which no container runs is named, unless it has done its work`(
+    func `a service without running containers causes a warning unless they exited with 0`(
         _ code: Int,
         _ isWarned: Bool
     ) throws {
@@ -117,7 +117,7 @@ struct ComposeTests {
         #expect(plan(hosts).nodes.count == 2)
     }
 
-    @Test func `what needs a container stops before it, and starts after it`() throws {
+    @Test func `a container stops before its dependency and starts after it`() throws {
         var host = try hosts()[0]
         let cache = try #require(host.containers.first { $0.service == "cache" })
         #expect(host.stopOrder(with: cache).map(\.id) == ["web-a", "cache-a"])
@@ -132,7 +132,7 @@ struct ComposeTests {
         #expect(host.missing().ready.map(\.id) == ["web-a"])
     }
 
-    @Test func `what was unhealthy before only has to run again, and so does what has only to be started`() throws {
+    @Test func `a dependency need not be healthy if it was unhealthy before or is service_started`() throws {
         let sick = "Up 2 hours (unhealthy)"
         var host = try ComposeHostFixtures.state(
             "web-a",
@@ -153,7 +153,7 @@ struct ComposeTests {
         #expect(host.missing().ready.map(\.id) == ["w"] && host.missing().all.map(\.id) == ["q", "w"])
     }
 
-    @Test func `a container that somebody had stopped stays so`() throws {
+    @Test func `a container that was already stopped is not started`() throws {
         let stopped = try ComposeHostFixtures.container(
             "old",
             "report",
@@ -188,7 +188,7 @@ struct ComposeTests {
         #expect(host.missing().all.map(\.id) == ["web"] && host.missing().ready.map(\.id) == ["web"])
     }
 
-    @Test func `a job that was started again after the maintenance has done its work once it ends`() throws {
+    @Test func `a job that was restarted after maintenance is done once it exits`() throws {
         let job = try ComposeHostFixtures.container(
             "job",
             "report",
@@ -205,7 +205,7 @@ struct ComposeTests {
         #expect(host.missing().all.isEmpty)
     }
 
-    @Test func `what a silent host ran is still wanted, so the last healthy copy stays`() throws {
+    @Test func `containers of an unreachable host still count, so the last healthy copy stays`() throws {
         var hosts = try hosts()
         hosts[0].isReachable = false
         let cluster = ComposeSnapshotBuilder(hosts: hosts).cluster()
@@ -214,7 +214,7 @@ struct ComposeTests {
         #expect(plan(hosts).nodes == ["db"])
     }
 
-    @Test func `a host that has never answered may have the only other copy`() throws {
+    @Test func `a host that has never answered blocks others because it may run the only other copy`() throws {
         let hosts = [
             try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("w", "web")]),
             ComposeHostState(name: "web-b"),
@@ -227,7 +227,7 @@ struct ComposeTests {
         )
     }
 
-    @Test func `a container that its engine starts again and again is no healthy copy`() throws {
+    @Test func `a container in a restart loop is not a healthy copy`() throws {
         let broken = try ComposeHostFixtures.container(
             "b",
             "web",
@@ -247,7 +247,7 @@ struct ComposeTests {
         ("Exited (137) 2 hours ago", true, true), ("Exited (137) 2 hours ago", false, false),
         ("Exited (143) 2 hours ago", false, false), ("Exited (0) 2 hours ago", false, false),
     ])
-    func `the last serving copy waits for one that has crashed, but not for one that somebody has stopped`(
+    func `the last healthy copy waits for a crashed copy, but not for a manually stopped one`(
         _ status: String,
         _ ranOutOfMemory: Bool,
         _ isMissed: Bool
@@ -263,7 +263,7 @@ struct ComposeTests {
         #expect(notes.contains { "\($0)".contains("the container of shop/web on web-b has stopped") }, "\(notes)")
     }
 
-    @Test func `a machine that is there twice is refused, and one that was copied is not`() throws {
+    @Test func `a machine that is listed twice is rejected, but a cloned machine is not`() throws {
         let hosts = [try ComposeHostFixtures.state("web-a", []), try ComposeHostFixtures.state("web-b", [])]
         #expect(ComposeHostState.duplicateMessage(among: hosts) == nil)
         #expect(ComposeHostState.duplicateMessage(among: hosts + [hosts[0]])?.hasPrefix("web-a is there twice") == true)
@@ -280,14 +280,14 @@ struct ComposeTests {
     }
 
     @Test(arguments: [("zero", true), ("1", false)])
-    func `a limit that is not understood is named`(_ value: String, _ isNamed: Bool) throws {
+    func `an invalid max-unavailable label is reported`(_ value: String, _ isNamed: Bool) throws {
         let label = #","evenkeel.max-unavailable":"\#(value)""#
         let host = try ComposeHostFixtures.state("web-a", [ComposeHostFixtures.container("a", "web", labels: label)])
         let notes = ComposeSnapshotBuilder(hosts: [host]).cluster().notes
         #expect(notes.contains { "\($0)".contains("evenkeel.max-unavailable=zero of shop/web") } == isNamed, "\(notes)")
     }
 
-    @Test func `a job that has failed on every host is no service`() throws {
+    @Test func `a job that has failed on every host is not a workload`() throws {
         let hosts = try ["a", "b"].map { letter in
             let job = try ComposeHostFixtures.container(
                 "job-\(letter)",
@@ -301,7 +301,7 @@ struct ComposeTests {
         #expect(cluster.workloads.isEmpty && cluster.notes.count == 1)
     }
 
-    @Test func `containers that need one another stop all the same`() throws {
+    @Test func `containers with circular dependencies can still be stopped`() throws {
         let circle = try ComposeHostFixtures.state(
             "web-a",
             [
@@ -312,7 +312,7 @@ struct ComposeTests {
         #expect(circle.stopOrder(with: circle.containers[0]).map(\.id) == ["b", "a"])
     }
 
-    @Test func `a host in maintenance is cordoned, and counts what it ran`() throws {
+    @Test func `a host in maintenance is cordoned, and its stopped containers count as replicas`() throws {
         var hosts = try hosts()
         hosts[0].maintenance = ComposeHostFixtures.note(["web-a", "cache-a"])
         for index in hosts[0].containers.indices { hosts[0].containers[index].isRunning = false }
@@ -322,7 +322,7 @@ struct ComposeTests {
         #expect(cluster.pods.count { $0.workload?.name == "web" } == 1)
     }
 
-    @Test func `containers of others, of single commands and of hooks are no services`() throws {
+    @Test func `non-Compose containers and hook containers are not services`() throws {
         let other = try JSONValue(#"{"Id":"x","State":"running","Labels":{"a":"b"}}"#.data(using: .utf8) ?? .init())
         #expect(ComposeContainer(json: other) == nil)
         let once = try ComposeHostFixtures.container("y", "web", labels: #","com.docker.compose.hook":"post_start""#)
@@ -330,7 +330,7 @@ struct ComposeTests {
         #expect(ComposeContainer.unmanagedName(json: once) == nil)
     }
 
-    @Test func `the plan names a running container that no service brings back`() throws {
+    @Test func `the plan warns about a running container that Compose does not manage`() throws {
         let text = #"{"Id":"x","Names":["/backup"],"State":"running","Labels":{}}"#
         var host = try ComposeHostFixtures.state("web-a", [])
         host.unmanagedContainers = try [JSONValue(Data(text.utf8))].compactMap(ComposeContainer.unmanagedName)

@@ -22,8 +22,7 @@ struct LoadBalancerTests {
         func knowsAny(of hosts: [String]) async throws -> Bool { !servers.isDisjoint(with: hosts) }
     }
 
-    @Test func `no host leaves a balancer that knows none of them, and the plan and doctor say so before`() async throws
-    {
+    @Test func `cordon fails if the load balancer knows no host, and plan and doctor warn about it`() async throws {
         let balancer = FakeLoadBalancer(["app1"])
         try await FakeComposeEngine.serve(["web"], balancer: balancer) { engine, hosts async throws in
             await #expect(throws: ClusterAPIError.self) { _ = try await hosts.cordon(node: "web-1", owner: "run-1") }
@@ -36,7 +35,7 @@ struct LoadBalancerTests {
         }
     }
 
-    @Test func `a host whose containers are stopped stays shut when its run is resumed`() async throws {
+    @Test func `a host with stopped containers stays closed to traffic when its run is resumed`() async throws {
         let balancer = FakeLoadBalancer(["web-1"])
         try await FakeComposeEngine.serve(["web"], balancer: balancer) { _, hosts async throws in
             _ = try await hosts.cordon(node: "web-1", owner: "run-1")
@@ -46,7 +45,7 @@ struct LoadBalancerTests {
         }
     }
 
-    @Test func `a host leaves a balancer that knows some of them`() async throws {
+    @Test func `cordon removes a host from a load balancer that knows some of the hosts`() async throws {
         let balancer = FakeLoadBalancer(["web-1"])
         try await FakeComposeEngine.serve(["web"], balancer: balancer) { _, hosts async throws in
             #expect(try await hosts.cordon(node: "web-1", owner: "run-1") == .cordoned)

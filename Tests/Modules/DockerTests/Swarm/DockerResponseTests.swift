@@ -11,18 +11,18 @@ struct DockerResponseTests {
         return DockerResponse(status: Int(found["http_status"].intValue), body: body)
     }
 
-    @Test func `a stale version is told from a server in trouble by its words`() throws {
+    @Test func `a version conflict is distinguished from a server error by its message`() throws {
         let stale = try answer("service: stale version")
         #expect(stale.status == 500)
         #expect(stale.isConflict && stale.managerProblem == nil)
     }
 
-    @Test func `a worker sends to the next manager`() throws {
+    @Test func `a response from a worker means that the next manager is tried`() throws {
         #expect(try answer("asked a worker").managerProblem == .notManager)
     }
 
     @Test(arguments: ["service: constraint that cannot be parsed", "service: other mode", "service: unknown id"])
-    func `every manager would refuse a wrong request`(_ name: String) throws {
+    func `an invalid request is neither a manager problem nor a conflict`(_ name: String) throws {
         let answer = try answer(name)
         #expect(answer.managerProblem == nil && !answer.isConflict && !answer.isSuccess)
         #expect(!answer.message.contains("rpc error"))
@@ -33,7 +33,7 @@ struct DockerResponseTests {
         "rpc error: code = Unknown desc = context canceled",
         "rpc error: code = DeadlineExceeded desc = context deadline exceeded",
     ])
-    func `an election passes`(_ message: String) throws {
+    func `errors during an election mean that there is no leader`(_ message: String) throws {
         let body = try JSONValue.object(["message": .string(message)]).data
         #expect(DockerResponse(status: 500, body: body).managerProblem == .noLeader)
     }

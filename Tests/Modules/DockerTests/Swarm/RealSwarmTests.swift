@@ -20,7 +20,7 @@ private enum SwarmLab {
 
 @Suite(.serialized, .enabled(if: SwarmLab.folder != nil, "start it with Tests/Lab/swarm.sh"), .timeLimit(.minutes(3)))
 struct RealSwarmTests {
-    @Test func `one run at a time has the swarm, and leaves no trace of its lease`() async throws {
+    @Test func `only one run holds the lease, and a released lease leaves no config behind`() async throws {
         let (one, other) = (try await SwarmLab.connect("m1"), try await SwarmLab.connect("m2"))
         #expect(try await one.acquireLease(holder: "one", duration: .seconds(30)) == .held)
         #expect(try await one.acquireLease(holder: "one", duration: .seconds(30)) == .held)
@@ -39,7 +39,7 @@ struct RealSwarmTests {
         await other.shutdown()
     }
 
-    @Test func `a service leaves its host without missing a task, and is as it was afterwards`() async throws {
+    @Test func `a service leaves its host with all tasks running, and its spec is restored afterwards`() async throws {
         let cluster = try await SwarmLab.connect("m1", "m2")
         let service = try await create("leaver", on: "w1", in: cluster)
         let spec = try #require(try await cluster.read("/services/\(service)"))["Spec"]

@@ -21,7 +21,7 @@ struct RevertDrainTests {
     private static let owners: [String?] = [nil, "kim@desk"]
 
     @Test(arguments: owners)
-    func `a drain that is given up takes its constraints back, and the host stays as it is`(
+    func `a cancelled drain removes its constraints and leaves the host unchanged`(
         _ owner: String?
     )
         async throws
@@ -34,7 +34,7 @@ struct RevertDrainTests {
         #expect(swarm.state.nodes == hosts)
     }
 
-    @Test(arguments: owners) func `so does a run that had emptied somebody else's host by a waiver`(
+    @Test(arguments: owners) func `a run that drained an externally paused host also removes its constraints`(
         _ owner: String?
     )
         async throws
@@ -45,7 +45,7 @@ struct RevertDrainTests {
         #expect(swarm.state.services == services)
     }
 
-    @Test func `what a run lent that can go on stays with it`() async throws {
+    @Test func `the constraints of a run that can still resume are kept`() async throws {
         let state = try drainingState(by: "run-1", pausedBy: "run-1")
         let swarm = FakeSwarm(state)
         #expect(try await swarm.cluster.uncordon(node: "w1", owner: "kim@desk") == .foreign(owner: "run-1"))
@@ -59,13 +59,17 @@ struct RevertDrainTests {
             (nil, nil, false),
         ] as [(String?, String?, Bool)]
     )
-    func `the next run finds what a drain has left that died`(_ owner: String?, _ run: String?, _ isDue: Bool) throws {
+    func `the next run finds the constraints that a dead drain has left`(
+        _ owner: String?,
+        _ run: String?,
+        _ isDue: Bool
+    ) throws {
         let state = try drainingState(by: "drain-1", pausedBy: owner)
         let web = try #require(state.services.first { $0.name == "web" })
         #expect(state.changesToRevert(of: web, for: run).isEmpty == !isDue)
     }
 
-    @Test func `a drain that is repeated takes over what the dead one lent`() async throws {
+    @Test func `a repeated drain takes over the constraints of the dead one`() async throws {
         let state = try drainingState(by: "drain-1", pausedBy: nil)
         let web = try #require(state.services.first { $0.name == "web" })
         let host = try #require(state.node(named: "w1")).id

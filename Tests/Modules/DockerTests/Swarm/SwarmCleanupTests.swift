@@ -16,7 +16,7 @@ struct SwarmCleanupTests {
         return try RecordedSwarm.state().changing("web") { $0 = spec }
     }
 
-    @Test func `what was lent is taken back at a later look where new tasks start, and nobody waits for them`()
+    @Test func `while new tasks start, reverting a change is postponed without waiting`()
         async throws
     {
         let seen = try stateWithStaleConstraint()

@@ -21,24 +21,24 @@ struct SwarmHealthChecksTests {
         return state
     }
 
-    @Test func `nothing is wrong with a swarm that is well`() throws {
+    @Test func `a healthy swarm has no findings`() throws {
         #expect(try checks(RecordedSwarm.state()).isEmpty)
     }
 
-    @Test func `the last manager that may fail is told of, and how to replace it`() throws {
+    @Test func `an unreachable manager is reported, with the command to replace it`() throws {
         let state = try state("m2") { $0["ManagerStatus"]["Reachability"] = .string("unreachable") }
         let problem = try #require(problems(state).first)
         #expect(problem.severity == .broken && problem.subject == "m2")
         #expect(problem.fix.contains("evenkeel plan replace m2"))
     }
 
-    @Test func `two managers bear no failure`() throws {
+    @Test func `two managers are a warning, because they tolerate no failure`() throws {
         var state = try RecordedSwarm.state()
         state.nodes.removeAll { $0.hostName == "m3" }
         #expect(checks(state).first == "warning managers ")
     }
 
-    @Test func `what a run has left is told of, unless it is still at work`() throws {
+    @Test func `a host that a run left drained is reported, unless the run is still active`() throws {
         let state = try state("w1") { host in
             host["Spec"]["Availability"] = .string("drain")
             host["Spec"]["Labels"][SwarmNode.ownerLabel] = .string("run-1")
@@ -47,12 +47,12 @@ struct SwarmHealthChecksTests {
         #expect(checks(state, isTaken: true).isEmpty)
     }
 
-    @Test func `a host that somebody has closed is told of`() throws {
+    @Test func `a manually paused host is a note`() throws {
         let state = try state("w1") { $0["Spec"]["Availability"] = .string("pause") }
         #expect(checks(state) == ["note closed-host w1"])
     }
 
-    @Test func `a service lacks tasks, or has them all on one host`() throws {
+    @Test func `a service with missing tasks, or with all tasks on one host, is reported`() throws {
         var state = try RecordedSwarm.state()
         let web = try RecordedSwarm.service("web")
         let webTasks = state.tasks.filter { $0.service == web.id && $0.isLive }

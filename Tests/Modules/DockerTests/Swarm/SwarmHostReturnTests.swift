@@ -31,7 +31,7 @@ struct SwarmHostReturnTests {
         try await rule.check(at: BackendContract.ClientPair(swarm.cluster, swarm.cluster, node: "w1", time: swarm.time))
     }
 
-    @Test func `a host takes tasks again once it has rested`() async throws {
+    @Test func `a host accepts tasks again after its cool-down`() async throws {
         let end = Instant(milliseconds: 1_030_000)
         let swarm = try swarm { $0.json["Spec"] = $0.spec(.pause, owner: "run-1", opensAt: end) }
         let cluster = swarm.cluster
@@ -52,7 +52,8 @@ struct SwarmHostReturnTests {
         return swarm
     }
 
-    @Test func `a host that a task waits for takes it at once, and nobody else moves there for a while`() async throws {
+    @Test func `a host that a task waits for is activated at once, but other tasks avoid it for a while`() async throws
+    {
         let swarm = try awaited()
         let (cluster, begin) = (swarm.cluster, swarm.now)
         let host = try #require(swarm.state.node(named: "w1")).id
@@ -78,7 +79,7 @@ struct SwarmHostReturnTests {
         #expect(swarm.state.node(named: "w1")?.isJustReopened == false)
     }
 
-    @Test func `at the end of a run nobody waits for the rest of a host that is in service`() async throws {
+    @Test func `the end of a run does not wait for the cool-down of an active host`() async throws {
         let swarm = try awaited()
         let (cluster, begin) = (swarm.cluster, swarm.now)
         #expect(try await cluster.acquireLease(holder: "run-1 here", duration: .seconds(30)) == .held)
@@ -110,7 +111,7 @@ struct SwarmHostReturnTests {
         #expect(try await wait(for: swarm.cluster)?.contains("look at `docker service ps web`") == true)
     }
 
-    @Test func `the lease is given back at once, whatever is not back yet`() async throws {
+    @Test func `the lease is released at once, even if hosts are not back yet`() async throws {
         let swarm = try swarm {
             $0.json["Spec"] = $0.spec(.pause, owner: "run-1", opensAt: Instant(milliseconds: 1_030_000))
         }
@@ -121,7 +122,7 @@ struct SwarmHostReturnTests {
         #expect(try await cluster.lock() == nil)
     }
 
-    @Test func `whoever has no time does not wait for new tasks, and the old one serves on`() async throws {
+    @Test func `a hurried client does not wait for new tasks, and the old task keeps running`() async throws {
         let swarm = try swarm { $0.json["Spec"] = $0.spec(.pause, owner: "run-1") }
         let (cluster, begin) = (swarm.cluster, swarm.now)
         let host = try #require(swarm.state.node(named: "w1")).id

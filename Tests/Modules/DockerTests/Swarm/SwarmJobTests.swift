@@ -48,7 +48,7 @@ struct SwarmJobTests {
         #expect(plan.findings.contains { $0.rule == .jobRunning && $0.pod?.name.hasPrefix("nightly") == true })
     }
 
-    @Test func `a job that is not begun anew is only moved where the drain waits for it`() throws {
+    @Test func `a job without a restart policy is moved only if the drain waits for it`() throws {
         let state = try swarm().changing("nightly") {
             $0["TaskTemplate"]["RestartPolicy"]["Condition"] = .string("none")
         }
@@ -57,7 +57,7 @@ struct SwarmJobTests {
     }
 
     /// It has the host's name already, and starts once that takes tasks again.
-    @Test func `what waits for its own host does not keep that from being empty`() throws {
+    @Test func `a pending task that waits for its host does not count as running there`() throws {
         var state = try swarm("GlobalJob")
         state.tasks[state.tasks.count - 1].json["Status"]["State"] = .string("pending")
         #expect(SwarmSnapshotBuilder(state).cluster().pods.first { $0.id.name.hasPrefix("nightly") }?.node == nil)
@@ -75,7 +75,7 @@ struct SwarmJobTests {
         #expect(swarm.state.services == state.services)
     }
 
-    @Test func `a service that goes down with the host serves on until the job there has ended`() async throws {
+    @Test func `a service that goes down with its host keeps running until the job there has ended`() async throws {
         var state = try swarm().changing("web") { spec in
             spec["Mode"] = .object(["Replicated": .object(["Replicas": .integer(1)])])
             spec["Labels"][TaskMoveStrategy.label] = .string("stay")

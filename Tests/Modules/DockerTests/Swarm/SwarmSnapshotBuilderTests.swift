@@ -7,7 +7,7 @@ import Testing
 @testable import Docker
 
 struct SwarmSnapshotBuilderTests {
-    @Test func `hosts are nodes, and the managers among them keep the state`() throws {
+    @Test func `hosts become nodes, and the managers are the control plane`() throws {
         let cluster = SwarmSnapshotBuilder(try RecordedSwarm.state()).cluster()
         #expect(cluster.nodes.map(\.name) == ["m1", "m2", "m3", "w1", "w2"])
         #expect(cluster.nodes.allSatisfy { $0.ready && !$0.unschedulable && $0.allocatable.cpu == 2000 })
@@ -47,7 +47,7 @@ struct SwarmSnapshotBuilderTests {
     @Test(arguments: [
         (#"["CMD","x"]"#, nil, false), ("[]", true, false), ("[]", false, true), (#"["NONE"]"#, true, true),
     ])
-    func `people are told of services that fail requests as they move without a health check`(
+    func `a service without a health check gets a warning that requests may fail`(
         _ test: String,
         _ isImageChecked: Bool?,
         _ isWarned: Bool
@@ -62,7 +62,7 @@ struct SwarmSnapshotBuilderTests {
         #expect(warnings(state).contains { $0.hasPrefix("web has no health check: requests may fail") } == isWarned)
     }
 
-    @Test func `people are told which services they cannot roll back after a move`() throws {
+    @Test func `a warning names the services that cannot be rolled back after a move`() throws {
         var state = try RecordedSwarm.state()
         for index in state.services.indices { state.services[index].json["PreviousSpec"] = state.services[index].spec }
         #expect(!warnings(state).contains { $0.contains("rollback") })
@@ -73,7 +73,7 @@ struct SwarmSnapshotBuilderTests {
         )
     }
 
-    @Test func `a service of a stack stands under the stack's name`() throws {
+    @Test func `a service of a stack has the stack's name as its namespace`() throws {
         let state = try RecordedSwarm.state().changing("web") { spec in
             spec["Name"] = .string("shop_web")
             spec["Labels"]["com.docker.stack.namespace"] = .string("shop")
@@ -93,8 +93,7 @@ struct SwarmSnapshotBuilderTests {
         (["node.colour!=red"], []),
         (["engine.labels.disk==ssd"], []),
     ])
-    func `constraints leave the hosts that the scheduler would take`(_ constraints: [String], _ hosts: [String]) throws
-    {
+    func `constraints allow the same hosts as Swarm's scheduler`(_ constraints: [String], _ hosts: [String]) throws {
         let state = try RecordedSwarm.state().changing("web") { spec in
             spec["TaskTemplate"]["Placement"]["Constraints"] = .array(constraints.map { .string($0) })
         }
@@ -146,7 +145,7 @@ struct SwarmSnapshotBuilderTests {
         }
     }
 
-    @Test func `a host has room for as many tasks of a service as that allows`() throws {
+    @Test func `a host fits as many tasks of a service as the service's per-node limit`() throws {
         let cluster = SwarmSnapshotBuilder(try RecordedSwarm.state()).cluster()
         let pod = try #require(cluster.pods.first { $0.workload?.name == "wk" && $0.node == "w1" })
         #expect(!cluster.fitsOnAnotherNode(for: pod))
@@ -154,7 +153,7 @@ struct SwarmSnapshotBuilderTests {
         #expect(cluster.fitsOnAnotherNode(for: web))
     }
 
-    @Test func `a paused host is cordoned by its label's run, and open again while it only rests`() throws {
+    @Test func `a paused host is cordoned by the run in its label, except during its cool-down`() throws {
         var state = try RecordedSwarm.state()
         state.nodes[0].json["Spec"] = state.nodes[0].spec(.pause, owner: "run-1")
         var node = try #require(SwarmSnapshotBuilder(state).cluster().node("m2"))
@@ -197,7 +196,7 @@ struct SwarmSnapshotBuilderTests {
         ("rollback_started", "wait until it is over"),
         ("rollback_paused", "repair what stopped it, then run `docker service update web`"),
     ])
-    func `no waiver moves a service in an update, and the advice fits how far that is`(
+    func `a service in an update is immovable, and the fix depends on the update's state`(
         _ update: String,
         _ fix: String
     )
@@ -213,7 +212,7 @@ struct SwarmSnapshotBuilderTests {
     }
 
     @Test(arguments: [(["node.hostname==m2"], true), ([], false)] as [([String], Bool)])
-    func `a service that fits on one host only has to start again with it`(
+    func `a service that never restarts is an obstacle only if it fits on one host`(
         _ constraints: [String],
         _ isCaught: Bool
     ) throws {

@@ -30,16 +30,13 @@ struct TaskMoveStrategyTests {
         ([mount("bind", "/srv/data"), mount("volume", "data")], .stay),
         ([mount("tmpfs", "")], .startFirst),
     ])
-    func `what a service mounts says how its tasks leave a host`(
-        _ mounts: [JSONValue],
-        _ strategy: TaskMoveStrategy
-    ) throws {
+    func `a service's mounts decide how its tasks move`(_ mounts: [JSONValue], _ strategy: TaskMoveStrategy) throws {
         var service = try RecordedSwarm.service("web")
         service.json["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array(mounts)
         #expect(TaskMoveStrategy(of: service) == strategy)
     }
 
-    @Test func `its people know better`() throws {
+    @Test func `a label overrides the strategy that the mounts imply`() throws {
         var service = try RecordedSwarm.service("web")
         service.json["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array([Self.mount("volume", "cache")])
         service.json["Spec"]["Labels"][TaskMoveStrategy.label] = .string("start-first")
@@ -127,7 +124,7 @@ struct TaskMoveStrategyTests {
         #expect(remarks.contains { $0.contains("\(label)=\(value) of web is not understood") } == isNamed, "\(remarks)")
     }
 
-    @Test func `a service moves to a host that has come back since the last look`() async throws {
+    @Test func `a service moves to a host that has come back since the last observation`() async throws {
         var state = try RecordedSwarm.state()
         for index in state.nodes.indices where state.nodes[index].hostName == "m2" {
             state.nodes[index].json["Spec"] = state.nodes[index].spec(.pause, owner: "run-1")

@@ -13,12 +13,12 @@ struct TaskReplacementProgressTests {
         )
     }
 
-    @Test func `while a new task starts, nobody may write`() {
+    @Test func `a service update is risky while a new task starts`() {
         let progress = TaskReplacementProgress([task("w1", "running"), task("w2", "starting")], from: "w1")
         #expect(progress.isPending && progress.isUnsafeToUpdate)
     }
 
-    @Test func `a task that has failed waits for its next try, and then a move can be taken back`() {
+    @Test func `a move can be reverted while a failed task waits for its retry`() {
         let progress = TaskReplacementProgress(
             [task("w1", "running"), task("w2", "ready", wanted: "ready")],
             from: "w1"
@@ -26,7 +26,7 @@ struct TaskReplacementProgressTests {
         #expect(progress.isPending && !progress.isUnsafeToUpdate)
     }
 
-    @Test func `a task without a place is withdrawn before one that runs`() {
+    @Test func `a move can be reverted while its new task has no host`() {
         let progress = TaskReplacementProgress([task("w1", "running"), task(nil, "pending")], from: "w1")
         #expect(progress.isPending && !progress.isUnsafeToUpdate)
     }
@@ -36,13 +36,13 @@ struct TaskReplacementProgressTests {
             [("w2", "running", 1)], [("w2", "starting", 2)], [],
         ] as [[(String, String, Int64)]]
     )
-    func `a healthy successor, another replica, or nobody is no risk`(others: [(String, String, Int64)]) {
+    func `a running replacement, another replica, or no new task is no risk`(others: [(String, String, Int64)]) {
         let tasks = others.map { task($0.0, $0.1, slot: $0.2) }
         let progress = TaskReplacementProgress([task("w1", "running")] + tasks, from: "w1")
         #expect(!progress.isPending && !progress.isUnsafeToUpdate)
     }
 
-    @Test func `a new task counts on every host but the one that is to be left`() {
+    @Test func `a starting task counts on every host except the drained one`() {
         let tasks = [
             task("w1", "running"), task("w2", "starting", slot: 2), task("w3", "ready", wanted: "ready", slot: 3),
         ]
@@ -50,7 +50,7 @@ struct TaskReplacementProgressTests {
         #expect(!TaskReplacementProgress.isStarting(tasks, besides: "w2"))
     }
 
-    @Test func `what is lent for one host is not taken back while another one is left`() {
+    @Test func `a change for one host is not reverted while a task is leaving another host`() {
         let gone = [task("w3", "running")]
         #expect(
             TaskReplacementProgress.isUnsafeToUpdate(

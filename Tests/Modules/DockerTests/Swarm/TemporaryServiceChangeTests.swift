@@ -10,7 +10,7 @@ struct TemporaryServiceChangeTests {
     }
 
     @Test(arguments: names)
-    func `a service is as it was once all is given back, in whichever order`(_ name: String) throws {
+    func `a service is restored after all changes are reverted, in any order`(_ name: String) throws {
         let spec = try RecordedSwarm.service(name).spec
         let both = try movedAway(try movedAway(spec, for: "one"), for: "two")
         for order in [["one", "two"], ["two", "one"]] {
@@ -24,7 +24,7 @@ struct TemporaryServiceChangeTests {
         }
     }
 
-    @Test func `its own way of updates comes back`() throws {
+    @Test func `the service's own update configuration is restored`() throws {
         var spec = try RecordedSwarm.service("web").spec
         spec["UpdateConfig"] = .object(["Parallelism": .integer(2), "MaxFailureRatio": .number(0.1)])
         let lent = try movedAway(spec, for: "one")
@@ -32,7 +32,7 @@ struct TemporaryServiceChangeTests {
         #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.excludeLabel, "one") == spec)
     }
 
-    @Test func `only what is noted is given back`() throws {
+    @Test func `only changes that are recorded in a label are reverted`() throws {
         let spec = try RecordedSwarm.service("pinned").spec
         #expect(try TemporaryServiceChange.reverting(spec, TemporaryServiceChange.excludeLabel, "one") == nil)
         let lent = try movedAway(spec, for: "one")
@@ -48,7 +48,7 @@ struct TemporaryServiceChangeTests {
         #expect(try TemporaryServiceChange.reverting(lent, TemporaryServiceChange.pinLabel, "one") == spec)
     }
 
-    @Test func `what was lent for a host that is gone is due`() throws {
+    @Test func `a change for a host that is gone is due to be reverted`() throws {
         let state = try RecordedSwarm.state()
         let web = try RecordedSwarm.service("web")
         let present = try #require(state.nodes.first).id
@@ -58,7 +58,7 @@ struct TemporaryServiceChangeTests {
         #expect(state.changesToRevert(of: web).isEmpty)
     }
 
-    @Test func `an object goes back as it came, but for what was changed`() throws {
+    @Test func `JSON survives a round trip, and a null member is removed`() throws {
         let service = try RecordedSwarm.json("service-before-move")
         let text = try service.data
         #expect(try JSONValue(text) == service)

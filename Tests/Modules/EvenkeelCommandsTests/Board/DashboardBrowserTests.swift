@@ -39,7 +39,7 @@ struct DashboardBrowserTests {
         #expect(try browser.evaluate(waiting) as? Bool == true, "\(script)")
     }
 
-    @Test func `the page shows what the run is at, and follows it to its report`() async throws {
+    @Test func `the page shows the run's progress, and its report at the end`() async throws {
         try await watch(DashboardFixture.state(done: 3)) { browser, liveRun in
             try expect("document.getElementById('done').dataset.value == 3", in: browser)
             try expect("document.querySelectorAll('#nodes tr').length == 1", in: browser)
@@ -55,7 +55,7 @@ struct DashboardBrowserTests {
         }
     }
 
-    @Test func `everybody can read it, on a phone and on a wall, by day and by night, in English and Korean`()
+    @Test func `the page is accessible on small and large screens, light and dark, in English and Korean`()
         async throws
     {
         try await watch(DashboardFixture.state(done: 3)) { browser, _ in

@@ -19,7 +19,7 @@ struct DashboardRequestHandlerTests {
         }
     }
 
-    @Test func `the page brings what it needs and lets nobody else in`() async {
+    @Test func `the page is self-contained and has a strict content security policy`() async {
         let site = FakeLiveRun(DashboardFixture.state(done: 1)).site(time: AutoAdvancingClock())
         let page = await get("/s3cret/", site)
         #expect(page.hasPrefix("HTTP/1.1 200 OK\r\nContent-Type: text/html; charset=utf-8\r\n"))
@@ -29,7 +29,7 @@ struct DashboardRequestHandlerTests {
         #expect(await get("/s3cret/status", site).hasSuffix("{\"nodesDone\": 1}"))
     }
 
-    @Test func `nobody reads it without the secret of its link, and there is nothing else`() async {
+    @Test func `paths without the link's secret, and unknown paths, return 404`() async {
         let site = FakeLiveRun(DashboardFixture.state(done: 1)).site(time: AutoAdvancingClock())
         #expect(site.path == "/s3cret/")
         for path in ["/", "/status", "/other/status", "/s3cret", "/s3cret/other"] {
@@ -37,7 +37,7 @@ struct DashboardRequestHandlerTests {
         }
     }
 
-    @Test func `each change is told once, and at the end the report`() async throws {
+    @Test func `each change is sent once, and the report comes last`() async throws {
         let liveRun = FakeLiveRun(DashboardFixture.state(done: 1))
         let time = AutoAdvancingClock { wait in
             if wait == 3 { liveRun.set(DashboardFixture.state(done: 2)) }
@@ -49,7 +49,7 @@ struct DashboardRequestHandlerTests {
         #expect(events[3].data == "\"<p>report</p>\"")
     }
 
-    @Test func `a run that stops tells its pages so before it ends`() async {
+    @Test func `a stopping run sends its last state and an end event`() async {
         let liveRun = FakeLiveRun(DashboardFixture.state(done: 1))
         let site = liveRun.site(time: AutoAdvancingClock())
         liveRun.set(DashboardFixture.state(done: 1, state: "halted"))

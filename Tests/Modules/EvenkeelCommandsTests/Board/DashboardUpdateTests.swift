@@ -10,7 +10,7 @@ struct DashboardUpdateTests {
         #expect(update.nodes.count == 12 && update.workloads.count == 2 && update.log.count == 4)
     }
 
-    @Test func `later it gets only what differs`() throws {
+    @Test func `a later update has only the changes`() throws {
         let (old, new) = (DashboardFixture.state(done: 3), DashboardFixture.state(done: 4))
         let update = try #require(DashboardUpdate(to: new, from: old, now: 1))
         #expect(!update.isFullState && update.head == new.head)
@@ -19,13 +19,13 @@ struct DashboardUpdateTests {
         #expect(update.log.map(\.number) == [5])
     }
 
-    @Test func `nothing is told where nothing is new`() {
+    @Test func `there is no update if nothing has changed`() {
         #expect(
             DashboardUpdate(to: DashboardFixture.state(done: 3), from: DashboardFixture.state(done: 3), now: 1) == nil
         )
     }
 
-    @Test func `another run makes what was shown void`() {
+    @Test func `a new run replaces the whole state`() {
         let update = DashboardUpdate(
             to: DashboardFixture.state(done: 0, run: "run-2"),
             from: DashboardFixture.state(done: 3),

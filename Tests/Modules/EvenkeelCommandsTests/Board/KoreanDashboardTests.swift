@@ -28,7 +28,7 @@ struct KoreanDashboardTests {
         for line in lines { #expect(KoreanPhrases.translation(of: line) != nil, "\u{201C}\(line)\u{201D}") }
     }
 
-    @Test func `names and numbers stay, and so does what nobody has translated`() {
+    @Test func `a translation keeps names and numbers, and an unknown text has no translation`() {
         #expect(
             KoreanPhrases.translation(of: "worker-1: skipped: is at v1.36.2 already")
                 == "worker-1: 건너뜀: 이미 v1.36.2 버전입니다"

@@ -14,7 +14,7 @@ import Testing
         try body(ScheduledMaintenanceStateFiles(in: folder.path))
     }
 
-    @Test func `the metrics tell the last outcome of each entry, and no success where there was none`() throws {
+    @Test func `the metrics have the last outcome of each entry, and no success if there was none`() throws {
         try withFiles { files in
             var record = MaintenanceRecord()
             record.outcomes = [MaintenanceWindowOutcome.Result.skipped, .partlyDone].map {
@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test(arguments: [(59, true), (61, false)])
-    func `the service is alive while its last look is less than an hour old`(minutes: Int, isAlive: Bool) throws {
+    func `the service is alive while its last check is less than an hour old`(minutes: Int, isAlive: Bool) throws {
         try withFiles { files in
             try files.recordCheck(at: Self.now)
             #expect(MaintenanceMetricsEndpoint(files) { Self.now + .seconds(minutes * 60) }.isAlive == isAlive)

@@ -12,13 +12,13 @@ struct MetricsServerTests {
     @Test(arguments: [
         ("GET / HTTP/1.1\r\n\r\n", "404"), ("POST /metrics HTTP/1.1\r\n\r\n", "405"),
         ("GET /metrics HTTP/1.1\r\n", "400"), ("", "400"), ("\r\n\r\n", "400"),
-    ]) func `anything else is refused`(request: String, status: String) async {
+    ]) func `other paths, other methods and malformed requests are rejected`(request: String, status: String) async {
         let reply = await scrape(request) { "a 1\n" }
         #expect(reply.hasPrefix("HTTP/1.1 \(status) "))
         #expect(!reply.contains("a 1"))
     }
 
-    @Test func `a page that cannot be drawn up says why`() async {
+    @Test func `a page that fails to render returns 500 with the reason`() async {
         let reply = await scrape("GET /metrics HTTP/1.1\r\n\r\n") { throw CommandError("disk full") }
         #expect(reply.hasPrefix("HTTP/1.1 500 "))
         #expect(reply.hasSuffix("disk full\n"))
@@ -34,7 +34,7 @@ struct MetricsServerTests {
     }
 
     @Test(arguments: ["", "94640", ":9464", "host", "host:0", "host:70000", "host:http"])
-    func `what is no address is wrong usage`(text: String) {
+    func `an invalid address is a usage error`(text: String) {
         #expect { _ = try MetricsServer(address: text) } throws: { ($0 as? CommandError)?.code == .usage }
     }
 

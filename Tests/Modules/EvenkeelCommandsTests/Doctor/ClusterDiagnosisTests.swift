@@ -58,7 +58,7 @@ struct ClusterDiagnosisTests {
         #expect(found.findings.filter { $0.check == "next-release" }.count == 2)
     }
 
-    @Test func `a node that is Ready and still marked as off is named, a dead one is not`() {
+    @Test func `the out-of-service taint is reported on a Ready node, but not on a dead one`() {
         let taint = Taint(key: "node.kubernetes.io/out-of-service", value: "nodeshutdown", effect: .noExecute)
         let nodes = [
             Node(name: "w-1", taints: [taint], allocatable: .zero),
@@ -80,21 +80,21 @@ struct ClusterDiagnosisTests {
     }
 
     @Test(arguments: [(0, nil), (900, nil), (-4000, "behind"), (60_000, "ahead of")] as [(Int64, String?)])
-    func `a clock is off by what its question's way cannot explain`(milliseconds: Int64, side: String?) {
+    func `a clock offset is reported only if it exceeds the tolerance`(milliseconds: Int64, side: String?) {
         let clock = Double(Self.now.milliseconds + milliseconds) / 1000
         let found = findings("clock\t\(clock)")
         #expect(found.map(\.check) == (side == nil ? [] : ["clock"]))
         if let side { #expect(found.first?.message.contains(side) == true) }
     }
 
-    @Test func `a certificate on a machine is said before it ends`() {
+    @Test func `a certificate on a machine is reported before it expires`() {
         let soon = Self.now.milliseconds / 1000 + 86_400 * 10
         let found = findings("certificate\t\(soon)\t/etc/kubernetes/pki/apiserver.crt")
         #expect(found.map(\.check) == ["certificate"])
         #expect(found.first?.message.contains("in 10 days") == true)
     }
 
-    @Test func `an etcd that is well is told of and complained about in nothing`() {
+    @Test func `a healthy etcd gets a note and no finding`() {
         var diagnosis = ClusterDiagnosis(of: Cluster(nodes: []), HealthReport(), at: Self.now)
         let members = ["a", "b", "c"]
         let reports = members.map { ("cp-\($0)", Self.etcd($0, of: members)) }
@@ -117,7 +117,7 @@ struct ClusterDiagnosisTests {
     ]
 
     @Test(arguments: etcdProblems)
-    func `etcd's troubles are named with a fix`(report: EtcdStatusReport, checks: [String]) {
+    func `each etcd problem is reported with a fix`(report: EtcdStatusReport, checks: [String]) {
         let found = findings(MachineHealthReport(etcd: ["cp-a": report]))
         #expect(found.map(\.check) == checks)
         #expect(found.allSatisfy { !$0.fix.isEmpty && !$0.message.isEmpty })
@@ -133,14 +133,14 @@ struct ClusterDiagnosisTests {
         )
     }
 
-    @Test func `what cannot be looked at is no clean bill`() {
+    @Test func `a machine that cannot be checked is a finding`() {
         #expect(
             findings(MachineHealthReport(failedChecks: ["w-1 over SSH: no route"])).map(\.check) == ["not-looked-at"]
         )
     }
 
     /// Its only container was stopped for a maintenance that has failed; of three others one is not there.
-    @Test func `a service that lacks pods is named, and so is the host that is held`() {
+    @Test func `a service that lacks pods is reported, and so is the cordoned host`() {
         let ids = ["db", "web"].map { WorkloadID(kind: "Service", namespace: "shop", name: $0) }
         var host = Node(name: "db-1", allocatable: Resources(cpu: 4000, pods: 10))
         (host.unschedulable, host.cordonOwner) = (true, "run-1")
@@ -160,7 +160,7 @@ struct ClusterDiagnosisTests {
     }
 
     @Test(arguments: [(["a", "b"], 1), (["a"], 0)])
-    func `where no node could leave, the reasons of the plan are told once each`(stuck: [String], count: Int) {
+    func `if no node can be drained, each obstacle of the plan is reported once`(stuck: [String], count: Int) {
         let nodes = ["a", "b"].map { Node(name: $0, allocatable: Resources(cpu: 4000, pods: 10)) }
         let pods = stuck.map { node in
             var pod = pod(on: node)
@@ -171,7 +171,7 @@ struct ClusterDiagnosisTests {
         #expect(found.count { $0.fix == "change its limits" && $0.severity == .warning } == count, "\(found)")
     }
 
-    @Test func `etcd's gateway is read as it answers`() throws {
+    @Test func `the responses of the etcd gateway are parsed`() throws {
         let text = """
             {"header":{"cluster_id":"14841639068965178418","member_id":"10276657743932975437","raft_term":"2"},\
             "version":"3.4.23","dbSize":"20480","leader":"10276657743932975437","raftIndex":"4","raftTerm":"2",\

@@ -24,7 +24,7 @@ struct DistributionReleaseTests {
             .filter { $0.fact != nil }
     }
 
-    @Test func `servers of k3s with an old etcd are one obstacle before etcd gets its next minor`() throws {
+    @Test func `k3s servers with an old etcd are one obstacle to the upgrade that brings etcd 3.6`() throws {
         let found = try facts(cluster(Array(repeating: "v1.33.7+k3s1", count: 3)), to: "v1.34.3+k3s1")
         #expect(found.map(\.severity) == [.obstacle] && found.map(\.subject) == ["members-older-than-3.5.26"])
         let subject = "cp-1, cp-2, cp-3 run v1.33.7+k3s1, whose etcd is older than 3.5.26: from 1.34 on etcd 3.6"

@@ -22,7 +22,7 @@ struct NextReleaseTests {
     }
 
     @Test(arguments: [[], ["cp-1"], servers, ["members-older-than-3.5.26"]])
-    func `old members of etcd are broken exactly if the plan has an obstacle`(waived: [String]) {
+    func `old etcd members are reported as broken exactly if the plan has an obstacle`(waived: [String]) {
         let cluster = cluster(etcd: "3.5.21")
         let waivers = waived.map {
             Waiver(rule: .versionNote, subject: $0, reason: "new", expires: Self.now + .seconds(60))
@@ -40,7 +40,7 @@ struct NextReleaseTests {
         #expect(found.first?.fix == plan.findings.first { $0.rule == .versionNote }?.fix)
     }
 
-    @Test func `what stops only a later minor is a warning`() {
+    @Test func `a problem that blocks only a later minor version is a warning`() {
         let found = ClusterDiagnosis(of: cluster(at: "1.32.3", etcd: "3.5.21"), HealthReport(), at: Self.now).findings
         #expect(found.filter { $0.check == "next-release" }.map(\.severity) == [.warning])
     }

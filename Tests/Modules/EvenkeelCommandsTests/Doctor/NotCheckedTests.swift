@@ -36,13 +36,13 @@ struct NotCheckedTests {
         #expect(found.nextReleases.map(\.fullyChecked) == [false, false])
     }
 
-    @Test func `an API that the cluster does not have is no unknown`() throws {
+    @Test func `an API that the cluster does not serve is not reported as unchecked`() throws {
         #expect(try findings(.notChecked, cluster(notes: [.notServed(kind: "csinodes")])).isEmpty)
         let text = diagnosis(cluster(notes: [.notServed(kind: "csinodes")])).text
         #expect(text.hasSuffix("ready for 1.35; ready for 1.36\nNothing is wrong."))
     }
 
-    @Test func `lists that may not be read are named by the check that needs them`() throws {
+    @Test func `forbidden lists are reported with the check that needs them`() throws {
         let kinds = ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"]
         try expectMissed(
             "could not check admission webhooks: the user may not list \(kinds[1]), \(kinds[0])",
@@ -55,13 +55,13 @@ struct NotCheckedTests {
         func deprecatedAPIs() throws -> [DeprecatedAPI] { throw ClusterAPIError.unreachable("503") }
     }
 
-    @Test func `metrics that do not come are named with the reason`() async throws {
+    @Test func `unavailable metrics are reported with the reason`() async throws {
         var cluster = cluster()
         cluster.upgradeCheckData.merge(try await HealthSourceWithoutMetrics().upgradeEvidence())
         try expectMissed("could not check whether clients use removed APIs: 503", in: cluster)
     }
 
-    @Test func `an add-on beyond the table is named`() throws {
+    @Test func `an add-on release that is not in the table is reported as unchecked`() throws {
         var cluster = cluster()
         cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.99.0"))]
         try expectMissed(
@@ -70,7 +70,7 @@ struct NotCheckedTests {
         )
     }
 
-    @Test func `a node that could not be asked is named`() throws {
+    @Test func `an unreachable node is reported as unchecked`() throws {
         var machines = PreUpgradeNodeConfigs()
         machines.add(ClusterAPIError.unreachable("no route"), of: "w-1")
         var cluster = cluster()
@@ -97,7 +97,7 @@ struct NotCheckedTests {
         #expect(diagnosis(cluster(at: "1.37.0")).notes.last == "ready for 1.38; not fully checked for 1.39")
     }
 
-    @Test func `an add-on that ended long ago is missing for both next releases, and is named once`() throws {
+    @Test func `an outdated add-on counts against both next releases, and is reported once`() throws {
         var cluster = cluster()
         cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.15.7"))]
         let message = "Cilium 1.15.7 supports Kubernetes up to 1.29"

@@ -48,7 +48,7 @@ struct PlanTextRendererTests {
         #expect(try expectFit(name, TextLayoutOptions(width: width)) <= 60)
     }
 
-    @Test func `a verbose one fits its width`() throws {
+    @Test func `the verbose output fits the terminal width`() throws {
         _ = try expectFit("blocked", TextLayoutOptions(width: 100, isVerbose: true))
     }
 
@@ -59,7 +59,7 @@ struct PlanTextRendererTests {
 
     /// Each of them needs another amount of room.
     @Test(arguments: [(false, 3), (true, 5)])
-    func `pods of a shared cause are told with what each of them lacks`(isVerbose: Bool, expectedCount: Int) {
+    func `pods with a shared cause are listed with their own shortfall`(isVerbose: Bool, expectedCount: Int) {
         let text = Self.text(Self.plan(.crowded()), TextLayoutOptions(isVerbose: isVerbose)).singleSpaced
         let known = (9...13).filter { text.contains("it asks for \($0) cores") }
         #expect(known.count == expectedCount, "\(text)")
@@ -101,7 +101,7 @@ struct PlanTextRendererTests {
         #expect(lines.first == "3 pods may come back to the nodes that they left [tolerates-cordon]")
     }
 
-    @Test func `what is true for all pods of a shared cause is told once, with the name that its fix needs`() {
+    @Test func `a shared cause is printed once, with the name that its fix needs`() {
         let text = Self.text(Self.plan(.pinned())).singleSpaced
         #expect(text.ranges(of: "shop/es lets 1 go at once, and 2 would be away").count == 1, "\(text)")
         #expect(text.contains("the same is true for shop/es-2 on w-1"), "\(text)")
@@ -109,7 +109,7 @@ struct PlanTextRendererTests {
     }
 
     /// The only database lies on a disk of its node, as do twenty members of a search engine.
-    @Test func `a workload that is down as long as its node comes before pods that others stand in for`() throws {
+    @Test func `a full outage is listed before pods whose workload stays available`() throws {
         let text = Self.text(Self.plan(.nodeBound(["postgres"], members: 20))).singleSpaced
         let outage = try #require(text.firstRange(of: "StatefulSet shop/postgres is down for 2 min 30 s to 13 min"))
         let others = try #require(text.firstRange(of: "20 pods will be away until their own nodes are back"))
@@ -140,7 +140,7 @@ struct PlanTextRendererTests {
         #expect(text.contains("13 more (--verbose)"), "\(text)")
     }
 
-    @Test func `a plan file reads as an encoder writes it, whatever its pods are called`() throws {
+    @Test func `the plan file equals the output of the JSON encoder, with any pod names`() throws {
         var odd = Self.plan(.small())
         odd.waves[0].moves.append(PlannedMove(pod: PodID(namespace: "a", name: "sa\"y\\ ü"), from: "w", to: "w"))
         for plan in Array(Self.plans.values) + [odd] {
@@ -150,7 +150,7 @@ struct PlanTextRendererTests {
     }
 
     @Test(arguments: plans.keys.sorted())
-    func `the page of a plan is in Korean throughout, also out of a file`(name: String) throws {
+    func `the Korean page of a plan is fully translated, also for a plan loaded from a file`(name: String) throws {
         let plan = try #require(Self.plans[name])
         let file = try Console.json(PlanDocument(plan: plan, notes: PlanNotes()))
         let stored = try JSONDecoder().decode(PlanFile.self, from: Data(file.utf8)).plan()
@@ -165,7 +165,7 @@ struct PlanTextRendererTests {
         }
     }
 
-    @Test func `only waivers that count are said to be accepted, each with its day as it was typed`() throws {
+    @Test func `only waivers that apply are listed, each with its date as typed`() throws {
         for names in [["debug-anna", "debug-ben"], ["debug-ben", "gone"]] {
             let waivers = try names.map { try Waiver(text: "bare-pod shop/\($0) until 2027-03-01: old") }
             let text = Self.text(Self.plan(.bare(), waivers: waivers))
@@ -177,7 +177,7 @@ struct PlanTextRendererTests {
     @Test(arguments: [
         ("Service", "No service loses more than it may."), ("Deployment", "No PodDisruptionBudget is broken."),
     ])
-    func `the promise has the words of the orchestrator`(kind: String, promise: String) {
+    func `the safety guarantee uses the wording of the orchestrator`(kind: String, promise: String) {
         let nodes = ["w-1", "w-2", "w-3"]
         let cluster = Cluster(nodes).with(kind, "web", on: nodes) { if kind == "Service" { $0.owner?.kind = kind } }
         #expect(Self.text(Self.plan(cluster)).contains(promise))
@@ -206,7 +206,7 @@ struct PlanTextRendererTests {
     }
 
     @Test(arguments: Finding.Rule.allCases)
-    func `every rule has words for several findings, which speak of several things`(rule: Finding.Rule) {
+    func `every rule has a plural headline for several findings`(rule: Finding.Rule) {
         #expect(FindingHeadline.all[rule] != nil)
         for severity in [Finding.Severity.obstacle, .warning] {
             let words = FindingHeadline.of(rule, severity).text(2).description.split { !$0.isLetter }

@@ -127,14 +127,15 @@ struct RunProgressDisplayTests {
     private let pod = PodID(namespace: "shop", name: "cart-1")
 
     @Test(arguments: [(Verbosity.normal, 2), (.verbose, 3), (.quiet, 0)])
-    func `a pod that waits is told of again only with another reason`(verbosity: Verbosity, count: Int) async throws {
+    func `a refused eviction is printed again only if the reason changes`(verbosity: Verbosity, count: Int) async throws
+    {
         let refusals = ["a checkout is going on", "a checkout is going on", "the budget is spent"].map {
             RunEvent.evictionRefused(node: "n", pod: pod, uid: "1", reason: $0, retryAt: Self.start + .seconds(30))
         }
         #expect(try await printedLines(refusals, verbosity).count == count)
     }
 
-    @Test func `a node's way is one line, and single pods are told of on request only`() async throws {
+    @Test func `a node's progress is summarized, and single pods are printed only in verbose mode`() async throws {
         let (campaign, policy, now) = (PlanRequest(purpose: .maintenance), MaintenancePolicy(), Self.start)
         let none = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
         let plan = Plan(request: campaign, policy: policy, createdAt: now, waves: [], findings: [], bounds: none)
@@ -147,7 +148,7 @@ struct RunProgressDisplayTests {
         #expect(try await printedLines(events, .verbose, of: plan).count == 5)
     }
 
-    @Test func `the time that is left follows what the first nodes took`() {
+    @Test func `the remaining time is estimated from the finished nodes`() {
         var left = RemainingTimeEstimator(estimate: TimeEstimate(low: 600, high: 3600))
         #expect(left.text(at: Self.start, done: 5, of: 10) == "5 min to 30 min left")
         left.start = RunStatus.SessionStart(at: Self.start, done: 1)
@@ -155,7 +156,7 @@ struct RunProgressDisplayTests {
         #expect(left.text(at: Self.start, done: 10, of: 10) == nil)
     }
 
-    @Test func `what a step wrote cannot move the cursor`() {
+    @Test func `the output of a step cannot move the cursor`() {
         let report = StepReport(name: "a", outcome: .failed, failure: "\u{1B}[2Jgone\nforged line")
         let event = RunUpdate.event(.stepFinished(node: "n", step: 0, report: report), at: Self.start)
         #expect(RunLogFormatter().lines(for: event) == ["09:00:00  n: a:  [2Jgone forged line"])

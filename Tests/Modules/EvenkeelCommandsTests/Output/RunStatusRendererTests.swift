@@ -73,18 +73,18 @@ struct RunStatusRendererTests {
         try GoldenFile.expect(lines.joined(separator: "\n") + "\n", is: "screen-status-\(name)-\(width).txt")
     }
 
-    @Test func `an abort whose process has died is to be finished first of all`() {
+    @Test func `the status first suggests finishing an abort whose process has died`() {
         let lines = Self.screen("half aborted")
         #expect(lines.suffix(2) == ["Finish the abort:   evenkeel abort", "Or resume the run:  evenkeel resume"])
         #expect(Self.screen("halted").contains("Resume it:  evenkeel resume"))
     }
 
-    @Test func `a node that keeps somebody else's cordon is named when the run is done`() {
+    @Test func `a node that keeps an external cordon is named when the run is done`() {
         #expect(Self.screen("waived").contains("worker-1 is done, and was left cordoned: as before, by anna@ops"))
         #expect(!Self.screen("finished").contains { $0.contains("left cordoned") })
     }
 
-    @Test func `nodes stand in the wave whose number the plan gave them`() {
+    @Test func `nodes are shown with the wave number from the plan`() {
         let report = RunStatusReport(Self.history("early"), SuggestedCommands())
         #expect(report.wave == 4 && report.waves == 30)
         #expect(report.nodes.first { $0.node == "worker-4" }?.wave == 4)

@@ -31,7 +31,7 @@ struct SharedObstacleScreenTests {
         return (list.lines(style) + list.bestFixLines(style)).joined(separator: "\n")
     }
 
-    @Test func `old members of etcd are told once, with one waiver, the whole fix, and all nodes that it frees`() {
+    @Test func `old etcd members are reported once, with one waiver, the full fix and the nodes it frees`() {
         let text = screen { cluster in
             for name in Self.servers { cluster.memberVersions[name] = Version("3.5.21") }
         }

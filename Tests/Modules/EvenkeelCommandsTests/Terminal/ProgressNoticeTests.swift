@@ -6,7 +6,7 @@ import Testing
 
 /// Long work is spoken of, short work is not.
 struct ProgressNoticeTests {
-    @Test func `work that takes long is named after two seconds, and then every ten`() async throws {
+    @Test func `long work prints a notice after two seconds, and then every ten seconds`() async throws {
         let time = AutoAdvancingClock()
         let printed = Mutex<[String]>([])
         let (done, finish) = AsyncStream<Void>.makeStream()
@@ -21,7 +21,7 @@ struct ProgressNoticeTests {
         #expect(printed.withLock { $0.prefix(3) } == ["reading …", "reading … (12 s)", "reading … (22 s)"])
     }
 
-    @Test func `work that is done at once is not spoken of, and gives its value`() async throws {
+    @Test func `quick work prints no notice and returns its value`() async throws {
         let notice = ProgressNotice(time: ManualClock()) { Issue.record("said \($0)") }
         #expect(try await notice.during("reading") { 7 } == 7)
     }

@@ -9,7 +9,11 @@ struct SecretLineEditorTests {
         ("aé\u{7F}b\n", "ab", .complete), ("\u{7F}a\n", "a", .complete), ("abc\u{15}d\n", "d", .complete),
         ("ab\u{03}", "ab", .interrupted), ("\u{04}", "", .complete),
     ])
-    func `a secret is taken as it is typed`(keys: String, text: String, end: SecretLineEditor.EndReason) {
+    func `a secret can be edited with backspace and Ctrl-U, and interrupted with Ctrl-C`(
+        keys: String,
+        text: String,
+        end: SecretLineEditor.EndReason
+    ) {
         var line = SecretLineEditor()
         for byte in keys.utf8 where line.end == nil { line.handle(byte) }
         #expect(line.text == text)

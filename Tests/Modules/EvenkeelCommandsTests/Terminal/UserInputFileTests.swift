@@ -14,7 +14,7 @@ struct UserInputFileTests {
         try body(path)
     }
 
-    @Test func `a pipe can be asked for twice`() throws {
+    @Test func `a pipe can be read twice`() throws {
         let pipe = Pipe()
         try pipe.fileHandleForWriting.write(contentsOf: Data("policy: {maxOut: 1}\n".utf8))
         try pipe.fileHandleForWriting.close()
@@ -25,7 +25,7 @@ struct UserInputFileTests {
         #expect(again == first)
     }
 
-    @Test func `a file without an end is refused at its limit, and a missing one is none`() throws {
+    @Test func `an endless file is rejected at the size limit, and a missing file gives nil`() throws {
         let error = #expect(throws: UserError.self) { try UserInputFile.contents(of: "/dev/zero", limit: 1 << 20) }
         #expect(error?.description == "/dev/zero: is longer than 1 MiB: is it the right file?")
         let missing = try UserInputFile.contents(of: "/nonexistent/file")
@@ -61,11 +61,11 @@ struct TerminalSafeTextTests {
         ("donn\u{E9}es \u{C11C}\u{C6B8}", "donn\u{E9}es \u{C11C}\u{C6B8}"),
         ("\r", "\u{240D}"), ("\r\r\n", "\u{240D}\n"),
     ])
-    func `control characters are shown in place of being obeyed`(text: String, shown: String) {
+    func `control characters are made visible instead of being interpreted`(text: String, shown: String) {
         #expect(TerminalSafeText.of(text) == shown)
     }
 
-    @Test func `JSON keeps such characters, in a form that no terminal obeys`() throws {
+    @Test func `JSON output escapes control characters without losing them`() throws {
         let json = try Console.json(["a\u{202E}": "\u{9B}8m\u{1B}"])
         #expect(TerminalSafeText.of(json) == json)
         #expect(

@@ -5,7 +5,7 @@ import Testing
 
 struct LocalCommandTests {
     /// A pipe's reader sees its end once nobody is left who could write.
-    @Test func `a command that is broken off ends with all that it has started`() async throws {
+    @Test func `a cancelled command ends together with all its child processes`() async throws {
         let pipe = NSTemporaryDirectory() + "evenkeel-pipe-\(UUID().uuidString)"
         try #require(mkfifo(pipe, 0o600) == 0)
         defer { unlink(pipe) }

@@ -9,7 +9,7 @@ struct PrometheusInstantQueryTests {
         {"metric":{"job":"a"},"value":[1700000000.1,"0.5"]},{"metric":{},"value":[1700000000.1,"2"]}]}}
         """#
 
-    @Test func `a vector, a scalar and nothing are told apart`() {
+    @Test func `vectors and scalars are parsed, and errors give nil`() {
         #expect(PrometheusInstantQuery.values(in: Data(Self.vector.utf8)) == [0.5, 2])
         let scalar = #"{"status":"success","data":{"resultType":"scalar","result":[1700000000,"3"]}}"#
         #expect(PrometheusInstantQuery.values(in: Data(scalar.utf8)) == [3])

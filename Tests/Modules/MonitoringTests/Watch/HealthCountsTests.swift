@@ -5,7 +5,7 @@ import Testing
 
 /// The counts that follow changes, against counting the whole picture anew.
 struct HealthCountsTests {
-    @Test(arguments: 0..<200) func `following changes gives what a count of everything gives`(seed: UInt64) {
+    @Test(arguments: 0..<200) func `incremental counts equal a full recount`(seed: UInt64) {
         var generator = RandomClusterChanges(random: SplitMix(seed: seed))
         var cluster = Cluster(nodes: [])
         var counts = HealthCounts(cluster)
@@ -42,7 +42,7 @@ struct HealthCountsTests {
         }
     }
 
-    @Test func `a budget keeps what it kept while no pod is left, and none where none is wanted`() {
+    @Test func `a PDB keeps its desired count while no pod is left, until its workload is scaled to zero`() {
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
         let (id, selector) = (BudgetID(namespace: "shop", name: "web"), LabelSelector(matchLabels: ["app": "web"]))
         let budget = DisruptionBudget(id: id, selector: selector, rule: .maxUnavailable(.count(1)))

@@ -11,7 +11,7 @@ struct HealthRecordingStateTests {
     /// A watcher that is killed, loses the API, or whose clock leaps, at random: what it then knows is what was true
     /// while it vouched, second by second.
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(20, of: 60)))
-    func `random interruptions neither lose nor invent nor double a second`(seed: UInt64) async throws {
+    func `with random interruptions, each observed second is counted exactly once`(seed: UInt64) async throws {
         var simulation = try FlakyWatcherSimulation(seed: seed)
         defer { simulation.remove() }
         try await simulation.play()
@@ -26,7 +26,7 @@ struct HealthRecordingStateTests {
         }
     }
 
-    @Test func `what is gone is wanted no more, and what never wanted a pod is not written`() {
+    @Test func `a deleted workload is recorded as wanting no pods, and an idle one is not recorded`() {
         var state = HealthRecordingState()
         let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
         let idle = WorkloadID(kind: "Deployment", namespace: "shop", name: "idle")
@@ -45,7 +45,7 @@ struct HealthRecordingStateTests {
         #expect(written.map(\.at) == [at(3)])
     }
 
-    @Test func `time that a clock was ahead for stays as written, and what is seen before and after it is new`() {
+    @Test func `time recorded by a clock that was ahead is kept, and new records go around it`() {
         let ahead = Interval(from: at(7200), to: at(7260))
         let known = FlakyWatcherSimulation.names.map {
             WatchedHealthSample(at: ahead.start, subject: .node($0), healthy: 1, wanted: 1)
@@ -67,13 +67,13 @@ struct HealthRecordingStateTests {
         #expect(last.map(\.healthy).sorted() == [0, 1])
     }
 
-    @Test func `nothing is forgotten in the first hour, in which a wrong clock may be set right`() {
+    @Test func `no old data is deleted in the first hour, in which a wrong clock may be corrected`() {
         var state = HealthRecordingState()
         let answers = [0, 3599, 3600, 3601].map { state.isPruningDue(at($0)) }
         #expect(answers == [false, false, true, false])
     }
 
-    @Test func `a clock that is set back never takes a second twice`() {
+    @Test func `no second is recorded twice when the clock is set back`() {
         var state = HealthRecordingState()
         state.reset(to: FlakyWatcherSimulation.cluster(["n-1"]), now: at(100))
         _ = state.takePending(now: at(110))

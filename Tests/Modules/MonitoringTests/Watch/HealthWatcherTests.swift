@@ -24,14 +24,14 @@ struct HealthWatcherTests {
         #expect(log.healthy("n-2") == [1])
     }
 
-    @Test func `a watch that fails after it had looked is begun again`() async throws {
+    @Test func `a watch that fails after its first snapshot is restarted`() async throws {
         let control = ScriptedClusterControl([[.snapshot(Self.ready)], [.snapshot(Self.ready)]])
         try await watch(control, looks: 2)
         #expect(log.spans.count == 2)
         #expect(log.healthy("n-1") == [1], "what did not change is not written again")
     }
 
-    @Test func `a silence that is told of late is no part of the time before it`() async throws {
+    @Test func `a gap that is reported late does not count as observed time`() async throws {
         let silence = ClusterWatchEvent.interrupted(reason: "silence", since: at(0))
         let control = ScriptedClusterControl([[.snapshot(Self.ready), silence, .snapshot(Self.ready)]])
         try await watch(control, time: TickingClock(), looks: 2)
@@ -40,7 +40,7 @@ struct HealthWatcherTests {
     }
 
     @Test(arguments: [true, false])
-    func `a watcher that is ended has seen the cluster up to its last answer`(answers: Bool) async throws {
+    func `a stopped watcher has observed the cluster up to the server's last answer`(answers: Bool) async throws {
         let ask: @Sendable () async throws -> Void = { if !answers { throw ClusterAPIError.unreachable("no answer") } }
         let control = ScriptedClusterControl([[.snapshot(Self.ready)]])
         try await watch(control, time: TickingClock(), ask: ask, looks: 1)
@@ -48,7 +48,7 @@ struct HealthWatcherTests {
         #expect(answers ? end > begin : end == begin)
     }
 
-    @Test func `a clock that is set right during a watch counts from then on`() async throws {
+    @Test func `a clock correction during a watch starts a new span`() async throws {
         let control = ScriptedClusterControl([[.snapshot(Self.ready)], [.snapshot(Self.ready)]], endsBetween: false)
         let shift: @Sendable () -> Duration = { log.spans.isEmpty ? .zero : .seconds(-300_000_000) }
         try await watch(control, shift: shift, beat: .seconds(1), looks: 2)
@@ -57,7 +57,7 @@ struct HealthWatcherTests {
         #expect(second < first)
     }
 
-    @Test func `a watcher says at once that its log holds later times already`() async throws {
+    @Test func `a watcher reports at once that its log already has later times`() async throws {
         let end = at(7260)
         let span = try await log.beginSpan([], at: at(7200))
         try await log.extendSpan(span, with: [], until: end)
@@ -73,7 +73,7 @@ struct HealthWatcherTests {
         #expect(first == .alreadyRecorded(Interval(from: at(7200), to: end)))
     }
 
-    @Test func `one that was never let in ends with the reason`() async {
+    @Test func `a watcher that never connected fails with the reason`() async {
         let watcher = HealthWatcher(
             control: ScriptedClusterControl([[]]),
             log: InMemoryObservationLog(),

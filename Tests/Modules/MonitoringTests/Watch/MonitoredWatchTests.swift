@@ -50,7 +50,7 @@ struct MonitoredWatchTests {
         await time.advance(.seconds(seconds), whileWaiting: waiting)
     }
 
-    @Test func `a quiet cluster is seen up to its last answer, and then looked at anew`() async throws {
+    @Test func `a quiet watch is valid up to the server's last answer, and restarts after a timeout`() async throws {
         let isAway = Mutex(false)
         var seen = listen { if isAway.withLock(\.self) { throw ClusterAPIError.unreachable("no answer") } }
         try await seen.expect("snapshot")
@@ -72,19 +72,19 @@ struct MonitoredWatchTests {
         return seen
     }
 
-    @Test func `a process that stood still has seen nothing meanwhile`() async throws {
+    @Test func `a suspended process reports the pause as a watch gap`() async throws {
         _ = try await afterStandstill(40)
     }
 
     /// As with the proof of a big wave on a machine with one core.
-    @Test func `a process that is busy again and again gets used to it`() async throws {
+    @Test func `the timeout adapts to a process that is often busy`() async throws {
         var seen = try await afterStandstill(20)
         await pass(20)
         try await seen.expect("answered at 40.0")
     }
 
     @Test(.timeLimit(.minutes(1)))
-    func `failed requests make a gap in the usual time, also after an earlier silence`() async throws {
+    func `failed requests cause a gap after the usual timeout, also after an earlier gap`() async throws {
         var seen = listen { throw ClusterAPIError.unreachable("etcd is away") }
         try await seen.expect("snapshot")
         for _ in 0..<4 { await pass(5) }
@@ -93,7 +93,7 @@ struct MonitoredWatchTests {
         try await seen.expect("interrupted since 20.0")
     }
 
-    @Test func `who has heard well for a while notices the next silence as early as at first`() async throws {
+    @Test func `the timeout returns to normal after a stable period`() async throws {
         var seen = try await afterStandstill(20)
         for beat in 1...121 {
             await pass(5)
@@ -103,7 +103,7 @@ struct MonitoredWatchTests {
         try await seen.expect("interrupted since 625.0")
     }
 
-    @Test func `a server that answers each question late is seen all the while`() async throws {
+    @Test func `a server that answers every request late causes no gap`() async throws {
         let (events, continuation) = MonitoredWatch.Stream.makeStream()
         var seen = listen(to: events) { [time] in try await time.sleep(until: time.now + .seconds(12)) }
         await pass(5)
@@ -119,7 +119,7 @@ struct MonitoredWatchTests {
     }
 
     /// A link that was dead for a while brings all at once what happened meanwhile.
-    @Test func `news that come after a long silence are not taken for present ones`() async throws {
+    @Test func `events that arrive after a long silence are not treated as current`() async throws {
         let (events, continuation) = MonitoredWatch.Stream.makeStream()
         continuation.yield(.snapshot(Cluster(nodes: [])))
         var seen = listen(to: events)

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 
 struct ProbeRunnerTests {
-    @Test func `what is looked at every half second is written as times up and down`() async throws {
+    @Test func `probe results are recorded as spans of up and down`() async throws {
         let log = try await run([.good, .good, .failed, .failed, .good, .good, .missed, .good])
         #expect(log.id == ProbeID(workload: "shop/web", name: "port", source: "tcp", interval: .milliseconds(500)))
         #expect(log.spans.map(\.isUp) == [true, false, true, true])
@@ -18,13 +18,13 @@ struct ProbeRunnerTests {
         #expect(log.looks?.latency.percentile(0.5) == .milliseconds(3))
     }
 
-    @Test func `a failure that our own clock noticed late is a look that was missed`() async throws {
+    @Test func `a failure that the local process noticed too late counts as a missed probe`() async throws {
         let log = try await run([.good, .late, .good])
         #expect(log.looks?.failed == 0 && log.looks?.missed == 1)
         #expect(log.spans.map(\.isUp) == [true, true])
     }
 
-    @Test func `one for Prometheus is not looked at`() async throws {
+    @Test func `a Prometheus probe is not run by the probe runner`() async throws {
         let series = ProbeSettings(
             workload: "a/b",
             name: "up",

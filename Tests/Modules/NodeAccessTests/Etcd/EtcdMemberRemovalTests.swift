@@ -54,7 +54,7 @@ struct EtcdMemberRemovalTests {
         #expect(removal.remainingVoters == 2)
     }
 
-    @Test func `a node that etcd does not count has nothing to remove`() throws {
+    @Test func `a node that is not an etcd member needs no removal`() throws {
         #expect(try Self.removal(Self.kubeadm.dropLast()) == nil)
         #expect(try Self.removal(Self.kubeadm.dropLast() + [Self.member("4", "cp-30", at: "10.0.0.30")]) == nil)
     }
@@ -66,7 +66,7 @@ struct EtcdMemberRemovalTests {
         ("not certain", kubeadm.dropLast() + [member("3", "cp-3", at: "10.0.0.1")], ["1", "2"], "1"),
         ("not certain", kubeadm + [member("4", "cp-3-1f2e3d4c", at: "10.0.0.3")], ["1", "2"], "1"),
     ])
-    func `nothing is removed where`(
+    func `removal is refused if the member is alive or ambiguous, or etcd lacks a leader or quorum`(
         clue: String,
         members: [EtcdStatusReport.Member],
         answering: [String],

@@ -26,7 +26,7 @@ struct EtcdQuorumCheckTests {
         )
     }
 
-    @Test func `a node may go while the other members follow one leader, and where there is no other`() {
+    @Test func `a node may be drained if the other members follow one leader, or there are no others`() {
         #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": answer("c")]) == nil)
         #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": answer("b"), "cp-c": .failed("x")]) == nil)
         #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], [:]) == nil)
@@ -34,7 +34,7 @@ struct EtcdQuorumCheckTests {
 
     @Test
     func
-        `a member stays while none of the others can be asked, and the reasons are named with the word that lets it go`()
+        `if no other member can be queried, the obstacle gives the reasons and the waiver`()
     {
         let silent: [String: EtcdQueryResult] = ["cp-b": .failed("curl is not installed"), "cp-c": .none]
         for own in [answer("a"), .failed("no route")] {
@@ -44,14 +44,14 @@ struct EtcdQuorumCheckTests {
         }
     }
 
-    @Test func `where etcd runs elsewhere, nobody has to be asked`() {
+    @Test func `an external etcd is no obstacle`() {
         #expect(EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": .none, "cp-c": .none]) == nil)
         #expect(
             EtcdQuorumCheck.obstacle(toLeaving: ["cp-a": .none], ["cp-b": .none, "cp-c": .failed("no route")]) == nil
         )
     }
 
-    @Test func `a member that is down, lost, new or full keeps the next one in service`() {
+    @Test func `a member that is down, has a wrong leader, is a learner or has an alarm blocks a drain`() {
         let healthy = answer("b")
         func obstacle(_ other: EtcdQueryResult) -> String? {
             EtcdQuorumCheck.obstacle(toLeaving: [:], ["cp-b": healthy, "cp-c": other])

@@ -9,7 +9,7 @@ import Testing
 struct ReportPageBrowserTests {
     private static let languages = [ReportLanguage.en, .ko]
 
-    @Test(arguments: languages) func `the page complains of nothing and asks nobody for anything`(
+    @Test(arguments: languages) func `the page causes no browser errors and makes no network requests`(
         language: ReportLanguage
     ) throws {
         try Self.browse(language: language) { browser in
@@ -18,7 +18,7 @@ struct ReportPageBrowserTests {
         }
     }
 
-    @Test(arguments: languages) func `every number on the page is the JSON's`(language: ReportLanguage) throws {
+    @Test(arguments: languages) func `every number on the page matches the JSON`(language: ReportLanguage) throws {
         try Self.browse(language: language) { browser in
             let problems = try #require(try browser.evaluate(PageAuditScripts.numbers) as? [String])
             #expect(problems.isEmpty)
@@ -27,7 +27,7 @@ struct ReportPageBrowserTests {
         }
     }
 
-    @Test(arguments: languages) func `everybody can read it, on a phone, a screen and paper, by day and by night`(
+    @Test(arguments: languages) func `the page is accessible on a phone, a screen and paper, in light and dark mode`(
         language: ReportLanguage
     ) throws {
         try Self.browse(language: language) { browser in
@@ -39,7 +39,7 @@ struct ReportPageBrowserTests {
         }
     }
 
-    @Test func `a long night can be read as well`() throws {
+    @Test func `the page of a large run is also correct and accessible`() throws {
         try Self.browse(LargeRunFixture.report) { browser in
             for mode in [
                 DisplayMode(name: "phone", width: 390), DisplayMode(name: "paper", width: 688, isOnPaper: true),

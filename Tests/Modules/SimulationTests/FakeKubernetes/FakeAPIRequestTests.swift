@@ -36,7 +36,7 @@ struct FakeAPIRequestTests {
         ("PATCH", "/api/v1/nodes/n2", "Content-Type", "application/apply-patch+yaml", 415),
         ("GET", n1, "Accept", "application/vnd.kubernetes.protobuf,application/json", 200),
     ])
-    func `JSON is all that is served, and no apply patch or deletion of a whole list`(
+    func `only JSON is served, and apply patches and collection deletes are rejected`(
         method: String,
         target: String,
         header: String,
@@ -50,7 +50,7 @@ struct FakeAPIRequestTests {
         #expect(cluster.objects(.node).map(\.key.name) == ["n1"])
     }
 
-    @Test func `a replacement cannot change who the object is, nor its status`() {
+    @Test func `a PUT changes neither the identity nor the status of an object`() {
         var cluster = cluster(node("n1"))
         let node = cluster.nodeObject("n1")
         for (field, value, status) in [
@@ -74,7 +74,7 @@ struct FakeAPIRequestTests {
         }
     }
 
-    @Test func `the last annotation takes the field with it`() {
+    @Test func `removing the last annotation removes the annotations field`() {
         var cluster = cluster(node("n1"))
         for (value, left) in [("1", ["a": "1"]), (.null, nil)] as [(FakeAPIJSONValue, FakeAPIJSONValue?)] {
             cluster.patch(Self.n1, ["metadata": ["annotations": ["a": value]]], .strategic)
@@ -82,7 +82,7 @@ struct FakeAPIRequestTests {
         }
     }
 
-    @Test func `a name is made up from its beginning, and a UID`() {
+    @Test func `an object with generateName gets a name and a UID`() {
         var cluster = cluster(node("n1"))
         let object: FakeAPIJSONValue = ["metadata": ["generateName": "debug-"]]
         let made = cluster.send("POST", "/api/v1/namespaces/default/configmaps", object).json
@@ -90,7 +90,7 @@ struct FakeAPIRequestTests {
         #expect(made?.uid.count == 36)
     }
 
-    @Test func `who may do what is answered with yes`() {
+    @Test func `a SelfSubjectAccessReview is answered with allowed`() {
         var cluster = cluster(node("n1"))
         let review: FakeAPIJSONValue = [
             "kind": "SelfSubjectAccessReview", "apiVersion": "authorization.k8s.io/v1",
@@ -130,7 +130,7 @@ struct FakeAPIRequestTests {
         #expect(cluster.cordon("n1").status == 200)
     }
 
-    @Test func `the audit log keeps what could change something, with its agent`() {
+    @Test func `the audit log records only write requests, with their user agent`() {
         var cluster = cluster(node("n1"))
         cluster.send("GET", "/api/v1/nodes")
         cluster.send("DELETE", Self.n1 + "?dryRun=All", headers: [("User-Agent", "evenkeel/1")])

@@ -25,7 +25,7 @@ struct FakeAPIServerTests {
         }
     }
 
-    @Test func `time runs by itself, and faults come from outside`() async throws {
+    @Test func `the server's clock runs by itself, and a watch shows an injected reboot`() async throws {
         try await serving { server in
             let watch = HTTPRequest(.GET, "\(try await server.address)/api/v1/nodes?watch=1", timeout: .seconds(40))
             try await HTTPClient().stream(watch) { (_, events) async throws in
@@ -44,7 +44,7 @@ struct FakeAPIServerTests {
         }
     }
 
-    @Test func `a port that is taken is named`() async throws {
+    @Test func `a port that is in use is reported as an error`() async throws {
         try await serving { server in
             let port = try await server.address.port
             let second = FakeAPIServer(cluster: .demo(seed: 4), port: port)

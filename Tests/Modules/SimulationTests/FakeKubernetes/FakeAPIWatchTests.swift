@@ -14,7 +14,7 @@ struct FakeAPIWatchTests {
         #expect(cluster.events(&watch).isEmpty, "nothing twice")
     }
 
-    @Test func `the ring forgets by its length`() throws {
+    @Test func `a watch ends if its resourceVersion is older than the history limit`() throws {
         var options = FakeKubernetesOptions()
         options.historyLimit = 5
         var cluster = cluster(node("n1"), options: options)
@@ -26,7 +26,7 @@ struct FakeAPIWatchTests {
         #expect(cluster.events(&recent).count == 5)
     }
 
-    @Test func `a watch from the future is silent`() throws {
+    @Test func `a watch from a future resourceVersion sends no events`() throws {
         var cluster = cluster(node("n1"))
         var watch = try cluster.watch("/api/v1/nodes?watch=1&resourceVersion=999999999")
         cluster.cordon("n1")
@@ -34,7 +34,7 @@ struct FakeAPIWatchTests {
         #expect(poll.bytes.isEmpty && !poll.isEnded)
     }
 
-    @Test func `bookmarks come each minute and before the end, which comes without a word`() throws {
+    @Test func `bookmarks are sent each minute and before the watch times out without an error`() throws {
         var cluster = cluster(node("n1"))
         let start = cluster.now
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=90&resourceVersion=\(cluster.resourceVersion)"
@@ -51,7 +51,7 @@ struct FakeAPIWatchTests {
         #expect(cluster.poll(&watch).isEnded)
     }
 
-    @Test func `who asks for tables gets rows, in lists and in watches`() throws {
+    @Test func `a Table request gets rows, in lists and in watches`() throws {
         let accept = [("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io,application/json")]
         var cluster = cluster(node("n1"))
         var watch = try cluster.watch("/api/v1/nodes?watch=1", headers: accept)

@@ -7,7 +7,7 @@ struct FakeKubernetesNodeTests {
         cluster(node("n1"), node("n2"), web(4), .daemonSet("kube-system", "agent"))
     }
 
-    @Test func `a reboot takes a node's pods down and up again, and those that stop go only then`() throws {
+    @Test func `a reboot restarts a node's pods, and an evicted pod is removed only after it`() throws {
         var cluster = busy()
         let boot = cluster.nodeObject("n1")["status", "nodeInfo", "bootID"]
         let pods = cluster.app("web").filter { $0.nodeName == "n1" }
@@ -26,8 +26,7 @@ struct FakeKubernetesNodeTests {
         #expect(again["status", "containerStatuses"]?.array?.first?["restartCount"] == 1)
     }
 
-    @Test func `a node that is not ready keeps pods out at once, and drives them off in five minutes, but no daemons`()
-    {
+    @Test func `a NotReady node is tainted at once, and later loses all pods except DaemonSet pods`() {
         var cluster = busy()
         cluster.setReady(node: "n1", false)
         cluster.pass(seconds: 1)
@@ -44,7 +43,7 @@ struct FakeKubernetesNodeTests {
         #expect(cluster.nodeObject("n1").taints.isEmpty)
     }
 
-    @Test func `a silent kubelet is noticed after its grace, and its pods turn not ready with it`() {
+    @Test func `a silent kubelet is noticed after the grace period, and its pods become not Ready`() {
         var cluster = busy()
         cluster.setReachable(node: "n1", false)
         cluster.pass(seconds: 49)
@@ -60,7 +59,7 @@ struct FakeKubernetesNodeTests {
     }
 
     @Test(arguments: [90, nil] as [Int?])
-    func `a machine that reboots within seconds seems healthy until its grace is over`(silence: Int?) {
+    func `an unannounced reboot is not noticed until the grace period is over`(silence: Int?) {
         var cluster = busy()
         func boot() -> FakeAPIJSONValue? { cluster.nodeObject("n1")["status", "nodeInfo", "bootID"] }
         let old = boot()
@@ -74,7 +73,7 @@ struct FakeKubernetesNodeTests {
         #expect(boot() == (silence == nil ? old : "new"))
     }
 
-    @Test func `kubelets report every five minutes, unless they are away`() {
+    @Test func `reachable kubelets send a heartbeat every five minutes`() {
         var cluster = busy()
         func heartbeat(_ node: String) -> FakeAPIJSONValue? {
             cluster.nodeObject(node).condition("Ready")?["lastHeartbeatTime"]
@@ -94,7 +93,7 @@ struct FakeKubernetesNodeTests {
         #expect(versions == ["v1.35.4", "v1.36.2"])
     }
 
-    @Test func `a deleted node takes its pods, and they come back elsewhere`() {
+    @Test func `the pods of a deleted node are recreated on another node`() {
         var cluster = busy()
         cluster.send("DELETE", "/api/v1/nodes/n1")
         cluster.advanceUntilIdle()

@@ -36,7 +36,7 @@ struct FakeKubernetesSeedingTests {
         }
     }
 
-    @Test func `a copy goes on with what had begun`() {
+    @Test func `a copy completes an eviction that was in progress`() {
         var original = FakeKubernetes.demo(seed: 6)
         let pod = original.app("web")[0]
         original.evict("shop", pod.name)
@@ -47,7 +47,7 @@ struct FakeKubernetesSeedingTests {
         #expect(copy.app("web").count { $0.isReady } == 12)
     }
 
-    @Test func `a replica set is known by its template, whoever named it`() {
+    @Test func `a ReplicaSet is matched by its template, not by its name`() {
         var original = cluster(node("n1"), web(2))
         for pod in original.app("web") { original.evict("shop", pod.name, options: ["gracePeriodSeconds": 0]) }
         var copy = copy(of: &original) { object in
@@ -58,7 +58,7 @@ struct FakeKubernetesSeedingTests {
         #expect(copy.app("web").count { $0.isReady && $0.name.hasPrefix("web-5d8f-") } == 2)
     }
 
-    @Test func `a kind that is not kept is said so`() {
+    @Test func `creating an unsupported kind returns nil`() {
         var cluster = FakeKubernetes(seed: 1, startingAt: morning)
         #expect(cluster.create(["kind": "Ingress", "metadata": ["name": "x"]]) == nil)
     }

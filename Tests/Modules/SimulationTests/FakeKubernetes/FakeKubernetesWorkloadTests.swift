@@ -5,7 +5,7 @@ import Testing
 struct FakeKubernetesWorkloadTests {
     private static let path = "/apis/apps/v1/namespaces/shop/deployments/web"
 
-    @Test func `a deployment grows and shrinks as its spec says, which is a new generation, and its budget follows`() {
+    @Test func `scaling a Deployment updates its generation, its pods and its PDB`() {
         var cluster = cluster(node("n1"), web(2), .budget("shop", "web", maxUnavailable: "50%"))
         cluster.patch(Self.path, ["metadata": ["labels": ["a": "b"]]])
         for (generation, replicas) in [(1, 2), (2, 6), (3, 0)] {
@@ -17,7 +17,7 @@ struct FakeKubernetesWorkloadTests {
         }
     }
 
-    @Test func `a changed template brings a new replica set, and all go with their deployment`() {
+    @Test func `a new template creates a ReplicaSet, and deleting the Deployment deletes all of them`() {
         var cluster = cluster(node("n1"), web(2))
         let old = cluster.app("web").map(\.uid)
         let template: FakeAPIJSONValue = ["metadata": ["annotations": ["restarted": "now"]]]
@@ -33,13 +33,13 @@ struct FakeKubernetesWorkloadTests {
     }
 
     @Test(arguments: [(parallel: false, started: 1), (parallel: true, started: 3)])
-    func `only a parallel stateful set starts pods before those below are ready`(parallel: Bool, started: Int) {
+    func `only a parallel StatefulSet starts pods before the earlier ones are Ready`(parallel: Bool, started: Int) {
         let pod = FakePodTemplate(annotations: [FakePodTimingAnnotation.readySeconds: "never"])
         let cluster = cluster(node("n1"), .statefulSet("data", "db", replicas: 3, parallel: parallel, pod: pod))
         #expect(cluster.app("db").count == started)
     }
 
-    @Test func `a cordoned node keeps its pods, and gets its daemon back but nothing else`() throws {
+    @Test func `a cordoned node keeps its pods, and accepts only DaemonSet pods`() throws {
         var cluster = cluster(node("n1"), web(2), .daemonSet("kube-system", "agent"))
         cluster.cordon("n1")
         cluster.advanceUntilIdle()
@@ -52,7 +52,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(cluster.app("web").count(where: \.isReady) == 1)
     }
 
-    @Test func `a job works for its time and is complete`() {
+    @Test func `a Job runs for its duration and then completes`() {
         var cluster = FakeKubernetes(seed: 5, startingAt: morning)
         cluster.create([node("n1"), .job("batch", "report", completions: 2, seconds: 30)])
         cluster.pass(seconds: 20)
@@ -63,7 +63,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(job?.condition("Complete")?["status"] == "True")
     }
 
-    @Test func `a pod that is slow to be ready is ready when it says`() {
+    @Test func `a pod becomes Ready after the delay in its annotation`() {
         var cluster = FakeKubernetes(seed: 1, startingAt: morning)
         let pod = FakePodTemplate(annotations: [FakePodTimingAnnotation.readySeconds: "45"])
         cluster.create([node("n1"), web(1, pod)])
@@ -76,7 +76,7 @@ struct FakeKubernetesWorkloadTests {
 
     // MARK: Waiting pods
 
-    @Test func `a pod without room says why, and starts on a node that joins, after its daemon`() {
+    @Test func `an unschedulable pod reports the reason, and starts when a node joins`() {
         var cluster = cluster(
             node("n1", cpu: "1"),
             .daemonSet("kube-system", "agent"),
@@ -91,7 +91,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(cluster.app("agent").count(where: \.isReady) == 2)
     }
 
-    @Test func `pods that want a companion wait until there is one`() {
+    @Test func `pods with affinity stay Pending until a matching pod exists`() {
         let rule = FakePodTemplate.antiAffinity(app: "cache")["affinity", "podAntiAffinity"] ?? .null
         let companion = FakePodTemplate(spec: ["affinity": ["podAffinity": rule]])
         var cluster = cluster(node("n1"), node("n2"), web(3, companion))
@@ -102,7 +102,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(nodeName != nil && cluster.app("web").allSatisfy { $0.nodeName == nodeName })
     }
 
-    @Test func `a pod keeps others away in its own namespace only`() {
+    @Test func `anti-affinity applies only to the pod's own namespace`() {
         let hermit = FakePodTemplate(spec: FakePodTemplate.antiAffinity(app: "web"))
         var cluster = cluster(node("n1"), .deployment("shop", "hermit", replicas: 1, pod: hermit))
         cluster.create([web(1), .deployment("other", "web", replicas: 1)])
@@ -111,7 +111,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(placed.map { $0["metadata", "namespace"] } == ["other"])
     }
 
-    @Test func `a system pod is placed before others that wait longer`() {
+    @Test func `a pod with higher priority is scheduled first`() {
         let critical = FakePodTemplate(cpu: "800m", spec: ["priorityClassName": "critical"])
         var cluster = cluster(
             FakeAPIObject(kind: .priorityClass, value: ["metadata": ["name": "critical"], "value": 1000]),
@@ -127,7 +127,7 @@ struct FakeKubernetesWorkloadTests {
     // MARK: Budgets and evictions
 
     @Test(arguments: [("1", 2, "InsufficientPods"), ("4", 4, "SufficientPods")])
-    func `a budget's percentage is of the pods that there should be, and its condition says whether it is met`(
+    func `a PDB percentage refers to the expected pods, and the condition shows if it is met`(
         cpu: String,
         healthy: Int,
         reason: String
@@ -143,7 +143,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(status["conditions"]?.array?.first?["reason"]?.string == reason)
     }
 
-    @Test func `a budget over a job's pods says that it cannot be counted`() {
+    @Test func `a PDB over Job pods reports SyncFailed`() {
         var cluster = FakeKubernetes(seed: 1, startingAt: morning)
         cluster.create([
             node("n1"), .job("batch", "etl", seconds: 3000), .budget("batch", "etl", maxUnavailable: 1),
@@ -156,7 +156,7 @@ struct FakeKubernetesWorkloadTests {
         #expect(condition?["message"] == "jobs.batch does not implement the scale subresource")
     }
 
-    @Test func `an evicted pod is noted in its budget, and not healthy although it still runs`() {
+    @Test func `an evicted pod is listed in disruptedPods and no longer counts as healthy`() {
         var cluster = cluster(node("n1"), web(3), .budget("shop", "web", maxUnavailable: 2))
         let name = cluster.app("web")[0].name
         cluster.evict("shop", name, options: ["preconditions": ["uid": "other"]])

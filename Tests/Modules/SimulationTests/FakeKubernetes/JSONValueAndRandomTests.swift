@@ -5,7 +5,7 @@ struct JSONValueAndRandomTests {
     @Test(arguments: [
         "null", "true", "[]", "{}", #""""#, "-12", "1.5", #"{"b":1,"a":[{"x":null},2]}"#, #""a\"b\\c\n\u0001é😀""#,
     ])
-    func `JSON comes back as it was, keys in their order`(text: String) throws {
+    func `JSON survives a round trip, with the order of its keys`(text: String) throws {
         #expect(try FakeAPIJSONValue(parsing: text).text == text)
     }
 
@@ -20,11 +20,11 @@ struct JSONValueAndRandomTests {
         "", "{", "[1,]", "{\"a\" 1}", "tru", "1 2", "\"a", "\"\u{1}\"", "{not json}", "01x", "[\"\\x\"]",
         String(repeating: "[", count: 600),
     ])
-    func `what is not JSON is refused`(text: String) {
+    func `invalid JSON is rejected`(text: String) {
         #expect(throws: JSONSyntaxError.self) { try FakeAPIJSONValue(parsing: text) }
     }
 
-    @Test func `a path makes what it needs and removes what it names`() {
+    @Test func `setting a path creates its parents, and setting nil removes the key`() {
         var value: FakeAPIJSONValue = [:]
         value["a", "b"] = 1
         value["a", "c"] = "x"
@@ -41,7 +41,7 @@ struct JSONValueAndRandomTests {
         #expect(FakeAPIJSONValue.array([1, 2]) != .array([2, 1]))
     }
 
-    @Test func `a seed fixes its numbers, which stay within their bounds`() {
+    @Test func `a seeded generator is deterministic and stays within its bounds`() {
         var one = FakeClusterRandomGenerator(seed: 42)
         var two = FakeClusterRandomGenerator(seed: 42)
         #expect((0..<100).map { _ in one.next() } == (0..<100).map { _ in two.next() })

@@ -5,7 +5,7 @@ import Testing
 @testable import Simulation
 
 struct LocalSwarmLabTests {
-    @Test func `who is not root is told so, and who lacks a program what to install`() {
+    @Test func `the lab reports missing root rights, and which programs to install`() {
         #expect(LocalSwarmLab.obstacle(user: 1000, path: [])?.contains("need root") == true)
         let missing = LocalSwarmLab.obstacle(user: 0, path: ["/nowhere"])
         #expect(missing?.contains("this machine has no dockerd, docker, iptables") == true)

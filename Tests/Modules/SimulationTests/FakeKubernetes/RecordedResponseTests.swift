@@ -65,7 +65,7 @@ struct RecordedResponseTests {
         try replay("eviction/\(name)", on: &cluster)
     }
 
-    @Test func `two evictions against a budget for one`() throws {
+    @Test func `two evictions under a PDB that allows only one`() throws {
         var cluster = with([
             .statefulSet("data", "kafka", replicas: 5, parallel: true), .budget("data", "kafka", minAvailable: 4),
         ])
@@ -83,7 +83,7 @@ struct RecordedResponseTests {
         try replay("eviction/29-pdb-not-yet-observed", on: &cluster)
     }
 
-    @Test func `evictions while the controllers are down use up what is stored`() throws {
+    @Test func `evictions use up the stored PDB status while the controllers are down`() throws {
         var cluster = with([
             Self.running("shop", "api-76d4cb6f4d-bs7cg", app: "api"), Self.running("shop", "api-1", app: "api"),
             Self.running("shop", "api-2", app: "api"), .budget("shop", "api", minAvailable: 1),
@@ -117,7 +117,7 @@ struct RecordedResponseTests {
         "lists/bad-fieldselector-400", "lists/bad-labelselector-400", "watch/list-future-resourceVersion",
         "watch/watch-bad-resourceVersion",
     ])
-    func `an answer that depends on nothing else`(name: String) throws {
+    func `responses that need no other objects match the recordings`(name: String) throws {
         var cluster = with()
         let recording = try RecordedAPIExchange(name)
         recording.expect(recording.replay(on: &cluster), comparingMessages: !name.contains("strict-unknown"))
@@ -131,7 +131,7 @@ struct RecordedResponseTests {
         #expect(cluster.send("GET", "/version", headers: [("Authorization", "Bearer secret")]).status == 200)
     }
 
-    @Test func `an overloaded server, which still tells its version`() throws {
+    @Test func `an overloaded server returns 429 but still serves its version`() throws {
         var cluster = with()
         cluster.faults.overloadRetryAfter = 1
         cluster.faults.overloadedRequests = 2
@@ -141,7 +141,7 @@ struct RecordedResponseTests {
         #expect(cluster.cordon("node-001").status == 200, "two requests were to be refused")
     }
 
-    @Test func `a list at a revision that is gone, and a page of one`() throws {
+    @Test func `an expired resourceVersion or continue token returns 410`() throws {
         var cluster = with([Self.running("shop", "a", app: "a"), Self.running("shop", "b", app: "a")])
         let token = try #require(cluster.send("GET", "/api/v1/pods?limit=1").json?["metadata", "continue"]?.string)
         cluster.compactHistory()
@@ -159,7 +159,7 @@ struct RecordedResponseTests {
         #expect(rest?["items"]?.array?.map(\.name) == ["b"])
     }
 
-    @Test func `the life of a lease`() throws {
+    @Test func `creating, updating and deleting a Lease matches the recordings`() throws {
         var cluster = with()
         var revisions: [String] = []
         for name in [

@@ -31,26 +31,26 @@ struct PlanSimulatorTests {
         return Dictionary(uniqueKeysWithValues: report.workloads.map { ($0.workload, $0.share) })
     }
 
-    @Test func `where nothing goes wrong every night ends, and only a single pod is missed`() async {
+    @Test func `without faults every run finishes, and only the single-pod workload has an outage`() async {
         #expect(await outageShares(on: ShopCluster.cluster(), nights: 10) == ["shop/tool": 1])
     }
 
-    @Test func `a single pod that starts first is not missed`() async {
+    @Test func `a single pod whose replacement starts first has no outage`() async {
         #expect(
             await outageShares(on: ShopCluster.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10)
                 .isEmpty
         )
     }
 
-    @Test func `a small snapshot, which has no UIDs, plays like any other`() async {
+    @Test func `a snapshot without UIDs can be simulated`() async {
         await outageShares(on: ShopCluster.cluster().changing { $0.uid = "" }, nights: 1)
     }
 
-    @Test func `one budget for several workloads stops no night`() async {
+    @Test func `one PDB for several workloads blocks no run`() async {
         await outageShares(on: ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"]))
     }
 
-    @Test func `a budget that counts the pods of a DaemonSet as well stops no night`() async {
+    @Test func `a PDB that also selects DaemonSet pods blocks no run`() async {
         var cluster = ShopCluster.cluster(under: .minAvailable(.count(8)), apps: ["web", "agent"])
         let owner = OwnerReference(kind: "DaemonSet", name: "agent")
         for node in cluster.nodes {
@@ -60,7 +60,7 @@ struct PlanSimulatorTests {
         await outageShares(on: cluster)
     }
 
-    @Test func `a virtual machine that migrates holds no night up, and nobody misses it`() async {
+    @Test func `a live-migrating virtual machine blocks no run and has no outage`() async {
         let managingOperator = DisruptionBudget.ManagingOperator(
             name: "KubeVirt",
             actionText: "migrates it",
@@ -73,7 +73,7 @@ struct PlanSimulatorTests {
         )
     }
 
-    @Test func `an ingress on one node alone is down while that node is serviced`() async {
+    @Test func `an ingress on only one node is down during the maintenance of that node`() async {
         var cluster = ShopCluster.cluster()
         var pod = Pod(id: PodID(namespace: "shop", name: "ingress-1"), node: "node-6", hostPorts: [HostPort(port: 443)])
         pod.owner = OwnerReference(kind: "DaemonSet", name: "ingress")
@@ -83,7 +83,7 @@ struct PlanSimulatorTests {
     }
 
     @Test(arguments: ["db", "follower"])
-    func `a waived budget stops no night, nor does one of the pod that leads alone`(others: String) async {
+    func `a waived PDB blocks no run, even if it selects only the primary`(others: String) async {
         let end = Instant(milliseconds: 1)
         let waiver = Waiver(rule: .impossibleBudget, subject: "shop/all", reason: "agreed", expires: end)
         let cluster = ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"])
@@ -91,7 +91,7 @@ struct PlanSimulatorTests {
     }
 
     @Test(arguments: ["tool-0", "tool-9"])
-    func `a pod that is ending stops no night, whether or not the next one is there`(name: String) async throws {
+    func `a terminating pod blocks no run, with or without a replacement pod`(name: String) async throws {
         var cluster = ShopCluster.cluster()
         var pod = try #require(cluster.pod(PodID(namespace: "shop", name: "tool-0")))
         (pod.id.name, pod.uid, pod.terminating) = (name, name, true)
@@ -99,7 +99,7 @@ struct PlanSimulatorTests {
         await outageShares(on: cluster)
     }
 
-    @Test func `pods follow the labels of their node to the one that takes its place`() async {
+    @Test func `pods follow the labels that are copied to the replacement node`() async {
         var cluster = ShopCluster.cluster().changing("web-0") { $0.nodeSelector = ["pool": "web"] }
         var old = cluster.nodes[0]
         old.labels["pool"] = "web"
@@ -109,7 +109,7 @@ struct PlanSimulatorTests {
         #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
     }
 
-    @Test func `a replacement does not wait for a pod that an operator makes for the old node alone`() async {
+    @Test func `replacing a node does not wait for an operator's pod that is bound to the old node`() async {
         var cluster = ShopCluster.cluster()
         let helper = WorkloadID(kind: "Deployment", namespace: "rook-ceph", name: "exporter-1")
         var pod = Pod(id: PodID(namespace: "rook-ceph", name: "exporter-1"), node: "node-1", workload: helper)
@@ -122,7 +122,7 @@ struct PlanSimulatorTests {
         #expect(rehearsal.plan.nodes == ["node-1"] && nights.allSatisfy { $0.end == .done })
     }
 
-    @Test func `a pod whose required spread leaves it no place waits for its node`() async {
+    @Test func `a pod that its topology spread allows nowhere else waits for its node`() async {
         let host = "kubernetes.io/hostname"
         let nodes = [("node-1", 4_000), ("node-2", 4_000), ("node-3", 3_700 as Int64)].map { name, cpu in
             Node(name: name, labels: [host: name], allocatable: Resources(cpu: cpu, memory: 8 << 30, pods: 110))
@@ -141,7 +141,7 @@ struct PlanSimulatorTests {
         #expect(await rehearsal.simulateRuns(5).allSatisfy { $0.end == .done })
     }
 
-    @Test func `rates are given as shares, and what is none is refused`() throws {
+    @Test func `fault rates are percentages, and invalid rates are rejected`() throws {
         let rates = try FaultRates(["failing-step=2%", "dead-node=0%"])
         #expect(rates[.failingStep] == 0.02 && rates[.deadNode] == 0)
         #expect(rates[.slowNode] == FaultRates()[.slowNode])
@@ -150,7 +150,7 @@ struct PlanSimulatorTests {
         }
     }
 
-    @Test func `the same seed gives the same nights, and another one others`() async {
+    @Test func `the same seed gives the same runs, and another seed gives different runs`() async {
         var rates = FaultRates()
         rates.failingStep = 0.2
         let first = await ShopCluster.rehearsal(rates: rates).simulateRuns(8)
@@ -163,7 +163,7 @@ struct PlanSimulatorTests {
         )
     }
 
-    @Test func `a step that fails stops the night with its reason`() async {
+    @Test func `a failed step halts the run and gives the reason`() async {
         var rates = FaultRates.none
         rates.failingStep = 1
         let rehearsal = ShopCluster.rehearsal(rates: rates)
@@ -172,14 +172,14 @@ struct PlanSimulatorTests {
         #expect(report.reason?.contains("exit status 1") == true, "\(report.reason ?? "")")
     }
 
-    @Test func `a server that is away for a minute, and a slow image, cost time and nothing else`() async {
+    @Test func `a short API server outage and a slow image only delay the run`() async {
         var rates = FaultRates.none
         (rates.silentServer, rates.slowPod) = (1, 0.3)
         let nights = await ShopCluster.rehearsal(rates: rates).simulateRuns(6)
         #expect(nights.allSatisfy { $0.end == .done })
     }
 
-    @Test func `a killed run goes on where it was, a quarter of an hour later`() async {
+    @Test func `a killed run resumes later and maintains each node once`() async {
         var rates = FaultRates.none
         rates.killedRun = 1
         let killed = ShopCluster.rehearsal(rates: rates)
@@ -205,7 +205,7 @@ struct PlanSimulatorTests {
         #expect(await ShopCluster.rehearsal(careful, rates: FaultRates()).simulateBadUpdate(runs: 4).worst == 1)
     }
 
-    @Test func `a window that is too short has room for the first waves`() async throws {
+    @Test func `if the window is too short, the first waves that fit are found`() async throws {
         let rehearsal = ShopCluster.rehearsal()
         let nights = await rehearsal.simulateRuns(20)
         let half = try #require(nights.compactMap(\.duration).max()) / 2
@@ -218,14 +218,14 @@ struct PlanSimulatorTests {
         #expect(ends.allSatisfy { $0.end == .done && $0.returnTimes.count == part.nodes })
     }
 
-    @Test func `nodes fail at any stage, and several pods of a workload outlive it`() async {
+    @Test func `workloads with several pods survive a node failure at any stage`() async {
         let sweep = await ShopCluster.rehearsal().simulateNodeFailures(maxCases: TestThoroughness.cases(9, of: 36))
         // Six nodes at six stages.
         #expect(sweep.possible == 36 && sweep.cases == TestThoroughness.cases(9, of: 36))
         #expect(sweep.causedOutages.isEmpty, "\(sweep.causedOutages)")
     }
 
-    @Test func `more room, or more nodes out, is tried on the same nights`() async {
+    @Test func `the simulated alternatives are one more node and a higher max-out`() async {
         let remedies = await ShopCluster.rehearsal().simulateAlternatives(runs: 3)
         #expect(remedies.map(\.change) == ["one more node like node-6", "--max-out 3"])
         #expect(remedies.allSatisfy { $0.runs.allSatisfy { $0.end == .done } })
@@ -248,7 +248,7 @@ struct PlanSimulatorTests {
         #expect(rehearsal.plan.nodes.count == 6 && night.end == .done && night.returnTimes.count == 6)
     }
 
-    @Test func `a rehearsal of default length finds that a deleted node would keep others waiting`() async {
+    @Test func `200 simulated runs expose a bug in which a deleted node blocks other nodes`() async {
         let forgetful = await upgrade(out: 1, rates: FaultRates()) { BuggyWaveValidator(judge: $0) }.simulateRuns(200)
         let sound = await upgrade(out: 1, rates: FaultRates()).simulateRuns(200)
         // As long as a wave without a proof waits before others go first, or the run halts.

@@ -32,7 +32,7 @@ struct SimulatedClusterTests {
         #expect(found.pods.count == 7 && found.pods.allSatisfy(\.isHealthy))
     }
 
-    @Test func `a budget that its owner tightens lets nobody go until it is loosened`() throws {
+    @Test func `a tightened PDB blocks evictions until it is relaxed`() throws {
         var simulated = Self.simulatedCluster()
         let pod = try #require(simulated.pod("web-0"))
         let workload = simulated.input.workload[pod]
@@ -44,7 +44,7 @@ struct SimulatedClusterTests {
         #expect(simulated.evict(uid: "web-0") == .admitted)
     }
 
-    @Test func `a budget over two workloads lets one pod go at a time, whosever it is`() {
+    @Test func `a PDB over two workloads allows one eviction at a time across both`() {
         var simulated = Self.simulatedCluster(
             ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"])
         )
@@ -54,7 +54,7 @@ struct SimulatedClusterTests {
         #expect(simulated.evict(uid: "db-0") == .admitted)
     }
 
-    @Test func `an operator that counts nodes lets all pods of one go, and then those of the next`() {
+    @Test func `a PDB whose operator counts nodes allows the evictions of one node at a time`() {
         let managingOperator = DisruptionBudget.ManagingOperator(
             name: "Rook",
             actionText: "sees to it",
@@ -72,7 +72,7 @@ struct SimulatedClusterTests {
         #expect(simulated.evict(uid: "web-0") == .admitted)
     }
 
-    @Test func `a pod is deleted past its budget`() {
+    @Test func `deleting a pod bypasses its PDB`() {
         var simulated = Self.simulatedCluster(ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"]))
         let answers = [simulated.evict(uid: "db-0"), simulated.delete(uid: "db-0"), simulated.delete(uid: "nobody")]
         #expect(answers == [.budgetSpent(message: "its budget is spent"), .admitted, .gone])
@@ -110,7 +110,10 @@ struct SimulatedClusterTests {
     @Test(arguments: [
         ("apart", ["node-6"]), ("beside", ["node-1", "node-2", "node-4", "node-5"]), ("port", ["node-2"]),
     ])
-    func `a pod goes only where its rules about other workloads let it`(rule: String, expectedNodes: [String]) {
+    func `a pod is scheduled only where its affinity, anti-affinity and host ports allow`(
+        rule: String,
+        expectedNodes: [String]
+    ) {
         var cluster = ShopCluster.cluster()
         for var node in cluster.nodes {
             node.labels["rack"] = node.name == "node-6" ? "b" : "a"
@@ -134,7 +137,7 @@ struct SimulatedClusterTests {
         #expect(open == expectedNodes)
     }
 
-    @Test func `a colleague's cordon is not ours to take away`() throws {
+    @Test func `a run does not remove an external cordon`() throws {
         var simulated = Self.simulatedCluster()
         let node = try #require(simulated.input.node("node-1"))
         simulated.cordon(node, owner: nil)

@@ -5,13 +5,13 @@ import Testing
 @testable import Simulation
 
 struct SimulationHTMLRendererTests {
-    @Test func `a share of nights is cut to whole percent, and a whole percent stays`() {
+    @Test func `a share of runs is rounded down to a whole percent`() {
         for percent in 0...100 { #expect(SimulationTextRenderer.percent(Double(percent) / 100) == "\(percent) %") }
         #expect(SimulationTextRenderer.percent(0.9999) == "99 %" && SimulationTextRenderer.percent(0.579) == "57 %")
         #expect(SimulationTextRenderer.percent(0.009) == "less than 1 %")
     }
 
-    @Test func `the page has both pictures, and is whole without a network`() async {
+    @Test func `the page has both charts and needs no network`() async {
         let rehearsal = ShopCluster.rehearsal(rates: FaultRates())
         let runs = await rehearsal.simulateRuns(20)
         let report = SimulationReport(
