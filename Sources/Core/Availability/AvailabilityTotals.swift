@@ -1,23 +1,26 @@
 import ClusterModel
 
-/// What a thing, or many, went through in a window, in sums from which every mean and share follows.
+/// The sums of uptime, downtime and outages of one or more objects, such as workloads, in a report's period. All means
+/// and ratios are derived from these sums.
 ///
-/// Tallies of disjoint things add up. `docs/metrics.md` defines each figure.
+/// The totals of different objects can be added. `docs/metrics.md` defines each figure.
 package struct AvailabilityTotals: Hashable, Sendable {
     package var observed = Duration.zero
     package var unobserved = Duration.zero
-    /// Time in which the thing may have been there: all but what somebody looked at without seeing it yet.
+    /// The time in which the object may have existed. This is the report's period, minus the time in which the cluster
+    /// was observed and the object did not exist yet.
     package var possibleLifetime = Duration.zero
     package var down = Duration.zero
-    /// Of `down`, what belongs to outages that began in maintenance, up to the end of that.
+    /// The planned part of the downtime `down`. An outage is planned if it began during a maintenance, but only until
+    /// that maintenance ended.
     package var plannedDown = Duration.zero
     package var belowBudget = Duration.zero
     package var plannedBelowBudget = Duration.zero
     package var outages = 0
-    /// Those of which no part in the window is unplanned.
+    /// The number of outages whose whole downtime in the report's period was planned.
     package var plannedOutages = 0
 
-    /// Whole length and number of the outages that ended in the window.
+    /// The total duration and the number of the outages that ended in the report's period.
     private var repaired = Duration.zero
     private var repairs = 0
     private var plannedRepaired = Duration.zero
@@ -30,10 +33,10 @@ package struct AvailabilityTotals: Hashable, Sendable {
     package init() {}
 
     /// - Parameters:
-    ///   - own: What was seen of the thing itself; nil where it has no number of pods.
-    ///   - budgets: What was seen of the budgets that guard it.
-    ///   - maintenance: When something was out of service on purpose.
-    ///   - looks: When anybody looked at the cluster.
+    ///   - own: the timeline of the object itself; nil if it has no pod count.
+    ///   - budgets: the timelines of the PDBs that select it.
+    ///   - maintenance: the periods of planned maintenance.
+    ///   - observedPeriods: the periods in which the cluster was observed.
     package init(
         own: HealthTimeline?,
         budgets: [HealthTimeline] = [],
@@ -61,7 +64,8 @@ package struct AvailabilityTotals: Hashable, Sendable {
         }
     }
 
-    /// By where each unbroken part began, be it before the window.
+    /// Returns for how long PDBs were violated in `window` because of planned maintenance. A violation is planned if it
+    /// began during a maintenance, even if it began before `window`.
     private static func plannedBelow(
         _ budgets: [HealthTimeline],
         in window: Interval,
@@ -119,15 +123,15 @@ extension AvailabilityTotals {
     package var unplannedDown: Duration { down - plannedDown }
     package var unplannedOutages: Int { outages - plannedOutages }
 
-    /// Observed time as a part of all time in which the thing may have been there.
+    /// The observed share of the time in which the object may have existed.
     package var coverage: Double? { share(min(observed, possibleLifetime), of: possibleLifetime) }
-    /// Observed time that was not down, as a part of all observed time.
+    /// The share of the observed time that was not downtime.
     package var availability: Double? { share(observed - down, of: observed) }
 
-    /// The same with planned downtime taken out of the observed time, as contracts that exclude maintenance count.
+    /// The availability with planned downtime removed from the observed time, as in contracts that exclude maintenance.
     package var availabilityWithoutPlanned: Double? { share(observed - down, of: observed - plannedDown) }
 
-    /// The mean length of the outages that ended in the window.
+    /// The mean length of the outages that ended in the report's period.
     package var meanTimeToRepair: Duration? { mean(repaired, repairs) }
     package var plannedMeanTimeToRepair: Duration? { mean(plannedRepaired, plannedRepairs) }
     package var unplannedMeanTimeToRepair: Duration? { mean(repaired - plannedRepaired, repairs - plannedRepairs) }
@@ -139,14 +143,16 @@ extension AvailabilityTotals {
 }
 
 extension HealthTimeline {
-    /// Gaps from the first step on; before it the thing may not even have been there.
+    /// Returns the periods in `window` in which the object was not observed. The time before the object's first
+    /// observation is omitted, because the object may not have existed then.
     package func unobservedSinceFirstStep(in window: Interval) -> [Interval] {
         guard let first = steps.first?.at else { return [] }
         return unobserved(in: Interval(from: max(first, window.start), to: window.end))
     }
 
-    /// For each outage that begins in the window, and before which the thing was seen not to be down, how long nobody
-    /// had looked when it was first seen: at most so long it may have gone unnoticed.
+    /// For each outage, returns how long it may have lasted before it was noticed. This is the unobserved time just
+    /// before the outage was first seen. Includes only outages that begin in `window`, and only if the object was seen
+    /// up before.
     package func detectionDelays(in window: Interval) -> [Duration] {
         var delays: [Duration] = []
         var lastUp: Instant?

@@ -1,10 +1,10 @@
-/// What was promised of a thing.
+/// An availability objective (SLO).
 package struct AvailabilityObjective: Hashable, Sendable {
-    /// The part of the time in which it is to be available, below 1.
+    /// The target share of uptime, below 1.
     package var availability: Double
-    /// The rolling time that the promise speaks of.
+    /// The rolling period that the objective applies to.
     package var window: Duration
-    /// False where the contract does not count maintenance.
+    /// False if planned downtime does not count against the objective.
     package var countsPlanned: Bool
 
     package init(availability: Double, window: Duration, countsPlanned: Bool = true) {
@@ -14,29 +14,29 @@ package struct AvailabilityObjective: Hashable, Sendable {
     }
 }
 
-/// How much downtime an objective allows, and how much of it is spent.
+/// The downtime that an SLO allows, and how much of it is used.
 ///
-/// It is that of all the time in which the things may have been there, however much of it was observed: what nobody saw
-/// spends none.
+/// The allowed downtime is a share of the whole time in which the SLO's workloads may have existed. Time in which the
+/// workloads were not observed does not count as downtime.
 package struct ErrorBudget: Hashable, Sendable {
     package var allowed: Duration
     package var spent: Duration
 
     /// - Parameters:
-    ///   - tally: what the things went through in the window.
-    ///   - time: how long the things that the promise stands for may have been there, each by itself.
+    ///   - tally: the downtime of the objects in the SLO's period.
+    ///   - time: the sum of the times in which each object of the SLO may have existed.
     package init(_ objective: AvailabilityObjective, _ tally: AvailabilityTotals, over time: Duration) {
         let counted = objective.countsPlanned ? time : time - tally.plannedDown
         allowed = counted * (1 - objective.availability)
         spent = objective.countsPlanned ? tally.down : tally.unplannedDown
     }
 
-    /// Negative where more was spent than allowed.
+    /// The remaining downtime. Negative if the error budget is exceeded.
     package var remaining: Duration { allowed - spent }
 
-    /// 1 where all of it is spent; nil where there is none.
+    /// The used share of the error budget, where 1 means all of it. Nil if no downtime is allowed.
     package var spentShare: Double? { allowed > .zero ? spent / allowed : nil }
 
-    /// Holds where nothing was observed too.
+    /// True if the objective is met. Also true if nothing was observed.
     package var isMet: Bool { spent <= allowed }
 }

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What a look at a thing says of it.
+/// The current health of one workload, PDB or node.
 package struct CurrentResourceHealth: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
         case workload(WorkloadID)
@@ -11,16 +11,16 @@ package struct CurrentResourceHealth: Hashable, Sendable {
     package var subject: Subject
     package var healthy: Int
     package var wanted: Int
-    /// The workloads whose pods a budget selects, sorted.
+    /// The workloads whose pods a PDB selects, sorted.
     package var workloads: [WorkloadID] = []
     package var zone: String?
-    /// Of a node: the scheduler may place no pod there.
+    /// True for a node that is cordoned.
     package var isCordoned = false
 }
 
-/// Healthy pods of each workload and budget and the nodes that are Ready, kept up to date change by change.
+/// Counts the healthy pods of each workload and PDB, and tracks which nodes are Ready.
 ///
-/// A change costs what it touches, not what the cluster holds.
+/// The counts are updated incrementally, so the cost of a change does not depend on the size of the cluster.
 package struct HealthCounts: Sendable {
     private struct PodEntry: Sendable {
         var uid: String
@@ -32,15 +32,16 @@ package struct HealthCounts: Sendable {
 
     private struct SelectedPods: Sendable {
         var healthy = 0
-        /// Unfinished pods of each workload; nil is that of pods without one. A workload whose last pod was selected stays
-        /// with 0: while none is left, its budget is broken, not gone.
+        /// For one PDB: the number of selected pods of each workload, without finished pods. The nil key is for pods
+        /// without a workload. A workload that lost its last pod keeps its entry with 0. So the PDB is reported as
+        /// violated, not as deleted.
         var pods: [WorkloadID?: Int] = [:]
     }
 
     private var podEntries: [PodID: PodEntry] = [:]
     private var replicas: [WorkloadID: Int?] = [:]
     private var healthy: [WorkloadID: Int] = [:]
-    /// Its pods that have not finished.
+    /// The number of unfinished pods of each workload.
     private var unfinished: [WorkloadID: Int] = [:]
     private var budgets: [String: [BudgetID: DisruptionBudget]] = [:]
     private var selections: [BudgetID: SelectedPods] = [:]
@@ -48,8 +49,8 @@ package struct HealthCounts: Sendable {
     private var nodes: [String: (ready: Bool, zone: String?, isCordoned: Bool)] = [:]
     private var touched: Set<CurrentResourceHealth.Subject> = []
 
-    /// - Parameter guarded: the workloads that each budget selected when it was last seen; it counts for those that have
-    ///   no pod at present.
+    /// - Parameter guarded: the workloads that each PDB selected when the PDB was last seen. A workload that has no
+    ///   pods now cannot be matched by pod labels, so this list links it to its PDB.
     package init(_ cluster: Cluster, guarded: [BudgetID: [WorkloadID]] = [:]) {
         for node in cluster.nodes { apply(.node(node)) }
         for workload in cluster.workloads.values { apply(.workload(workload)) }
@@ -88,7 +89,7 @@ package struct HealthCounts: Sendable {
         }
     }
 
-    /// Everything that has a number, in no order.
+    /// The readings of all workloads, PDBs and nodes, in no particular order.
     package var readings: [CurrentResourceHealth] {
         let subjects =
             replicas.keys.map { CurrentResourceHealth.Subject.workload($0) } + selections.keys.map { .budget($0) }
@@ -96,7 +97,8 @@ package struct HealthCounts: Sendable {
         return subjects.compactMap(reading)
     }
 
-    /// What may read differently since this was asked last; what is gone reads 0 of 0.
+    /// Returns the health readings that may have changed since the last call. For a deleted object, both the healthy
+    /// and the desired count are 0.
     package mutating func changes() -> [CurrentResourceHealth] {
         defer { touched = [] }
         return touched.map { reading($0) ?? CurrentResourceHealth(subject: $0, healthy: 0, wanted: 0) }
@@ -106,7 +108,7 @@ package struct HealthCounts: Sendable {
 // MARK: - Reading
 
 extension HealthCounts {
-    /// Nil of what is not there, and of workloads without a number of replicas.
+    /// Returns the current reading. Nil for a missing object, and for a workload without a replica count.
     private func reading(_ subject: CurrentResourceHealth.Subject) -> CurrentResourceHealth? {
         switch subject {
         case .workload(let id):
@@ -128,7 +130,7 @@ extension HealthCounts {
             return CurrentResourceHealth(
                 subject: subject,
                 healthy: selection.healthy,
-                // Where no pod is wanted there is none to keep, whatever `minAvailable` says.
+                // A PDB that expects no pods requires none, regardless of `minAvailable`.
                 wanted: expected > 0 ? budget.rule.desiredHealthy(of: expected) : 0,
                 workloads: selection.pods.filter { exists($0.key, pods: $0.value) }.keys.compactMap(\.self).sorted()
             )
@@ -139,7 +141,8 @@ extension HealthCounts {
         pods > 0 || workload.map { replicas[$0] != nil } ?? false
     }
 
-    /// As the disruption controller counts: a workload's replicas, and each pod whose workload has no such number.
+    /// Computes a PDB's `expectedPods` like the disruption controller. Adds up the desired replicas of the selected
+    /// workloads. For a workload without a replica count, adds the number of its selected pods instead.
     private func expected(_ selection: SelectedPods) -> Int {
         selection.pods.reduce(0) { sum, entry in
             let replicas = entry.key.flatMap { self.replicas[$0].flatMap(\.self) }
@@ -182,7 +185,8 @@ extension HealthCounts {
             if budget.selects(member.labels, in: id.namespace) {
                 add(member, to: budget.id, by: sign)
             } else if selections[budget.id]?.pods[member.workload] == 0 {
-                // It came back with labels that the budget does not select.
+                // The workload has a pod again, but the PDB does not select the new pod's labels. So stop counting the
+                // workload for this PDB.
                 selections[budget.id]?.pods[member.workload] = nil
                 touched.insert(.budget(budget.id))
             }
@@ -201,7 +205,8 @@ extension HealthCounts {
         let known = budgets[budget.id.namespace]?[budget.id]
         budgets[budget.id.namespace, default: [:]][budget.id] = budget
         touched.insert(.budget(budget.id))
-        // Its status changes often, what it selects hardly ever.
+        // Do not count the PDB's pods again if its selector is unchanged. A PDB's status changes often, its selector
+        // rarely.
         if let known, known.selector == budget.selector { return }
         selections[budget.id] = SelectedPods()
         for id in inNamespace[budget.id.namespace, default: []] {

@@ -1,8 +1,9 @@
 extension HealthTimeline {
-    /// The part of the window in which the thing may have been there: from when it was seen to be missing for the last time
-    /// before it came, until it was seen to have left for good. One that wants no pod is not there.
+    /// Returns the part of `window` in which the object may have existed. The part starts at the last time when the
+    /// object was seen not to exist yet. It ends when the object was seen to be permanently gone. A workload that is
+    /// scaled to zero counts as not existing.
     ///
-    /// - Parameter looks: when anybody looked at the cluster, the earliest first.
+    /// - Parameter observed: the periods in which the cluster was observed, the earliest first.
     package func presence(in window: Interval, observed: [Interval]) -> Interval {
         let seen = spans(in: window).filter(\.step.observed)
         let wanted = seen.filter { $0.step.wanted > 0 }.map(\.interval)

@@ -1,10 +1,11 @@
 import ClusterModel
 
 extension HealthTimeline {
-    /// One timeline out of what several observers saw of the same thing.
+    /// Merges the timelines that several processes, such as a run and `evenkeel watch`, recorded for the same object.
     ///
-    /// At each moment the newest word of those that look counts; of two equally new ones, that with fewer healthy. It is
-    /// unobserved only while nobody looks, so time that two of them saw counts once.
+    /// At each moment, the result has the newest value among the processes that were recording. If two values are
+    /// equally new, the lower healthy count is used. A moment is unobserved only if no process was recording. Time that
+    /// several processes recorded is counted once.
     package static func merged(_ sources: [HealthTimeline]) -> HealthTimeline {
         guard sources.count != 1 else { return sources[0] }
         let entries = sources.enumerated().flatMap { source, timeline in
@@ -21,7 +22,8 @@ extension HealthTimeline {
         return HealthTimeline(merged)
     }
 
-    /// The same for counts of pods by several observers. One of them may be a little late.
+    /// Merges the pod counts that several processes have recorded. If one process lags behind, a workload can seem to
+    /// recover briefly during an outage. Such false recoveries are removed.
     package static func counted(by sources: [HealthTimeline]) -> HealthTimeline {
         let merged = merged(sources)
         guard sources.count > 1, let first = merged.steps.first, let last = merged.steps.last else { return merged }
@@ -29,10 +31,11 @@ extension HealthTimeline {
         return merged.withoutFalseRecoveries(in: sources.flatMap { $0.observed(in: known) }.overlaps)
     }
 
-    /// The same where several observers looked in these times.
+    /// Removes brief, false recoveries from an outage. `times` are the periods in which several processes were
+    /// recording.
     ///
-    /// Pods often end one after another. Who is late still tells of some when the others have seen the last one end: that is
-    /// no recovery.
+    /// The pods of a workload often end one after another. A process that lags behind still reports healthy pods after
+    /// another process has seen the last pod end. In the merged timeline, that late report looks like a recovery.
     package func withoutFalseRecoveries(in times: [Interval]) -> HealthTimeline {
         if times.isEmpty { return self }
         var kept: [Step] = []
@@ -47,7 +50,8 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// When it is down again, if that is at once.
+    /// Returns the time when the object is next down, if that is less than two seconds after the timeline entry at
+    /// `index`. Otherwise nil.
     private func downSoon(after index: Int) -> Instant? {
         let maxLag = Duration.seconds(2)
         let soon = steps[(index + 1)...].prefix { $0.at.since(steps[index].at) < maxLag }
@@ -62,9 +66,11 @@ extension HealthTimeline {
         return Step(at: instant, healthy: newest.healthy, wanted: newest.wanted)
     }
 
-    /// The same where somebody looked in these spans only, each of which began with a look at everything.
+    /// Returns the timeline with all time outside `spans` marked as unobserved. Each span is a period of uninterrupted
+    /// observation that began with a snapshot.
     ///
-    /// What did not change over a gap has no step of its own after it: the look at the next span's begin confirms it.
+    /// If a value is unchanged in that snapshot, no new entry is recorded. So the last value from before the span is
+    /// valid again at the span's start.
     package func restricted(to spans: [Interval]) -> HealthTimeline {
         var kept: [Step] = []
         var next = 0
@@ -88,8 +94,8 @@ extension HealthTimeline {
         return HealthTimeline(kept)
     }
 
-    /// The same for a thing that counts as missed while it is away, if it comes back: a machine that was taken out of
-    /// the cluster and put in again. One that stays away is not wanted from then on.
+    /// A copy of the timeline in which a temporary absence of the object counts as downtime. An example is a node that
+    /// was deleted and then joined again. If the object never comes back, its absence is not downtime.
     package var countingAbsence: HealthTimeline {
         guard let lastWanted = steps.lastIndex(where: { $0.observed && $0.wanted > 0 }) else { return self }
         let first = steps.firstIndex { $0.observed && $0.wanted > 0 } ?? lastWanted

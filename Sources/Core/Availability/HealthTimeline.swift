@@ -1,15 +1,15 @@
 package import ClusterModel
 
-/// How many pods of one thing were healthy, from moment to moment.
+/// The number of healthy pods of one object over time.
 ///
-/// Each step holds until the next; before the first one nothing is known.
+/// Each entry (a `Step`) is valid until the next entry. Nothing is known about the time before the first entry.
 package struct HealthTimeline: Hashable, Sendable {
     package struct Step: Hashable, Sendable {
         package var at: Instant
         package var healthy: Int
-        /// How many there should be; 0 where none is wanted.
+        /// The desired number of pods; 0 if none is wanted.
         package var wanted: Int
-        /// False where nobody could look; the numbers then say nothing.
+        /// False if the cluster was not observed. `healthy` and `wanted` then have no meaning.
         package var observed: Bool
 
         package init(at: Instant, healthy: Int, wanted: Int, observed: Bool = true) {
@@ -19,13 +19,14 @@ package struct HealthTimeline: Hashable, Sendable {
             self.observed = observed
         }
 
-        /// None is healthy though some are wanted.
+        /// True if no pod is healthy although some are wanted.
         package var isDown: Bool { observed && healthy <= 0 && wanted > 0 }
 
         var isBelow: Bool { observed && healthy < wanted }
     }
 
-    /// By time; of two at the same instant the later one in the array holds.
+    /// The entries of the timeline, sorted by time. If two entries have the same time, the later one in the array is
+    /// used.
     package let steps: [Step]
 
     package init(_ steps: [Step]) {
@@ -33,16 +34,17 @@ package struct HealthTimeline: Hashable, Sendable {
         self.steps = ordered.map(\.element)
     }
 
-    /// When nothing was healthy though something was wanted.
+    /// Returns the periods in which no pod was healthy although some were wanted.
     package func down(in window: Interval) -> [Interval] { intervals(in: window) { $0.isDown } }
 
-    /// When fewer were healthy than wanted; for a budget, when it was broken.
+    /// Returns the periods with fewer healthy pods than wanted. For a PDB, these are its violations.
     package func belowWanted(in window: Interval) -> [Interval] { intervals(in: window) { $0.isBelow } }
 
-    /// When somebody looked.
+    /// Returns the periods that were observed.
     package func observed(in window: Interval) -> [Interval] { intervals(in: window) { $0.observed } }
 
-    /// When nobody looked, the time before the first step included: neither up nor down.
+    /// Returns the periods that were not observed, including the time before the timeline's first entry. These periods
+    /// count as neither uptime nor downtime.
     package func unobserved(in window: Interval) -> [Interval] {
         var gaps: [Interval] = []
         var end = window.start
@@ -54,14 +56,15 @@ package struct HealthTimeline: Hashable, Sendable {
         return gaps.filter { !$0.isEmpty }
     }
 
-    /// Observed time that was not down, as a part of all observed time; nil where nobody looked.
+    /// Returns the share of the observed time that was not downtime. Nil if nothing was observed.
     package func availability(in window: Interval) -> Double? {
         let observed = observed(in: window).duration
         guard observed > .zero else { return nil }
         return (observed - down(in: window).duration) / observed
     }
 
-    /// False where it was seen in the window and wanted nothing all the time: it was gone, or scaled to none.
+    /// False if the object was observed in `window`, and had zero desired pods all that time. That is the case for a
+    /// workload that was deleted or scaled to zero.
     package func isWanted(in window: Interval) -> Bool {
         let seen = spans(in: window).filter(\.step.observed)
         return seen.isEmpty || seen.contains { $0.step.wanted > 0 }
@@ -71,13 +74,13 @@ package struct HealthTimeline: Hashable, Sendable {
         spans(in: window).compactMap { holds($0.step) ? $0.interval : nil }.union
     }
 
-    /// What holds at the moment; nil before the first step.
+    /// Returns the step that is valid at `instant`. Nil before the first step.
     package func step(at instant: Instant) -> Step? {
         let next = indexOfStep(after: instant)
         return next > 0 ? steps[next - 1] : nil
     }
 
-    /// Of the first step that comes later; the number of steps if none does.
+    /// Returns the index of the first step after `instant`, or the number of steps if there is none.
     package func indexOfStep(after instant: Instant) -> Int {
         var low = 0
         var high = steps.count
@@ -88,7 +91,7 @@ package struct HealthTimeline: Hashable, Sendable {
         return low
     }
 
-    /// Each step with the part of the window in which it holds, without those that hold nowhere in it.
+    /// Returns each step with the part of the window in which it is valid. Omits steps outside the window.
     func spans(in window: Interval) -> [(step: Step, interval: Interval)] {
         steps.indices.compactMap { index in
             let end = index + 1 < steps.count ? steps[index + 1].at : window.end

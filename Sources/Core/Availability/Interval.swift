@@ -1,11 +1,11 @@
 package import ClusterModel
 
-/// The time from `start` up to, and without, `end`.
+/// A period from `start` up to `end`. The end is exclusive.
 package struct Interval: Hashable, Sendable {
     package var start: Instant
     package var end: Instant
 
-    /// An interval whose end does not come after its start is empty.
+    /// Creates an interval, which is empty unless its end is after its start.
     package init(from start: Instant, to end: Instant) {
         self.start = start
         self.end = end
@@ -15,7 +15,7 @@ package struct Interval: Hashable, Sendable {
 
     package var duration: Duration { isEmpty ? .zero : end.since(start) }
 
-    /// What both have in common; nil where that is nothing.
+    /// Returns the overlap of the two intervals. Nil if they do not overlap.
     package func intersection(_ other: Interval) -> Interval? {
         let common = Interval(from: max(start, other.start), to: min(end, other.end))
         return common.isEmpty ? nil : common
@@ -23,7 +23,7 @@ package struct Interval: Hashable, Sendable {
 }
 
 extension [Interval] {
-    /// The same moments in the fewest intervals, the earliest first; touching ones become one.
+    /// The intervals merged and sorted by start. Intervals that touch or overlap become one.
     package var union: [Interval] {
         var merged: [Interval] = []
         for interval in filter({ !$0.isEmpty }).sorted(by: { $0.start < $1.start }) {
@@ -36,7 +36,7 @@ extension [Interval] {
         return merged
     }
 
-    /// The moments that lie in more than one of them.
+    /// The periods that are covered by more than one interval.
     package var overlaps: [Interval] {
         var common: [Interval] = []
         var latestEnd: Instant?
@@ -47,6 +47,6 @@ extension [Interval] {
         return common.union
     }
 
-    /// The sum of the lengths; moments that lie in two of them count twice.
+    /// The sum of the durations. Overlapping time counts twice.
     package var duration: Duration { reduce(.zero) { $0 + $1.duration } }
 }

@@ -1,13 +1,13 @@
-/// Counts of response times in buckets whose width grows with the value, as HDR histograms have them: no percentile is
-/// off by more than one part in 128, whether it is of microseconds or of minutes. Histograms of disjoint times add up.
+/// A histogram of response times with buckets that grow with the value, like an HDR histogram. Every percentile is
+/// accurate to 1/128, from microseconds to minutes. Histograms of separate periods can be added.
 package struct LatencyHistogram: Hashable, Sendable {
     private static let resolution = 7
     private static let half = 1 << resolution
 
-    /// By bucket.
+    /// The number of values in each bucket.
     private var counts: [Int: Int] = [:]
     private(set) package var count = 0
-    /// The longest, exact to the microsecond.
+    /// The longest response time, exact to the microsecond.
     private(set) package var longest = Duration.zero
 
     package init() {}
@@ -27,9 +27,10 @@ package struct LatencyHistogram: Hashable, Sendable {
         return sum
     }
 
-    /// The shortest time that at least this part of all lay within; nil of nothing.
+    /// Returns a percentile of the response times, for example the 99th for a `part` of 0.99. Nil if the histogram is
+    /// empty.
     ///
-    /// It is the upper end of a bucket, so it never flatters.
+    /// The result is the upper bound of a bucket, so it is never too low.
     package func percentile(_ part: Double) -> Duration? {
         guard count > 0 else { return nil }
         let needed = Swift.max(1, Int((part * Double(count)).rounded(.up)))
@@ -41,7 +42,8 @@ package struct LatencyHistogram: Hashable, Sendable {
         return longest
     }
 
-    /// Below 128 each value has its own bucket; from there on each doubling has 128 of them.
+    /// Returns the bucket of a value. Below 128, each value has its own bucket. Above, each power of two has 128
+    /// buckets.
     private static func bucket(of value: Int64) -> Int {
         let magnitude = Int64.bitWidth - 1 - value.leadingZeroBitCount
         guard value > 0, magnitude >= resolution else { return Int(value) }
@@ -49,7 +51,7 @@ package struct LatencyHistogram: Hashable, Sendable {
         return (shift + 1) * half + Int(value >> Int64(shift)) - half
     }
 
-    /// The longest value that the bucket holds.
+    /// Returns the largest value of the bucket.
     private static func end(of bucket: Int) -> Int64 {
         guard bucket >= half else { return Int64(bucket) }
         let shift = bucket / half - 1
@@ -60,7 +62,8 @@ package struct LatencyHistogram: Hashable, Sendable {
 // MARK: - As text
 
 extension LatencyHistogram {
-    /// `longest;bucket:count,…`, the buckets by the distance from the one before: some ten bytes for each that is used.
+    /// The histogram as text in the form `longest;bucket:count,…`. Each `bucket` is written as the difference from the
+    /// previous bucket's index. The text takes about ten bytes for each used bucket.
     package var text: String {
         var last = 0
         let pairs = counts.sorted { $0.key < $1.key }.map { bucket, number in
@@ -70,7 +73,7 @@ extension LatencyHistogram {
         return "\(longest.microseconds);" + pairs.joined(separator: ",")
     }
 
-    /// Nil for what ``text`` has not written.
+    /// Parses the format of ``text``. Nil for any other input.
     package init?(text: some StringProtocol) {
         let halves = text.split(separator: ";", maxSplits: 1, omittingEmptySubsequences: false)
         guard halves.count == 2, let longest = Int64(halves[0]), longest >= 0 else { return nil }
@@ -89,7 +92,7 @@ extension LatencyHistogram {
 }
 
 extension Duration {
-    /// Whole microseconds, cut.
+    /// The duration in whole microseconds, truncated.
     fileprivate var microseconds: Int64 {
         components.seconds * 1_000_000 + components.attoseconds / 1_000_000_000_000
     }

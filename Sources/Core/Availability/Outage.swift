@@ -1,19 +1,21 @@
 package import ClusterModel
 
-/// From the moment at which something was seen to be down until it was seen not to be.
+/// The period from when an object was first seen down until it was seen up again.
 ///
-/// A gap in the observation does not end it and does not lengthen it: a thing that is down before and after a gap had
-/// one outage, of which only the observed part counts.
+/// If the object is down before and after a time without observation, that is one outage, not two. The unobserved time
+/// is not added to the outage's downtime.
 package struct Outage: Hashable, Sendable {
-    /// First seen down.
+    /// The time when the object was first seen down.
     package var start: Instant
-    /// Last seen down.
+    /// The time when the object was last seen down.
     package var end: Instant
-    /// Time in which it was seen down; less than from start to end where nobody looked for a while.
+    /// The observed downtime. Less than the time from `start` to `end` if the cluster was not observed during a part of
+    /// the outage.
     package var down: Duration
-    /// It was seen to end, be it after the window.
+    /// True if the end of the outage was observed, even if the end was after the report's period.
     package var isOver: Bool
-    /// All the time in which it was seen down, also before the window; nil where it did not end in the window.
+    /// The outage's total observed downtime, including the part before the report's period. Nil if the outage did not
+    /// end within the report's period.
     package var repairTime: Duration?
 
     package init(start: Instant, end: Instant, down: Duration, isOver: Bool) {
@@ -26,16 +28,18 @@ package struct Outage: Hashable, Sendable {
 }
 
 extension HealthTimeline {
-    /// The outages in the window, the earliest first, each cut to the window.
+    /// Returns the outages in `window`, the earliest first, each clipped to `window`.
     ///
-    /// Whether one is over, and how long its repair took, the steps around the window tell.
+    /// Timeline entries outside `window` are used to find out whether an outage has ended, and how long it lasted in
+    /// total.
     package func outages(in window: Interval) -> [Outage] {
         unclippedOutages(until: window.end).compactMap { $0.clipped(to: window) }
     }
 
     private func unclippedOutages(until end: Instant) -> [FullLengthOutage] {
         guard let first = steps.first, let last = steps.last else { return [] }
-        // The last step has a length too, so that it can end an outage.
+        // Extend the range one millisecond beyond the last timeline entry. Otherwise that entry would be left out,
+        // although it may end an outage.
         let known = Interval(from: first.at, to: max(end, last.at + .milliseconds(1)))
         var episodes: [FullLengthOutage] = []
         for (step, interval) in spans(in: known) where step.observed {
@@ -52,13 +56,13 @@ extension HealthTimeline {
     }
 }
 
-/// A whole outage, wherever a window begins or ends.
+/// An outage from its start to its end, not clipped to the period of a report.
 private struct FullLengthOutage {
-    /// When it was seen down, the earliest first.
+    /// The periods in which the object was seen down, the earliest first.
     var down: [Interval]
     var isOver = false
 
-    /// Nil where it was not seen down in the window.
+    /// Clips the outage to the window. Nil if the object was not seen down in the window.
     func clipped(to window: Interval) -> Outage? {
         let parts = down.compactMap { $0.intersection(window) }
         guard let first = parts.first, let last = parts.last, let end = down.last?.end else { return nil }

@@ -1,15 +1,16 @@
 import ClusterModel
 
-/// Means over outages; each is nil where there is nothing to take the mean of.
+/// Computes MTTR and MTBF from outages. Each result is nil if there are no values.
 package enum OutageMeanTimes {
     /// MTTR: the mean observed length of the outages that ended.
     package static func toRepair(_ outages: some Sequence<Outage>) -> Duration? {
         mean(outages.compactMap(\.repairTime))
     }
 
-    /// MTBF: the mean time from the start of an outage to the start of the next one of the same thing.
+    /// MTBF: the mean time from the start of an outage to the start of the next one of the same object.
     ///
-    /// `outages` holds, for each thing, its outages in the order of time; a thing with fewer than two adds nothing.
+    /// `outages` has the outages of each object in chronological order. An object with fewer than two outages is left
+    /// out of the mean.
     package static func betweenFailures(_ outages: [[Outage]]) -> Duration? {
         mean(
             outages.flatMap { ofOne in
@@ -18,7 +19,7 @@ package enum OutageMeanTimes {
         )
     }
 
-    /// The mean; nil of nothing.
+    /// Returns the mean. Nil for an empty list.
     package static func mean(_ durations: [Duration]) -> Duration? {
         durations.isEmpty ? nil : durations.reduce(.zero, +) / durations.count
     }

@@ -1,16 +1,17 @@
 package import ClusterModel
 
 extension HealthTimeline {
-    /// The planned part of each outage that began before `end`: from its begin in maintenance up to the end of that.
+    /// Returns the planned part of each outage that began before `end`. An outage has a planned part if it began during
+    /// a maintenance. That part lasts at most until the end of the maintenance.
     ///
-    /// An outage may have begun long before the time that a report is about. So each part of it is the same in every report.
+    /// The whole timeline is used, so the result does not depend on the period of a report.
     package func plannedOutages(until end: Instant, by maintenance: [Interval]) -> [Interval] {
         guard !maintenance.isEmpty, let first = steps.first?.at else { return [] }
         let outages = outages(in: Interval(from: first, to: end))
         return outages.map { Interval(from: $0.start, to: $0.end) }.planned(by: maintenance)
     }
 
-    /// What is left of the outages in the window without their planned parts.
+    /// Returns the outages in `window`, without the downtime that is attributed to planned maintenance.
     package func unplannedOutages(in window: Interval, maintenance: [Interval]) -> [Outage] {
         let planned = plannedOutages(until: window.end, by: maintenance)
         return outages(in: window).compactMap { outage in
@@ -27,12 +28,12 @@ extension HealthTimeline {
 }
 
 extension Outage {
-    /// Whether all of it lies in one of these planned parts.
+    /// True if the whole outage lies within one of `parts`, the intervals of planned downtime.
     package func isPlanned(in parts: [Interval]) -> Bool { parts.contains { $0.start <= start && end <= $0.end } }
 }
 
 extension [Interval] {
-    /// Of each time that began in maintenance, the part up to the end of that maintenance.
+    /// For each interval that began during maintenance, returns its part up to the end of that maintenance.
     func planned(by maintenance: [Interval]) -> [Interval] {
         let maintenance = maintenance.union
         return compactMap { time in

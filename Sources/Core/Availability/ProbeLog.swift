@@ -1,11 +1,13 @@
 package import ClusterModel
 
-/// Where those who probe write down what they found.
+/// Stores the results of probes.
 package protocol ProbeLog: Sendable {
-    /// Begins the looks of one process through one probe.
+    /// Begins a recording session: the period in which one process records the results of one probe. Returns the ID to
+    /// pass to `extendProbe`.
     func beginProbe(_ id: ProbeID, at instant: Instant) async throws -> Int64
 
-    /// Writes times up and down, over what is known of the same ones, and the looks of the last minutes.
+    /// Stores the probe's periods of uptime and downtime, and the counts of its results in the last minutes. A period
+    /// that was stored before is replaced by its new version. `session` is the ID from `beginProbe`.
     func extendProbe(
         _ session: Int64,
         with spans: [ProbeUpOrDownPeriod],

@@ -1,16 +1,16 @@
 package import ClusterModel
 
-/// What measured a workload from outside.
+/// Identifies a probe that measures a workload from outside.
 package struct ProbeID: Hashable, Sendable, Comparable {
-    /// `NAMESPACE/NAME`
+    /// The workload, as `NAMESPACE/NAME`.
     package var workload: String
     package var name: String
-    /// `http`, `tcp`, `command`, `prometheus` or `api`.
+    /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
     package var source: String
-    /// Between two looks.
+    /// The time between two probes.
     package var interval: Duration
 
-    /// The cluster's own API, and no workload.
+    /// True if the probe measures the cluster's own API, not a workload.
     package var isControlPlane: Bool { source == "api" }
 
     package init(workload: String, name: String, source: String, interval: Duration) {
@@ -26,13 +26,13 @@ package struct ProbeID: Hashable, Sendable, Comparable {
     }
 }
 
-/// The looks of some minutes.
+/// The counts of probe results over a few minutes.
 package struct ProbeResultCounts: Hashable, Sendable {
     package var start: Instant
     package var good = 0
     package var failed = 0
     package var missed = 0
-    /// Of the good ones.
+    /// The latencies of the successful probes.
     package var latency = LatencyHistogram()
 
     package init(start: Instant) {
@@ -60,17 +60,20 @@ package struct ProbeResultCounts: Hashable, Sendable {
     }
 }
 
-/// What a probe measured in a window, put together from everybody who looked.
+/// The measurements of one probe in a report's period, merged from all processes that ran the probe.
 package struct ProbeRecord: Hashable, Sendable {
     package var id: ProbeID
-    /// One healthy of one wanted while it is up.
+    /// The probe's results as a health timeline. The workload counts as one desired pod, which is healthy while the
+    /// probe succeeds.
     package var timeline: HealthTimeline
-    /// By the begin of each time down, how long before it the last good look was.
+    /// For each outage, keyed by its start: the time from the start of the last successful probe to the start of the
+    /// outage.
     package var timesSinceLastSuccess: [Instant: Duration]
-    /// Nil where looks are not counted.
+    /// The counts of the results. Nil if they are not counted.
     package var counts: ProbeResultCounts?
 
-    /// - Parameter sources: the times of each process that looked, each in the order of time.
+    /// - Parameter sources: one list for each process that ran the probe. Each list has the periods of uptime and
+    ///   downtime in chronological order.
     package init(_ id: ProbeID, sources: [[ProbeUpOrDownPeriod]], counts: ProbeResultCounts? = nil) {
         self.id = id
         self.counts = counts
@@ -81,7 +84,8 @@ package struct ProbeRecord: Hashable, Sendable {
         )
     }
 
-    /// The most that these outages can have lasted: each from the last good look before it.
+    /// Returns an upper bound for the total duration of these outages. Assumes that each outage already began at the
+    /// last successful probe before it.
     package func maxPossibleDowntime(_ outages: [Outage]) -> Duration {
         outages.reduce(.zero) { $0 + $1.down + timesSinceLastSuccess[$1.start, default: .zero] }
     }

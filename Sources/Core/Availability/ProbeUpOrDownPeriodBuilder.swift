@@ -1,21 +1,23 @@
 package import ClusterModel
 
-/// What one look of an active probe found.
+/// The result of one probe.
 package enum ProbeResult: Hashable, Sendable {
-    /// It answered as it should, after so long.
+    /// The workload answered correctly, with this latency.
     case good(Duration)
-    /// It did not, or not in time.
+    /// The workload answered wrongly, or not in time.
     case failed
-    /// The look itself went wrong, on our side: it says nothing of the workload.
+    /// The probe could not run, because of a problem on the computer that runs Evenkeel. So it is unknown whether the
+    /// workload was up.
     case missed
 }
 
-/// A time in which every look of a probe found the same.
+/// A period in which a probe always had the same result.
 package struct ProbeUpOrDownPeriod: Hashable, Sendable {
     package var start: Instant
     package var end: Instant
     package var isUp: Bool
-    /// How long before a failed look the last good one was begun; zero where none came before, and of time up.
+    /// For a period of downtime: the time from the start of the last successful probe to the start of the period. Zero
+    /// if no probe had succeeded before, and for a period of uptime.
     package var sinceLastSuccess: Duration
 
     package init(start: Instant, end: Instant, isUp: Bool, sinceLastSuccess: Duration = .zero) {
@@ -26,11 +28,11 @@ package struct ProbeUpOrDownPeriod: Hashable, Sendable {
     }
 }
 
-/// Turns looks into times up and down: a row for each change, however often it looks.
+/// Turns probe results into periods of uptime and downtime. A new period begins whenever the result changes.
 ///
-/// A look counts from the moment it was begun until the next one was begun. It is down from the first failed look to the
-/// first good one after it. Where the next look comes later than two intervals after the one before, nobody looked
-/// meanwhile: the time between is a gap, and so is that after a missed look.
+/// A result is valid from the start of its probe until the start of the next probe. So downtime lasts from the first
+/// failed probe to the next successful one. The time after a probe that could not run counts as unobserved. So does a
+/// pause of more than two probe intervals.
 package struct ProbeUpOrDownPeriodBuilder: Sendable {
     private let maxPause: Duration
     private var current: ProbeUpOrDownPeriod?
@@ -41,9 +43,10 @@ package struct ProbeUpOrDownPeriodBuilder: Sendable {
         maxPause = interval * 2
     }
 
-    /// Takes what the look that was begun at this moment found, in the order in which looks were begun.
+    /// Adds the result of the probe that started at `instant`. Results must be added in the order in which the probes
+    /// started.
     package mutating func add(_ result: ProbeResult, at instant: Instant) {
-        // A clock that was set back lives no second twice.
+        // If the clock was set back, do not count the same time twice.
         let at = current.map { max($0.end, instant) } ?? instant
         if let before = current, at.since(before.end) > maxPause { beginGap() }
         current?.end = at
@@ -57,7 +60,7 @@ package struct ProbeUpOrDownPeriodBuilder: Sendable {
         if isUp { lastGood = at }
     }
 
-    /// The times that are new or have grown since this was asked last.
+    /// Returns the periods that are new or have grown since the last call.
     package mutating func changes() -> [ProbeUpOrDownPeriod] {
         defer { changed = [] }
         return changed + (current.map { [$0] } ?? [])
@@ -74,7 +77,7 @@ package struct ProbeUpOrDownPeriodBuilder: Sendable {
     }
 }
 
-/// Brings looks that overlap into the order in which they were begun.
+/// Sorts the results of overlapping probes into the order in which the probes started.
 package struct ProbeResultQueue: Sendable {
     private var begun: [(at: Instant, look: ProbeResult?)] = []
     private var passed = 0
@@ -86,7 +89,8 @@ package struct ProbeResultQueue: Sendable {
         return passed + begun.count - 1
     }
 
-    /// What this look has ended brings, the earliest first: itself, and those behind it that waited for it.
+    /// Records the result of a probe, and returns the results that can now be passed on in start order. A result is
+    /// held back until all probes that started earlier have ended.
     package mutating func end(_ number: Int, _ result: ProbeResult) -> [(at: Instant, look: ProbeResult)] {
         begun[number - passed].look = result
         var ready: [(at: Instant, look: ProbeResult)] = []

@@ -1,16 +1,18 @@
 package import ClusterModel
 
-/// What was seen of a cluster's things in a time.
+/// The recorded health of workloads, PDBs and nodes in a period.
 package struct RecordedClusterHealth: Hashable, Sendable {
-    /// When somebody looked.
+    /// The periods in which the cluster was observed.
     package var spans: [Interval] = []
     package var workloads: [WorkloadID: HealthTimeline] = [:]
     package var budgets: [BudgetID: HealthTimeline] = [:]
-    /// Of each node whether it was Ready: one healthy of one wanted.
+    /// The Ready condition of each node over time. Each node counts as one desired pod, which is healthy while the node
+    /// is Ready.
     package var nodes: [String: HealthTimeline] = [:]
-    /// Of each node whether it could take pods: none healthy of one wanted while it was cordoned, whoever did it.
+    /// Whether each node was schedulable over time. Each node counts as one desired pod, which is unhealthy while the
+    /// node is cordoned, by Evenkeel or by any other actor.
     package var schedulable: [String: HealthTimeline] = [:]
-    /// The workloads of each budget, over all time.
+    /// All workloads that each PDB has ever selected.
     package var selections: [BudgetID: [WorkloadID]] = [:]
     package var zones: [String: String] = [:]
 

@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// What a long-running observer saw of one thing, from a moment on.
+/// The health of one workload, PDB or node from a given time on, as recorded by a long-running process such as
+/// `evenkeel watch`.
 package struct WatchedHealthSample: Hashable, Sendable {
     package enum Subject: Hashable, Sendable {
         case workload(WorkloadID)
@@ -12,11 +13,12 @@ package struct WatchedHealthSample: Hashable, Sendable {
 
     package var at: Instant
     package var subject: Subject
-    /// Healthy pods; of a node 1 while it is Ready, and 1 while it is not cordoned, else 0.
+    /// For a workload or a PDB: the number of healthy pods. For the subject `.node`: 1 if the node is Ready, otherwise
+    /// 0. For the subject `.schedulable`: 1 if the node is not cordoned, otherwise 0.
     package var healthy: Int
-    /// What there should be; of a node 1 while the cluster has it, 0 of a thing that is gone.
+    /// The desired number of pods. For a node: 1 while it exists. 0 for an object that was deleted.
     package var wanted: Int
-    /// The workloads whose pods a budget selects.
+    /// The workloads whose pods a PDB selects.
     package var workloads: [WorkloadID]
     /// The zone of a node.
     package var zone: String?
@@ -38,26 +40,31 @@ package struct WatchedHealthSample: Hashable, Sendable {
     }
 }
 
-/// Where a long-running observer writes down what it sees.
+/// Stores the health data that a long-running process such as `evenkeel watch` records.
 ///
-/// It looks in spans: each begins with a look at everything and holds as far as it was last extended. Between spans
-/// nobody looked, so a process that dies leaves no more than what it had vouched for.
+/// The data is stored in spans, which are periods of uninterrupted observation. A span begins with a snapshot, and the
+/// process keeps moving the span's end forward. If the process crashes, the span ends at the last write. The time
+/// between spans counts as unobserved.
 package protocol WatchedHealthSampleLog: Sendable {
-    /// The newest observation of each thing.
+    /// Returns the newest observation of each workload, PDB and node.
     func latest() async throws -> [WatchedHealthSample]
 
-    /// The times of spans that end after `instant`, the earliest first. Where that is still to come, a clock was ahead.
+    /// Returns the spans (periods of uninterrupted observation) that end after `instant`, the earliest first. If a span
+    /// ends in the future, the clock was ahead when the span was recorded.
     func spans(endingAfter instant: Instant) async throws -> [Interval]
 
-    /// Opens a span with a look at everything, of which `changed` is what differs from the newest observations.
+    /// Begins a span (a period of uninterrupted observation) with a snapshot of the cluster. `changed` has only those
+    /// values of the snapshot that differ from the newest stored observations.
     func beginSpan(_ changed: [WatchedHealthSample], at instant: Instant) async throws -> Int64
 
-    /// Adds what changed, and vouches for the time up to `instant`, in one step.
+    /// Stores the changed observations, and moves the end of the span (a period of uninterrupted observation) to
+    /// `instant`. Both happen atomically.
     func extendSpan(_ span: Int64, with changed: [WatchedHealthSample], until instant: Instant) async throws
 
-    /// Writes down what the pods of each workload have in common.
+    /// Records the labels that all pods of each workload have in common.
     func note(labels: [WorkloadID: Labels]) async throws
 
-    /// Forgets what was seen before `instant`, but for what still holds then.
+    /// Deletes the observations from before `instant`. Keeps each object's last observation that still describes the
+    /// object's health at `instant`.
     func forget(before instant: Instant) async throws
 }

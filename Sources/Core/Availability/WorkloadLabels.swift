@@ -1,7 +1,7 @@
 package import ClusterModel
 
 extension Cluster {
-    /// The labels that all pods of a workload have in common.
+    /// The labels that all pods of a workload have in common, by workload.
     package var labelsOfWorkloads: [WorkloadID: Labels] {
         var labels: [WorkloadID: Labels] = [:]
         for pod in pods where !pod.isFinished {

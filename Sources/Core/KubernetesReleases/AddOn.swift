@@ -1,32 +1,34 @@
 import ClusterModel
 
-/// A program beside Kubernetes, and with which versions of it each of its releases works, as its makers state: a row of
-/// `add-ons.json`.
+/// A third-party add-on, with the Kubernetes versions that each of its releases supports. One entry of `add-ons.json`.
 package struct AddOn: Hashable, Sendable, Decodable {
     package var name: String
-    /// Repositories of the image whose tag is its release, without their registry. A name without a slash is distinctive enough
-    /// to be recognised in any folder of a mirror.
+    /// The image repositories, without registry, whose tag is the add-on's version. A name without a slash matches
+    /// under any path, because registry mirrors may use other paths.
     package var images: [String]
-    /// By distribution, as `rke2`: the repositories of the copy that it installs and upgrades by itself.
+    /// Some distributions install and upgrade their own copy of the add-on. For each such distribution, such as `rke2`:
+    /// the image repositories of that copy.
     package var shipped: [String: [String]]?
-    /// The makers say what they have tested, and not what they support.
+    /// True if the maintainers list tested versions instead of supported versions.
     package var tested: Bool?
-    /// A managed control plane leaves it to its users; elsewhere it comes with the control plane.
+    /// True if the add-on is normally installed together with the control plane. Such an add-on is checked only in
+    /// clusters with a managed control plane.
     package var bundled: Bool?
-    /// By release, as `3.28`: the minors of Kubernetes, as `1.27-1.30`, or `-1.30` where no oldest one is stated. Empty if the
-    /// makers never state a newest one.
+    /// Maps each release of the add-on, such as `3.28`, to the Kubernetes minor versions that it supports, such as
+    /// `1.27-1.30`. `-1.30` means no lower limit. Empty if the maintainers publish no upper limits.
     package var releases: [String: String]
-    /// The makers state no newest Kubernetes for this release and later ones.
+    /// From this release of the add-on on, the maintainers no longer state a newest supported Kubernetes version.
     package var noLimitFrom: String?
     /// The advice for users of an add-on that gets no more releases; nil while it is maintained.
     package var retired: String?
-    /// The page that states it.
+    /// The URL of the compatibility page.
     package var source: String
 
-    /// What the makers state about the newest Kubernetes for a release.
+    /// The newest Kubernetes version that a release supports.
     enum MaxKubernetesVersion: Hashable {
         case stated(minor: Int)
-        /// Only a later release has a row. The older one is taken to reach no further.
+        /// The installed release is not in the table, but the later release `ofRelease` is. That later release supports
+        /// Kubernetes up to `minor`. The installed release is assumed to support no newer version.
         case atMost(minor: Int, ofRelease: String)
         case unlimited
         case unknown
@@ -38,7 +40,8 @@ package struct AddOn: Hashable, Sendable, Decodable {
         var newestMinor: Int
     }
 
-    /// Releases are compared as numbers, because some makers write `25.02`.
+    /// The entries of `releases` with parsed version numbers. Releases are compared as numbers, not as text, because
+    /// some projects write leading zeros, as in `25.02`.
     private var rows: [Row] {
         releases.compactMap { name, minors in
             guard let release = Version(name), let newest = minors.split(separator: "-").last.flatMap({ Version($0) })

@@ -1,22 +1,23 @@
 package import ClusterModel
 
-/// Holds the add-ons of a cluster against a minor of Kubernetes.
+/// Checks whether the add-ons of a cluster support a Kubernetes minor version.
 package struct AddOnCheck: Sendable {
-    /// An add-on that is too old for the minor.
+    /// An add-on whose installed release is too old for the target Kubernetes minor version.
     package struct OutdatedAddOn: Hashable, Sendable {
         package var message: String
         package var fix: String
     }
 
-    /// A distribution often ships add-ons whose makers name only earlier minors. One that is further behind than this is not
-    /// kept up to date by the distribution.
+    /// Distributions often ship an add-on release that officially supports only older Kubernetes minor versions. A lag
+    /// of up to this many minor versions is normal. With a larger lag, Evenkeel assumes that the distribution does not
+    /// upgrade the add-on.
     private static let usualLagOfDistribution = 3
 
     private var checked: [(running: RunningAddOn, row: AddOn)] = []
-    /// A word about each add-on that was recognised.
+    /// A short description of each recognized add-on.
     private var recognised: [String] = []
 
-    /// - Parameter isManaged: no node of the cluster serves the API.
+    /// - Parameter isManaged: True if no node of the cluster runs an API server.
     package init(_ cluster: Cluster, isManaged: Bool, table: AddOnTable = .standard) {
         for running in cluster.upgradeCheckData.addOns.sorted(by: { $0.description < $1.description }) {
             guard let row = table.byName[running.name], isManaged || row.bundled != true else { continue }
@@ -38,7 +39,9 @@ package struct AddOnCheck: Sendable {
         guard let distribution = KubernetesDistribution.allCases.first(where: { $0.key == addOn.shippedBy }),
             let present = cluster.nodes.compactMap(\.kubeletVersion).filter({ $0.distribution == distribution }).min()
         else { return nil }
-        // Later stops of a plan still show the add-on's first release, so the lag is counted from where the plan began.
+        // A plan may upgrade through several minor versions. While later upgrades are planned, the cluster data still
+        // shows the add-on's original release. So compare that release with the Kubernetes version at the start of the
+        // plan.
         let firstHop = cluster.upgradeCheckData.passedMinors.values.joined().min()
         let start = min(present.minor, firstHop.map { $0 - 1 } ?? present.minor)
         switch limit {
@@ -48,7 +51,7 @@ package struct AddOnCheck: Sendable {
         }
     }
 
-    /// Lets people tell "checked" from "not recognised".
+    /// Lists the recognized add-ons, so that the user can see which ones were checked.
     package var summary: String {
         recognised.isEmpty
             ? "no add-on was recognised by its image, so none was checked"
@@ -77,7 +80,8 @@ package struct AddOnCheck: Sendable {
         return last < minor ? retirement : "\(upgrade); \(retirement)"
     }
 
-    /// Add-ons of which the table does not tell whether they work with the minor.
+    /// Returns the add-ons that could not be checked. The compatibility table does not say whether they support this
+    /// Kubernetes minor version.
     package func missedChecks(for minor: Int) -> [CheckSkippedForMissingData] {
         checked.compactMap { running, row in
             switch row.limit(of: running.release) {

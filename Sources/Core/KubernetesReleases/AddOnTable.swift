@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// All add-ons that are known, and how their images are recognised.
 package struct AddOnTable: Sendable {
-    /// A repository of the table, split at slashes, hyphens and underscores.
+    /// The name of an add-on's image repository, split into words at slashes, hyphens and underscores.
     private struct ImagePattern {
         var words: [Substring]
         var lastPart: Substring
@@ -20,7 +20,7 @@ package struct AddOnTable: Sendable {
 
     package let addOns: [AddOn]
     let byName: [String: AddOn]
-    /// The patterns are grouped by their last word. In each group, the longest comes first.
+    /// The image name patterns, grouped by their last word. In each group, the longest pattern comes first.
     private let patterns: [Substring: [ImagePattern]]
 
     package static let standard = AddOnTable(ReleaseTable.read([AddOn].self, from: PackageResources.add_ons_json))
@@ -38,10 +38,11 @@ package struct AddOnTable: Sendable {
         patterns = Dictionary(grouping: all.sorted { $0.words.count > $1.words.count }) { $0.words.last ?? "" }
     }
 
-    /// What runs where this image does; nil for an image of no known add-on.
+    /// Identifies the add-on that uses this image. Nil for an unknown image.
     ///
-    /// Mirrors change the path of `calico/node` in two ways. Some join its parts, as in `mirrored-calico-node`. Others keep only
-    /// `node`, which says too little by itself, so the name of the workload has to give the rest.
+    /// Registry mirrors change a path such as `calico/node` in two ways. Some mirrors join its parts, as in
+    /// `mirrored-calico-node`. Others keep only `node`. Such a short name is ambiguous, so the workload's name must
+    /// then match the add-on too.
     package func addOn(ofImage image: String, in workload: String = "") -> RunningAddOn? {
         let plain = image.prefix { $0 != "@" }
         let tag = Self.lastPart(of: plain).drop { $0 != ":" }
@@ -52,7 +53,7 @@ package struct AddOnTable: Sendable {
             guard pattern.lastPart == lastPart, pattern.shippedBy == nil else { return false }
             return !pattern.hasFolder || Self.words(of: workload[...]).reversed().starts(with: pattern.words.reversed())
         }
-        // The tag is as `v3.28.1`, or `stable-2.14.10`.
+        // The tag looks like `v3.28.1` or `stable-2.14.10`.
         return found.map {
             RunningAddOn(name: $0.addOn, release: Version(tag.drop { !$0.isWholeNumber }), shippedBy: $0.shippedBy)
         }

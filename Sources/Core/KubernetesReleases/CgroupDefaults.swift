@@ -1,6 +1,6 @@
-/// Which systems have version 1 of control groups unless somebody has changed that.
+/// Knows which operating systems use cgroup v1 by default.
 enum CgroupDefaults {
-    /// - Parameter image: as a node names its system.
+    /// - Parameter image: The OS image that a node reports.
     static func usesV1(on image: String) -> Bool { systems.contains(where: "\(image) ".hasPrefix) }
 
     private static let systems: [String] =
@@ -11,7 +11,7 @@ enum CgroupDefaults {
             "Ubuntu 18.04", "Ubuntu 20.04",
         ]
 
-    /// The default changed with 15 SP6.
+    /// The SUSE releases that use cgroup v1 by default. From 15 SP6 on, the default is cgroup v2.
     private static let suse: [String] =
         ["SUSE Linux Enterprise Server 12"]
         + (1...5).flatMap { ["SUSE Linux Enterprise Server 15 SP\($0) ", "openSUSE Leap 15.\($0) "] }

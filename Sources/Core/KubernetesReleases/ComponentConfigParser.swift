@@ -1,13 +1,13 @@
 package import ClusterModel
 import Yams
 
-/// A configuration file of one of Kubernetes' programs, read into the arguments that say the same.
+/// Parses the configuration file of a Kubernetes component into equivalent arguments.
 package enum ComponentConfigParser {
     /// - Parameters:
-    ///   - text: one or more documents of YAML, or JSON. What is neither tells nothing.
-    ///   - node: whose file it is; nil for one that all nodes share.
-    ///   - source: the file or the object that it stands in, for people.
-    /// - Returns: only those against which some release has something.
+    ///   - text: One or more YAML or JSON documents. Other text is ignored.
+    ///   - node: The node that has the file. Nil if all nodes share it.
+    ///   - source: The name of the file or object, for messages.
+    /// - Returns: Only the arguments that some Kubernetes release removes or changes.
     package static func arguments(in text: String, on node: String? = nil, source: String) -> [ComponentArgument] {
         guard let parser = try? Parser(yaml: text) else { return [] }
         var found: [ComponentArgument] = []
@@ -27,12 +27,12 @@ package enum ComponentConfigParser {
         case "KubeSchedulerConfiguration": "kube-scheduler"
         case "KubeControllerManagerConfiguration": "kube-controller-manager"
         case "ClusterConfiguration", "InitConfiguration", "JoinConfiguration": "kubeadm"
-        // Audit policies, encryption, admission, authentication: all are files of the API server.
+        // Audit, encryption, admission and authentication files all belong to the API server.
         default: "kube-apiserver"
         }
     }
 
-    /// Arguments that kubeadm's configuration has for others, by the path there.
+    /// The paths in kubeadm's configuration that hold arguments of other components.
     private static let sections = [
         "apiServer.extraArgs": "kube-apiserver", "controllerManager.extraArgs": "kube-controller-manager",
         "scheduler.extraArgs": "kube-scheduler", "etcd.local.extraArgs": "etcd",
@@ -44,7 +44,7 @@ package enum ComponentConfigParser {
         let source: String
         var found: [ComponentArgument] = []
 
-        /// Anchors that name one another can make a small file grow without end.
+        /// The maximum number of arguments. Nested YAML anchors can expand a small file enormously.
         private static let maxArguments = 10_000
 
         mutating func read(_ value: Yams.Node, of component: String, at path: String) {
@@ -55,7 +55,8 @@ package enum ComponentConfigParser {
                 add(component, component == "kube-proxy" && path == "mode" ? "--proxy-mode" : path, scalar.string)
             case .sequence(let items): for item in items { read(item, of: component, at: path) }
             case .mapping(let members):
-                // The gates of kubeadm itself are others.
+                // Do not treat `featureGates` in kubeadm's configuration as Kubernetes feature gates. kubeadm has a
+                // separate set of feature gates.
                 if path == "featureGates", component != "kubeadm" {
                     let gates = members.compactMap { pair in
                         pair.key.scalar.map { "\($0.string)=\(pair.value.scalar?.string ?? "")" }
@@ -70,7 +71,7 @@ package enum ComponentConfigParser {
             }
         }
 
-        /// Names and values: a mapping up to v1beta3 of kubeadm's configuration, a list from then on.
+        /// Reads `extraArgs`: a mapping up to kubeadm's v1beta3, and a list in later versions.
         private mutating func readExtra(_ value: Yams.Node, of component: String) {
             for (key, value) in value.mapping ?? [:] {
                 add(component, "--\(key.scalar?.string ?? "")", value.scalar?.string ?? "")
@@ -90,10 +91,12 @@ package enum ComponentConfigParser {
 }
 
 extension ComponentArgument {
-    /// Makes a program of the control plane behave as an older minor. It stays in the manifest through upgrades.
+    /// The flag that makes a control-plane component behave like an older minor version. An upgrade does not remove
+    /// this flag from the static pod manifest.
     package static let emulatedVersion = "--emulated-version"
 
-    /// What of it matters to any release: of most only that it is there, as values may be secrets. Nil where nothing does.
+    /// A copy of the argument with only the data that the upgrade checks need. The value is usually dropped, because it
+    /// may be a secret. Nil if no Kubernetes release affects the argument.
     package var trimmed: ComponentArgument? {
         if [Self.cgroupVersion, Self.failCgroupV1, Self.emulatedVersion].contains(name) { return self }
         let facts = ReleaseTable.kubernetes.changes(affecting: self)

@@ -1,13 +1,15 @@
 package import ClusterModel
 
-/// The `--emulated-version` flags of a control plane, also those that name the programs' own minor and have no effect yet.
+/// The `--emulated-version` flags of a control plane. Includes flags that name the current minor version, which have no
+/// effect until the next upgrade.
 package struct EmulationFlags: Sendable {
     /// The oldest version that a flag names.
     package let version: Version
     /// The nodes and configuration objects that have the flag, sorted.
     package let locations: [String]
 
-    /// What to do if no trial is open.
+    /// Advice for the user on removing the `--emulated-version` flags. Not used during a trial upgrade (a control-plane
+    /// upgrade that can still be rolled back), which needs the flags.
     package static let removalFix =
         "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, on one node at a time; "
         + "with kubeadm it stands in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"
@@ -22,7 +24,8 @@ package struct EmulationFlags: Sendable {
         locations = Set(flags.compactMap { $0.node ?? $0.source }).sorted()
     }
 
-    /// As `the control plane has --emulated-version=1.33 (cp-1, cp-2)`.
+    /// Describes the flags and where they are set, for example `the control plane has --emulated-version=1.33 (cp-1,
+    /// cp-2)`.
     package var summary: String {
         "the control plane has --emulated-version=\(version.major).\(version.minor)"
             + (locations.isEmpty ? "" : " (\(locations.joined(separator: ", ")))")

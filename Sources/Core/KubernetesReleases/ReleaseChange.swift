@@ -1,48 +1,53 @@
-/// One thing that a release of Kubernetes takes away or demands: a row of `kubernetes.json`.
+/// One thing that a Kubernetes release removes or requires. One entry of `kubernetes.json`.
 package struct ReleaseChange: Hashable, Sendable, Decodable {
     package enum Kind: String, Hashable, Sendable, Decodable {
-        /// An argument that its component does not take any more, at all or with some values.
+        /// A flag that its component no longer accepts, at all or with some values.
         case flag
-        /// A feature gate that is gone, or cannot be set any more.
+        /// A feature gate that was removed, or locked to one value.
         case gate
         case api
-        /// A version or a value of a configuration file.
+        /// An API version or a value that a component no longer accepts in its configuration file.
         case configuration = "config-api"
-        /// A kind of volumes that the kubelet does not mount by itself any more.
+        /// A volume type that the kubelet no longer mounts by itself.
         case volume
         case runtime
         case etcd
         case note
     }
 
-    /// The first minor of Kubernetes 1 of which it is true.
+    /// The first Kubernetes minor version that has this change, for example 35 for 1.35.
     package var minor: Int
-    /// The program that it is about; nil for all that read such an argument.
+    /// The affected component. Nil means all components that have the argument.
     package var component: String?
     package var kind: Kind
-    /// As people search for it: an argument, a gate, `policy/v1beta1/PodSecurityPolicy`.
+    /// The name that users would search for: a flag, a feature gate, or `policy/v1beta1/PodSecurityPolicy`.
     package var name: String
-    /// The value of a gate that its component refuses; nil where it does not know the gate at all.
+    /// The value of the feature gate that is rejected. Nil if the gate was removed.
     package var set: String?
-    /// No version that is still served can read the objects that are stored.
+    /// True if objects that are stored in the removed API version become unreadable, because no remaining API version
+    /// can read them.
     package var stored: Bool?
-    /// Whether something does not start, or an upgrade stops there. False for what is only worth knowing. Nil for what its kind says.
+    /// True if the change stops a component or the upgrade. False if the change is only informational. If nil, the
+    /// default for the change's `kind` applies.
     private var stops: Bool?
-    /// What happens, to be read after `from 1.35 on`; nil for the usual effect of its kind.
+    /// The effect of the change, as the text that follows words such as `from 1.35 on` in a message. If nil, the
+    /// default text for the change's `kind` is used.
     package var effect: String?
-    /// Nil for the usual one of its kind.
+    /// The advice for the user. If nil, the default advice for the change's `kind` is used.
     package var remedy: String?
-    /// Replaces `remedy` in clusters of kubeadm.
+    /// The advice and the command that are shown instead of `remedy` in kubeadm clusters.
     var withKubeadm: CommandFix?
-    /// What takes its place.
+    /// The API, flag or driver that replaces the removed one.
     package var successor: String?
-    /// Nil where the name says all.
+    /// Extra conditions that must hold for the change to apply. Nil if the change applies wherever `name` is used.
     package var when: Condition?
-    /// The minor whose kubeadm takes the argument out of what it has written on each node.
+    /// The Kubernetes minor version whose kubeadm upgrade removes the argument from each node.
     package var cleaner: Int?
-    /// A file of Kubernetes' sources, or a pull request or issue of kubernetes/kubernetes.
+    /// The source of this information: a file in the Kubernetes source code, or a pull request or issue of
+    /// kubernetes/kubernetes.
     package var source: String
-    /// Nil where the code of both versions shows it.
+    /// How certain the entry is: `documented` or `inferred`. Nil if the change was confirmed in the Kubernetes source
+    /// code of the versions before and after the change.
     package var certainty: String?
 
     struct CommandFix: Hashable, Sendable, Decodable {
@@ -50,56 +55,62 @@ package struct ReleaseChange: Hashable, Sendable, Decodable {
         var command: String
     }
 
-    /// What has to be so for the fact to matter. All that is stated has to hold.
+    /// The conditions under which a change applies. All conditions that are set must hold.
     package struct Condition: Hashable, Sendable, Decodable {
-        /// An argument, or the end of a path in a configuration file.
+        /// The argument that the condition checks. Either a flag, or the last keys of a path in a configuration file,
+        /// such as `kms.apiVersion`.
         package var argument: String?
-        /// The components that have it, in place of the fact's own.
+        /// The components whose arguments are checked. If set, this list is used instead of `ReleaseChange.component`.
         package var components: [String]?
-        /// The argument has one of these values.
+        /// The change applies only if the argument has one of these values.
         package var values: [String]?
-        /// The argument has another value than these.
+        /// The change applies only if the argument has none of these values.
         package var except: [String]?
-        /// The argument has not this value.
+        /// The change applies only if the argument's comma-separated list does not contain this value.
         package var without: String?
-        /// The value is a path below this folder,
+        /// The change applies only if the argument's value is a path below this folder.
         package var under: String?
-        /// and below none of these.
+        /// Exceptions to `under`: the change does not apply if the argument's value is a path below one of these
+        /// folders.
         package var beside: [String]?
-        /// The container runtime of the node.
+        /// The change applies only to nodes with this container runtime.
         package var runtime: String?
-        /// The runtime, or the version that the argument names, is older.
+        /// The change applies only to versions older than this one. The checked version is that of the node's container
+        /// runtime, or the value of the argument.
         package var before: String?
-        /// The node has devices, as GPUs.
+        /// If true, the change applies only to nodes that have devices, such as GPUs.
         package var devices: Bool?
-        /// The node's Linux is older.
+        /// The change applies only to nodes whose kernel is older than this version.
         package var kernel: String?
-        /// The version of the node's control groups.
+        /// The change applies only to nodes with this cgroup version.
         package var cgroups: Int?
-        /// The node's member of etcd is older.
+        /// The change applies only to nodes whose etcd member is older than this version.
         package var member: String?
-        /// The fact's component is a distribution with etcd built in. Its first releases with an etcd that is new enough.
+        /// For a distribution with embedded etcd, such as k3s: the first releases of the distribution whose etcd is new
+        /// enough for this change.
         package var fixedIn: [String]?
-        /// The node serves the API, and others do too.
+        /// If true, the change applies only to a node that runs an API server, in a cluster with several API servers.
         package var servers: Bool?
-        /// The node comes from a minor before this one.
+        /// The change applies only if the node's minor version before the upgrade is older than this minor version.
         package var from: Int?
-        /// The node gets this very minor, and not a later one.
+        /// If true, the change applies only if the upgrade's target is exactly the minor version that introduces the
+        /// change.
         package var lands: Bool?
-        /// Objects that are there, by their kind, or what they have in them.
+        /// The change applies only if the cluster has objects of this kind, or objects that use this feature.
         package var objects: String?
-        /// The add-on of this name runs, in the copy that the fact's component ships.
+        /// The change applies only if the cluster runs this add-on, in the copy that the Kubernetes distribution itself
+        /// installs.
         package var addOn: String?
-        /// What pods do; see ``PodHabit``.
+        /// The change applies only if some pods use this deprecated feature.
         package var pods: DeprecatedPodUsage?
-        /// Of a kind of volumes: only nodes without the driver that takes its place are concerned.
+        /// For a volume type: only nodes without the replacement CSI driver are affected.
         package var driver: Bool?
-        /// Every upgrade meets it.
+        /// The change applies to every upgrade.
         package var always: Bool?
     }
 }
 
-/// What pods do that some release does not honour. The raw values stand in `kubernetes.json`.
+/// Pod features that some release no longer supports. The raw values are used in `kubernetes.json`.
 package enum DeprecatedPodUsage: String, Hashable, Sendable, Decodable, CaseIterable {
     case selectsMaster = "select node-role.kubernetes.io/master"
     case toleratesOnlyMaster = "tolerate only node-role.kubernetes.io/master"
@@ -109,22 +120,22 @@ package enum DeprecatedPodUsage: String, Hashable, Sendable, Decodable, CaseIter
 }
 
 extension ReleaseChange {
-    /// Of a version of the API that only the server knows to be deprecated.
+    /// Creates a change for a deprecated API that is known only from the API server's metrics.
     init(api name: String, minor: Int) {
         (self.minor, self.name, kind, component) = (minor, name, .api, "kube-apiserver")
         source = "the API server's own metrics"
     }
 
-    /// What it means for an upgrade.
+    /// How serious a change is for an upgrade.
     package enum Severity: Hashable, Sendable {
-        /// Something does not start, or the upgrade stops half-way.
+        /// A component does not start, or the upgrade stops halfway.
         case blocking
         case warning
         case info
     }
 
     package var severity: Severity {
-        // A cloud's own controllers have releases of their own, and do not change with the nodes.
+        // Cloud controller managers have their own releases, and are not upgraded with the nodes.
         if component == "cloud-controller-manager" { return .warning }
         if stops == false { return .info }
         let isOfArguments = kind == .gate && when == nil || kind == .flag || kind == .configuration || isEtcdArgument
@@ -133,21 +144,22 @@ extension ReleaseChange {
 
     private var isEtcdArgument: Bool { kind == .etcd && name.hasPrefix("--") }
 
-    /// Whether an upgrade from one version to another brings it.
+    /// Whether an upgrade from minor `old` to minor `new` includes this change.
     package func isCrossed(from old: Int?, to new: Int) -> Bool { minor <= new && (old.map { $0 < minor } ?? true) }
 
-    /// Whether it is about nodes, and not about objects or those who write them.
+    /// True if the change affects nodes, and not API objects or clients.
     package var affectsNodes: Bool {
         kind != .api && kind != .volume && when?.objects == nil && when?.pods == nil && when?.addOn == nil
     }
 
-    /// Whether it is about the etcd cluster as a whole: one old member puts all members at risk.
+    /// True if the change affects the whole etcd cluster: one old member puts all members at risk.
     package var affectsAllEtcdMembers: Bool { when?.member != nil }
 
-    /// What a waiver may call it: its name, without spaces.
+    /// The name by which a waiver (a finding that the user has accepted) refers to this change. It is `name` with
+    /// dashes instead of spaces.
     package var subject: String { name.split(separator: " ").joined(separator: "-") }
 
-    /// What people do about it.
+    /// The full advice for the user.
     package var advice: String {
         let advice = remedy ?? defaultRemedy
         let isReplaced = [.api, .configuration, .flag].contains(kind)
@@ -168,10 +180,10 @@ extension ReleaseChange {
     }
 }
 
-/// Names a row of the table of releases, for other programs.
+/// Identifies an entry of the release table in machine-readable output.
 package struct ReleaseChangeID: Hashable, Sendable, Codable {
     package var minor: Int
-    /// `any` for all components that read such an argument.
+    /// The affected component, or `any` for all components that have the argument.
     package var component: String
     package var kind: String
     package var name: String

@@ -1,17 +1,17 @@
 import ClusterModel
 
-/// What releases hold against objects, and against those who write them.
+/// Checks API objects and API clients against the changes of Kubernetes releases.
 extension ReleaseCheck {
     /// - Parameters:
-    ///   - old: the minor that the API server has before; nil where nobody states it.
-    ///   - kubelets: the oldest minor of the nodes that take part; nil where nobody states one.
-    ///   - new: the minor that the cluster gets.
+    ///   - old: The minor of the API server before the upgrade. Nil if unknown.
+    ///   - kubelets: The oldest kubelet minor of the selected nodes. Nil if unknown.
+    ///   - new: The target minor.
     package func objectIssues(from old: Int?, kubelets: Int?, to new: Int) -> [UpgradeIssue] {
         writtenAPIs(old, new) + requestedAPIs(old, new) + volumeIssues(kubelets, new) + usageIssues(old, new)
     }
 
-    /// Who writes in such a version fails once it is gone. Objects that are there are converted, unless no served version can
-    /// read them.
+    /// Finds objects that a client has written with an API version that the upgrade removes. Such clients will fail
+    /// after the upgrade. The stored objects stay readable, unless no remaining API version can read them.
     private func writtenAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.writtenAPIs.sorted { "\($0.key)" < "\($1.key)" }.flatMap {
             api,
@@ -31,7 +31,8 @@ extension ReleaseCheck {
         }
     }
 
-    /// The server counts who asks, but not who it was.
+    /// Finds removed APIs that clients still request. The API server counts these requests, but does not name the
+    /// client.
     private func requestedAPIs(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.deprecatedAPIs.compactMap { api in
             guard let removal = Version(api.removedIn) else { return nil }
@@ -53,15 +54,15 @@ extension ReleaseCheck {
         }
     }
 
-    /// A kubelet that does not know a volume does not start the pods that have it. Of others a driver takes care, on nodes that
-    /// have it.
+    /// Finds volume types that the new kubelet cannot mount. Migrated types still work on nodes that have the CSI
+    /// driver.
     private func volumeIssues(_ old: Int?, _ new: Int) -> [UpgradeIssue] {
         cluster.upgradeCheckData.uses.sorted { $0.key < $1.key }.flatMap { kind, objects -> [UpgradeIssue] in
             guard let fact = table.removals(ofVolume: kind).first(where: { $0.isCrossed(from: old, to: new) }) else {
                 return []
             }
             let driver = fact.isMigration ? fact.successor : nil
-            // A source without CSINodes tells of no driver at all.
+            // A snapshot without CSINode objects does not show which CSI drivers the nodes have, so skip the check.
             if driver != nil, cluster.missingKinds.contains(.volumeLimits) { return [] }
             let without = driver.map { driver in
                 cluster.nodes.filter { !$0.isVirtual && cluster.volumeLimits[$0.name]?[driver] == nil }.map(\.name)
@@ -134,10 +135,10 @@ extension ReleaseCheck {
 }
 
 extension ReleaseChange {
-    /// A driver has taken the volumes over, and mounts them alone from this release on.
+    /// True if the volume type was migrated to a CSI driver, which is required from this release on.
     fileprivate var isMigration: Bool { when?.driver == true }
 
-    /// Whether it takes away what the API server calls `policy/v1beta1 poddisruptionbudgets`.
+    /// Whether this change removes the given resource, such as `policy/v1beta1 poddisruptionbudgets`.
     fileprivate func removes(_ resource: String) -> Bool {
         let words = resource.split(separator: " ")
         guard words.count == 2 else { return false }

@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// Holds what the releases on an upgrade's way take away or demand against what the cluster shows.
+/// Checks a cluster against what the Kubernetes releases on an upgrade path remove or require.
 package struct ReleaseCheck: Sendable {
-    /// An argument, and what some release has against it.
+    /// An argument of a Kubernetes component, together with a change in a Kubernetes release that affects the argument.
     private struct Match: Hashable {
         var fact: ReleaseChange
         var argument: ComponentArgument
@@ -11,16 +11,18 @@ package struct ReleaseCheck: Sendable {
     let cluster: Cluster
     let table: ReleaseTable
     let servers: Set<String>
-    /// By node; those that are the same for all have no name.
+    /// The arguments by node. Arguments for all nodes have the empty string as key.
     private let arguments: [String: [ComponentArgument]]
     private let nodeMatches: [String: [Match]]
-    /// Where an argument stands from which the programs have it, by fact and component.
+    /// The name of the cluster-wide configuration that sets an affected argument, for messages. The key is the name of
+    /// the release change and the component.
     private let origins: [[String]: String]
-    /// Of arguments that are the same for all nodes.
+    /// The affected arguments from configurations that all nodes share, each with the release change that affects it.
     private let sharedMatches: [Match]
-    /// Nobody knows of another installer.
+    /// True if the cluster is known to use kubeadm, or probably uses it (see `looksLikeKubeadm`).
     let mayBeKubeadm: Bool
-    /// By node: the release of the distribution, where that has a member of etcd built in, whose own version no pod tells.
+    /// For each node whose etcd is embedded in the distribution, as in k3s: the version of the distribution. An
+    /// embedded etcd has no pod from which its own version could be read.
     private let builtInMembers: [String: Version]
 
     /// - Parameter servers: the nodes that serve the API.
@@ -31,7 +33,8 @@ package struct ReleaseCheck: Sendable {
             table.changes(affecting: argument).map { Match(fact: $0, argument: argument) }
         }
         nodeMatches = Dictionary(grouping: matches.filter { $0.argument.node != nil }) { $0.argument.node ?? "" }
-        // What stands in a configuration, and has reached the programs, is told of them.
+        // Avoid reporting an argument twice. If the argument was also found on a node, ignore its occurrence in the
+        // configuration that all nodes share.
         let shared = matches.filter { $0.argument.node == nil }
         origins = Dictionary(
             shared.compactMap { match in
@@ -44,12 +47,12 @@ package struct ReleaseCheck: Sendable {
         builtInMembers = cluster.builtInMembers
     }
 
-    /// What an upgrade of one node meets.
+    /// The issues of upgrading one node.
     ///
     /// - Parameters:
-    ///   - old: the minor that the node has before; nil where nobody states it.
-    ///   - new: the minor that it gets.
-    ///   - handled: whether the steps on the node deal with an argument by themselves.
+    ///   - old: The node's minor before the upgrade. Nil if unknown.
+    ///   - new: The target minor.
+    ///   - handled: Whether the playbook's steps take care of an argument.
     package func issues(
         of node: Node,
         from old: Int?,
@@ -70,7 +73,7 @@ package struct ReleaseCheck: Sendable {
         return found + skippedKubeadmCleanups(node, old, new, handled)
     }
 
-    /// One concern for all these nodes, whose members of etcd are too old for the fact.
+    /// One issue for all these nodes, whose etcd is too old for the release.
     package func issue(_ fact: ReleaseChange, ofMembers nodes: [String]) -> UpgradeIssue {
         issue(fact, subject(of: fact, members: nodes), weight: nil)
     }
@@ -91,14 +94,14 @@ package struct ReleaseCheck: Sendable {
         return result
     }
 
-    /// The version of the node's member of etcd, after the minors through which the plan has taken the node so far.
+    /// The etcd version that the node will have after the minor upgrades that the plan contains so far.
     private func memberVersion(on node: String) -> Version? {
         guard let present = cluster.memberVersions[node] else { return nil }
         let brought = cluster.upgradeCheckData.passedMinors[node, default: []].compactMap(table.etcdMinor).max()
         return brought.flatMap { $0.hasLaterMinor(than: present) ? $0 : nil } ?? present
     }
 
-    /// A program with a configuration for all nodes runs on those where it belongs.
+    /// Whether the node runs this component, and so uses its shared configuration.
     private func runs(_ component: String, on node: Node) -> Bool {
         component == "kubelet" ? true : servers.isEmpty || servers.contains(node.name)
     }
@@ -107,7 +110,7 @@ package struct ReleaseCheck: Sendable {
         let (fact, argument) = (match.fact, match.argument)
         let location = argument.node.map { "on \($0)" } ?? argument.source.map { "in \($0)" } ?? "on \(node.name)"
         let subject = "\(argument.component) \(location) has \(fact.displayText(argument))"
-        // The argument goes with the upgrade itself.
+        // True if kubeadm itself removes the argument during this upgrade, so that the user need not act.
         let isTakenOut =
             fact.cleaner.map { cleaner in
                 mayBeKubeadm
@@ -129,8 +132,9 @@ package struct ReleaseCheck: Sendable {
         )
     }
 
-    /// kubeadm writes an argument on each node that it joins, and takes it out in one release only. Where nobody has looked at
-    /// the node, it is taken to be there.
+    /// kubeadm removes some obsolete arguments from a node only during the upgrade to one specific minor version.
+    /// Reports an issue if the node's upgrade skips that version. Applies to nodes whose arguments were not read; such
+    /// nodes are assumed to have the argument.
     private func skippedKubeadmCleanups(
         _ node: Node,
         _ old: Int?,
@@ -150,7 +154,7 @@ package struct ReleaseCheck: Sendable {
 // MARK: Nodes
 
 extension ReleaseCheck {
-    /// Whether all holds that the fact asks of a node.
+    /// Whether the node meets all conditions of the release change.
     private func isMet(_ fact: ReleaseChange, by node: Node, _ old: Int?, _ new: Int) -> Bool {
         if fact.component == "kubeadm", !mayBeKubeadm { return false }
         guard let when = fact.when else { return true }
@@ -173,7 +177,8 @@ extension ReleaseCheck {
             guard hasOldBuiltInMember(node, fact, fixedIn.compactMap { Version($0) }) else { return false }
         } else if let member = when.member {
             guard let version = memberVersion(on: node.name), let limit = Version(member) else { return false }
-            // Once a member has the next minor, the others follow: half-way is no place to stay.
+            // If any etcd member already has a newer minor version, the etcd upgrade has begun. Report no issue then:
+            // the other members must follow, so their upgrade must not be blocked.
             let isUnderWay = cluster.memberVersions.values.contains { $0.hasLaterMinor(than: limit) }
             guard version < limit, !isUnderWay else { return false }
         }
@@ -182,14 +187,17 @@ extension ReleaseCheck {
         return when.lands != true || fact.minor == new
     }
 
-    /// A release without a patch stands for the newest patch. Once a member has the fact's minor, the others have to follow.
+    /// True if the etcd that is embedded in the node's distribution, such as k3s, is too old for the change. A version
+    /// without a patch number counts as the newest patch. False once any etcd node has the change's Kubernetes minor
+    /// version, because the other nodes must then follow.
     private func hasOldBuiltInMember(_ node: Node, _ fact: ReleaseChange, _ fixedIn: [Version]) -> Bool {
         guard let release = builtInMembers[node.name], release.distribution?.key == fact.component else { return false }
         return release.patch != nil && !fixedIn.contains(where: release.reaches)
             && builtInMembers.values.allSatisfy { $0.minor < fact.minor }
     }
 
-    /// What of the node is meant, and how sure that is. Nil where the node is not concerned.
+    /// Describes how the release change affects the node. If `weight` is set, it replaces the change's usual severity.
+    /// Nil if the node is not affected.
     private func subject(of fact: ReleaseChange, _ node: Node) -> (text: String, weight: ReleaseChange.Severity?)? {
         guard let when = fact.when else { return nil }
         if when.cgroups != nil { return cgroupSubject(of: node, fact) }
@@ -216,20 +224,20 @@ extension ReleaseCheck {
 }
 
 extension KubernetesDistribution {
-    /// As the tables call it: `k3s`.
+    /// The distribution's name as written in the built-in JSON tables, such as `k3s`.
     var key: String { name.lowercased() }
 }
 
 extension Cluster {
     fileprivate var builtInMembers: [String: Version] {
         let ofDistribution = nodes.filter { $0.kubeletVersion?.distribution != nil && memberVersions[$0.name] == nil }
-        // Finding the members costs a look at all pods.
+        // Return early, because finding the etcd members scans all pods.
         if ofDistribution.isEmpty { return [:] }
         let members = controlPlane.members
         return ofDistribution.reduce(into: [:]) { if members[$1.name] != nil { $0[$1.name] = $1.kubeletVersion } }
     }
 
-    /// Its API servers run as static pods, and nothing speaks for another installer.
+    /// True if the control plane runs as static pods, and no node shows another distribution.
     fileprivate var looksLikeKubeadm: Bool {
         guard !effectiveServerVersions.isEmpty || !memberVersions.isEmpty else { return false }
         return nodes.allSatisfy { $0.kubeletVersion?.distribution == nil && !$0.isTalos }
@@ -237,7 +245,7 @@ extension Cluster {
 }
 
 extension ReleaseChange {
-    /// What happens where nothing else is stated.
+    /// The default effect for this kind of change.
     fileprivate var defaultEffect: String {
         switch kind {
         case .gate where set != nil: "the program refuses that value, and does not start"
@@ -250,7 +258,7 @@ extension ReleaseChange {
         }
     }
 
-    /// The argument as far as it matters.
+    /// The argument as a message shows it.
     fileprivate func displayText(_ argument: ComponentArgument) -> String {
         if kind == .gate { return "the feature gate \(name)\(set.map { "=\($0)" } ?? "")" }
         if name.hasPrefix("--"), when == nil { return name }

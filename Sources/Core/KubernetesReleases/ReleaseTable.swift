@@ -1,29 +1,33 @@
 package import ClusterModel
 import Foundation
 
-/// All facts of all releases, and the ways to find those that an argument or an object is about.
+/// The changes of all Kubernetes releases, indexed by the argument or object that they affect.
 package struct ReleaseTable: Sendable {
     package let facts: [ReleaseChange]
-    /// By the name of the argument, or the last part of a path in a configuration file.
+    /// The release changes that affect an argument. The key is the argument's name, or the last part of a path in a
+    /// configuration file.
     private let arguments: [String: [ReleaseChange]]
     private let gates: [String: [ReleaseChange]]
     private let apis: [APIVersion: ReleaseChange]
-    /// About paths, whatever argument names them.
+    /// Changes that affect file paths in any argument.
     private let paths: [ReleaseChange]
-    /// By the kind of volume, the oldest minor first.
+    /// The release changes that remove a volume type, by volume type. Each list starts with the oldest minor version.
     private let volumes: [String: [ReleaseChange]]
-    /// What kubeadm writes on nodes, and takes out in one release only.
+    /// The changes about obsolete arguments that kubeadm once wrote on the nodes. kubeadm removes each such argument
+    /// only during the upgrade to one specific release.
     let kubeadmCleanups: [ReleaseChange]
-    /// About a node itself.
+    /// Changes that affect a node itself.
     package let nodeChanges: [ReleaseChange]
-    /// About pods and other objects, and what is told of every upgrade.
+    /// Changes that affect pods or other objects, and notes for every upgrade.
     package let objectChanges: [ReleaseChange]
-    /// The last minor whose code was read. Every release removes feature gates; rows of later ones are only announcements.
+    /// The newest Kubernetes minor version that the table covers completely, from the Kubernetes source code. It is the
+    /// newest version with entries about feature gates, because every release removes some. Entries for later versions
+    /// are only announced changes.
     package let lastKnownMinor: Int
 
     package static let kubernetes = ReleaseTable(read([ReleaseChange].self, from: PackageResources.kubernetes_json))
 
-    /// The tables are a part of the program, and its tests read each row.
+    /// Decodes a built-in table. A failure is a bug: the tests read every entry.
     static func read<Rows: Decodable>(_ type: Rows.Type, from json: [UInt8]) -> Rows {
         do {
             return try JSONDecoder().decode(type, from: Data(json))
@@ -45,7 +49,8 @@ package struct ReleaseTable: Sendable {
         lastKnownMinor = facts.filter { $0.kind == .gate }.map(\.minor).max() ?? 0
     }
 
-    /// Nil for a minor that the table knows.
+    /// Returns a note that this Kubernetes minor version cannot be checked, because it is newer than the table. Nil if
+    /// the table covers the version.
     package func missedCheck(for minor: Int) -> CheckSkippedForMissingData? {
         if minor <= lastKnownMinor { return nil }
         let last = "1.\(lastKnownMinor)"
@@ -56,32 +61,33 @@ package struct ReleaseTable: Sendable {
         )
     }
 
-    /// The fact that takes away a version of the API; nil for one that every release serves.
+    /// The change that removes an API version. Nil if every release serves it.
     package func removal(of api: APIVersion) -> ReleaseChange? { apis[api] }
 
-    /// The minor of etcd that this minor of Kubernetes brings, by its row `etcd VERSION`. The patch is given as 0, because earlier
-    /// patches of Kubernetes bring older ones than the row names.
+    /// The etcd minor version that this Kubernetes minor version installs, from the table entry `etcd VERSION`. The
+    /// patch number of the result is always 0, because the etcd patch depends on the Kubernetes patch release.
     func etcdMinor(broughtBy minor: Int) -> Version? {
         let rows = facts.lazy.filter { $0.minor == minor && $0.kind == .etcd && $0.name.hasPrefix("etcd ") }
         let version = rows.compactMap { Version($0.name.dropFirst("etcd ".count)) }.first
         return version.map { Version(major: $0.major, minor: $0.minor, patch: 0) }
     }
 
-    /// Whether some release does not mount such volumes by itself.
+    /// Whether some release stops mounting this volume type by itself.
     package func removes(volume kind: String) -> Bool { volumes[kind] != nil }
 
     package var volumeKinds: [String] { volumes.keys.sorted() }
 
-    /// What takes a kind of volumes away, the oldest minor first.
+    /// The changes that remove a volume type, oldest first.
     package func removals(ofVolume kind: String) -> [ReleaseChange] { volumes[kind] ?? [] }
 
-    /// What releases hold against an argument, whatever their minor.
+    /// The changes of all releases that affect this argument.
     package func changes(affecting argument: ComponentArgument) -> [ReleaseChange] {
         var found = paths.filter { $0.affects(argument) }
-        // A path is known by its end, as `kms.apiVersion`.
+        // A configuration path is matched by its end, such as `kms.apiVersion`.
         let parts = argument.name.split(separator: ".")
         let ends = argument.name.hasPrefix("--") ? [] : parts.indices.map { parts[$0...].joined(separator: ".") }
-        // A plugin that is gone can be switched off no more than on.
+        // The table lists a removed plugin under the `--enable-…` flag. The `--disable-…` flag rejects a removed plugin
+        // too, so look it up under the same name.
         let enabling = argument.name.replacing("--disable-", with: "--enable-")
         for name in Set(ends + [argument.name, enabling]) {
             found += (arguments[name] ?? []).filter { $0.affects(argument) }
@@ -96,7 +102,7 @@ package struct ReleaseTable: Sendable {
 }
 
 extension ReleaseChange {
-    /// The argument by which it is found; nil where it is about something else.
+    /// The argument name under which this change is indexed. Nil if it is not about an argument.
     fileprivate var argument: String? {
         if let argument = when?.argument { return argument }
         guard name.hasPrefix("--"), when?.under == nil else { return kind == .configuration ? "apiVersion" : nil }
@@ -108,7 +114,7 @@ extension ReleaseChange {
         return APIVersion(String(name[..<end]), String(name[name.index(after: end)...]))
     }
 
-    /// Whether the argument is the one that is meant, with its component and its value.
+    /// Whether this change applies to the argument's component and value.
     fileprivate func affects(_ argument: ComponentArgument) -> Bool {
         if let components = when?.components ?? component.map({ [$0] }), !isKubeadmChange {
             guard components.contains(argument.component) else { return false }
@@ -132,16 +138,16 @@ extension ReleaseChange {
         return true
     }
 
-    /// Whether the value of its argument decides anything.
+    /// True if the change depends on the argument's value.
     var readsValue: Bool {
         guard let when else { return kind != .flag && kind != .etcd || name.contains("=") }
         return when.values != nil || when.except != nil || when.without != nil || when.before != nil
     }
 
-    /// What kubeadm does, it does to the arguments of others.
+    /// True for a change of kubeadm that affects the arguments of other components.
     private var isKubeadmChange: Bool { component == "kubeadm" && when?.components == nil }
 
-    /// Reads `2` and `1.6` as well as `1.7.2`.
+    /// Parses a version, and also accepts a bare major such as `2`.
     static func version(_ text: String) -> Version? { Version(text.contains(".") ? text : "\(text).0") }
 }
 

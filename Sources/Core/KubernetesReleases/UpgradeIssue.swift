@@ -1,20 +1,21 @@
 package import ClusterModel
 
-/// What a release holds against a node, an object or an argument.
+/// A problem that a Kubernetes release causes for a node, an object or an argument.
 package struct UpgradeIssue: Hashable, Sendable {
     package var change: ReleaseChange
     package var severity: ReleaseChange.Severity
-    /// What is concerned, and what happens to it.
+    /// Names the affected thing and the effect on it.
     package var message: String
-    /// What to do about it.
     package var fix: LocalizableMessage
-    /// The program that is concerned; nil if the fact names none.
+    /// The affected component. Nil if the release change names none.
     package var component: String?
 
-    /// Whether it is about etcd, a kubelet or kube-proxy. A trial upgrade leaves these at their versions.
+    /// True if the issue is about etcd, the kubelet or kube-proxy. These components stay unchanged in a trial upgrade
+    /// (a control-plane upgrade that can still be rolled back).
     package var isOutsideTrial: Bool { change.kind == .etcd || ["etcd", "kubelet", "kube-proxy"].contains(component) }
 
-    /// - Parameter subject: who has or does what, to be followed by `: from 1.35 on`.
+    /// - Parameter subject: The start of the message, which names what is affected. The version and the effect are
+    ///   appended, for example `: from 1.35 on …`.
     init(
         _ change: ReleaseChange,
         _ subject: String,

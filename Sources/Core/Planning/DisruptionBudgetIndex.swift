@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Which budgets select which pod, found by one label that a budget asks for.
+/// Finds the PDBs that select a pod. Each PDB is indexed by one label of its selector.
 struct DisruptionBudgetIndex {
     private struct Key: Hashable {
         var namespace: String
@@ -10,7 +10,7 @@ struct DisruptionBudgetIndex {
 
     private let budgets: [DisruptionBudget]
     private var labelled: [Key: [Int]] = [:]
-    /// Budgets whose selector names no plain label, by namespace.
+    /// The PDBs whose selector has no `matchLabels`, by namespace.
     private var others: [String: [Int]] = [:]
     private var namespaces: Set<String> = []
 
@@ -28,7 +28,7 @@ struct DisruptionBudgetIndex {
         }
     }
 
-    /// Indices of the budgets that select `pod`, ascending.
+    /// The indices of the PDBs that select `pod`, in ascending order.
     func budgets(selecting pod: Pod) -> [Int] {
         let namespace = pod.id.namespace
         guard namespaces.contains(namespace) else { return [] }

@@ -1,14 +1,14 @@
 package import ClusterModel
 package import KubernetesReleases
 
-/// Something the operator should know of before the first cordon.
+/// A result of the preflight checks, which the user should see before the first cordon.
 package struct Finding: Hashable, Sendable {
     package enum Severity: String, Hashable, Sendable, Codable, CaseIterable {
-        /// Its node cannot be taken out of service.
+        /// The node cannot be drained.
         case obstacle
-        /// The campaign goes on, but somebody may feel it.
+        /// The plan can run, but users may notice an effect.
         case warning
-        /// Worth knowing.
+        /// For information only.
         case note
     }
 
@@ -16,23 +16,23 @@ package struct Finding: Hashable, Sendable {
     package var severity: Severity
     package var node: String?
     package var pod: PodID?
-    /// How many pods it is about: `pod` is the first of them.
+    /// The number of affected pods. `pod` is the first of them.
     package var pods: Int
     package var budget: BudgetID?
-    /// What a waiver would name: a pod, a budget, a workload or a node; nil where none is possible. Of a waiver without effect, its
-    /// whole text.
+    /// The name to use in a waiver, with which the user accepts this finding: a pod, PDB, workload or node. Nil if the
+    /// finding cannot be waived. If the finding reports an unused waiver, this is the whole text of that waiver.
     package var subject: String?
-    /// The workload whose users may notice.
+    /// The affected workload.
     package var workload: WorkloadID?
-    /// How long that workload is down, as none of its pods serves meanwhile: `for 2 min to 13 min`. Nil if others stand in.
+    /// How long the workload is completely down, such as `for 2 min to 13 min`. Nil if other replicas keep serving.
     package var outage: LocalizableMessage?
-    /// What a release takes away or demands, if it is about that.
+    /// The change in a Kubernetes release that this finding is about, if any.
     package var fact: ReleaseChangeID?
-    /// Of a node that waits for the control plane: the control-plane nodes that cannot be upgraded.
+    /// The control-plane nodes that must be upgraded before the finding's node, but cannot be upgraded.
     package var waitsFor: [String] = []
-    /// What is wrong, with its numbers.
+    /// The description of the problem.
     package var problem: LocalizableMessage
-    /// What to do about it.
+    /// The suggested fix.
     package var advice: LocalizableMessage
 
     package init(
@@ -64,11 +64,12 @@ package struct Finding: Hashable, Sendable {
 }
 
 extension Finding {
-    /// What is wrong, in English.
+    /// The English text of `problem`.
     package var message: String { "\(problem)" }
-    /// What to do about it, in English.
+    /// The English text of `advice`.
     package var fix: String { "\(advice)" }
 
-    /// The data stays on its node when the pod leaves; that of an emptyDir volume is gone, wherever the pod was.
+    /// True if the finding is about data that stays behind in a hostPath folder when the pod moves. The same rule also
+    /// reports emptyDir data, which is deleted instead.
     package var leavesData: Bool { rule == .emptyDirectory && node != nil }
 }

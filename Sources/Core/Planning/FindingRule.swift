@@ -1,160 +1,166 @@
 package import ClusterModel
 
 extension Finding {
-    /// The rules that findings come from; the raw values stand in plan files.
+    /// The rules that produce findings. The raw values are stored in plan files.
     package enum Rule: String, Hashable, Sendable, Codable, CaseIterable {
-        /// A budget that no state of its workload lets evict anything.
+        /// A PDB never allows an eviction, even if all its pods are healthy.
         case impossibleBudget = "impossible-budget"
-        /// A budget that allows no eviction as its pods are now.
+        /// A PDB allows no eviction in the current state of its pods.
         case exhaustedBudget = "spent-budget"
-        /// The API server refuses to evict a pod that two budgets select.
+        /// The API server refuses to evict a pod that two PDBs select.
         case twoBudgets = "two-budgets"
-        /// A workload without a budget that has to move a healthy pod though another one is broken.
+        /// A workload without a PDB must move a healthy pod while another of its pods is unhealthy.
         case brokenPod = "broken-pod"
-        /// Pods that run unready behind a budget which lets only healthy workloads lose pods.
+        /// Unready pods cannot be evicted, because their PDB is not satisfied.
         case unhealthyPods = "unhealthy-pods"
-        /// A pod without a controller: nobody makes it again.
+        /// A pod has no controller, so it is not recreated.
         case barePod = "bare-pod"
         /// A pod that the scheduler may put right back on the cordoned node.
         case toleratesCordon = "tolerates-cordon"
-        /// Somebody has forbidden by an annotation to evict a pod.
+        /// A pod must not be evicted, for example because of a do-not-evict annotation.
         case evictionForbidden = "eviction-forbidden"
-        /// A pod may take longer to end than a drain is given.
+        /// A pod's grace period is longer than the drain timeout.
         case slowShutdown = "slow-shutdown"
         /// A pod whose controller is no built-in kind.
         case unknownController = "unknown-controller"
-        /// No other node has room for a pod.
+        /// No other node has enough free capacity for a pod.
         case noCapacity = "no-room"
         /// No other node satisfies a pod's selector, affinity or tolerations.
         case pinnedPod = "pinned-pod"
         /// A workload of one pod is down while that pod moves.
         case singleReplica = "single-replica"
-        /// The API refuses requests while the only pod that judges them moves.
+        /// A webhook has only one pod. The API server rejects requests while that pod moves.
         case singleWebhookPod = "lone-webhook"
-        /// A server of Vault or OpenBao that somebody has to unseal once it has moved.
+        /// A Vault or OpenBao server must be unsealed after it moves.
         case sealedVault = "sealed-vault"
-        /// A budget that lets all pods of a workload leave at once.
+        /// A PDB allows all pods of a workload to be evicted at once.
         case wideBudget = "wide-budget"
-        /// A budget that lets so many members leave at once that the others are no majority.
+        /// A PDB allows so many evictions at once that the workload loses its quorum.
         case lostMajority = "lost-majority"
-        /// A budget that selects no pod.
+        /// A PDB selects no pod.
         case emptyBudget = "empty-budget"
-        /// A budget the controller has not counted, or cannot.
+        /// The disruption controller has not computed the status of a PDB, or cannot.
         case uncountedBudget = "uncounted-budget"
-        /// A budget that its operator lifts by itself once a node is cordoned.
+        /// A Kubernetes operator manages the PDB, and relaxes it automatically once a node is cordoned.
         case operatorBudget = "operator-budget"
-        /// Data in an emptyDir volume ends with its pod, and data in a folder of a node stays there.
+        /// Data in an emptyDir volume is lost, or data in a host folder stays behind.
         case emptyDirectory = "empty-directory"
-        /// A node that somebody else has cordoned.
+        /// Another user or tool has cordoned the node.
         case externalCordon = "foreign-cordon"
-        /// A node that somebody else services, or is about to delete.
+        /// Another tool maintains the node, or is about to delete it.
         case externalMaintenance = "foreign-work"
         /// A node that is not Ready.
         case nodeNotReady = "node-not-ready"
-        /// The version skew policy forbids the step.
+        /// The Kubernetes version skew policy forbids this upgrade.
         case versionSkew = "version-skew"
-        /// The way to the wanted version leads through a minor of which no patch is named.
+        /// The upgrade path includes a minor for which no patch release is specified.
         case unnamedPatch = "unnamed-patch"
-        /// The release notes of a version on the way ask something that a node does not have.
+        /// A Kubernetes release on the upgrade path requires a change on a node.
         case versionNote = "version-note"
-        /// Somebody writes objects in a version of the API that is gone after the upgrade.
+        /// Clients use an API version that the upgrade removes.
         case removedAPI = "removed-api"
-        /// Somebody uses a kind of volumes that no node mounts after the upgrade.
+        /// Pods use a volume type that cannot be mounted after the upgrade.
         case removedVolume = "removed-volume"
-        /// The makers of an add-on know no Kubernetes as new as the wanted one.
+        /// An add-on does not officially support the target version.
         case addOn = "add-on"
-        /// A node is at the wanted version, or above it.
+        /// A node is already at or above the target version.
         case alreadyAtVersion = "already-there"
-        /// The control plane has too few members to lose one without an outage of the API.
+        /// The control plane has so few members that the API is down while one member is down.
         case controlPlaneQuorum = "control-plane-quorum"
-        /// Waits for control-plane nodes that stand in the way.
+        /// A node cannot be upgraded, because the control-plane nodes must go first and some of them cannot be
+        /// upgraded.
         case controlPlaneFirst = "control-plane-first"
-        /// No other node has, or may have, the pods beside which a pod must run.
+        /// No other node satisfies a pod's required pod affinity.
         case podAffinity = "pod-affinity"
-        /// On every other node stand pods beside which a pod must not run.
+        /// Every other node violates a pod's required anti-affinity.
         case podAntiAffinity = "pod-anti-affinity"
         /// Every other node would break a pod's topology spread.
         case topologySpread = "topology-spread"
-        /// A pod's volume is not there, or not reachable from any other node.
+        /// A pod's volume is missing, or no other node can reach it.
         case volume
         /// A port that a pod binds is taken on every other node.
         case hostPort = "host-port"
-        /// Pods of one budget that can only move after one another, on nodes that must go together.
+        /// A deadlock: pods of one PDB could only move at the same time, for example because of pod affinity. But the
+        /// PDB lets them move only one after another.
         case budgetDeadlock = "budget-deadlock"
-        /// A node that the campaign names is not in the cluster.
+        /// The request names a node that is not in the cluster.
         case missingNode = "missing-node"
-        /// A node with Windows, where no playbook runs.
+        /// A node runs Windows, where playbooks cannot run.
         case windowsNode = "windows-node"
-        /// A pool with a limit of its own has no node.
+        /// The policy sets a limit for a node pool, but the pool's selector matches no node.
         case missingPool = "missing-pool"
-        /// A kind of objects that the snapshot does not hold.
+        /// The cluster snapshot lacks all objects of one Kubernetes kind.
         case missingKind = "missing-kind"
-        /// Something in the snapshot that cannot be as it stands there.
+        /// An object in the snapshot is inconsistent.
         case inconsistentObject = "odd-object"
-        /// A waiver whose time has passed, or that meets no obstacle.
+        /// A waiver (the user's acceptance of a blocking finding) has expired, or matches no blocking finding.
         case expiredWaiver = "expired-waiver"
-        /// A pod uses a field that this program does not know: it may be a rule of a newer Kubernetes.
+        /// A pod uses a field that Evenkeel does not know. The field may affect scheduling in a newer Kubernetes.
         case unknownField = "unknown-field"
-        /// What replaces a pod stays Pending until somebody takes its gate away.
+        /// A replacement pod stays Pending until its scheduling gate is removed.
         case schedulingGate = "scheduling-gate"
-        /// A pod claims devices of which nobody here can tell where such ones are free.
+        /// A pod claims devices whose free capacity Evenkeel cannot determine.
         case uncountedDevices = "uncounted-devices"
-        /// Another scheduler than the cluster's own places a pod.
+        /// A pod uses a custom scheduler.
         case otherScheduler = "other-scheduler"
-        /// When one pod of a group stops, all of them do.
+        /// A pod belongs to a group whose pods all stop when one of them stops.
         case podGroup = "pod-group"
-        /// Pods come back in another revision than they run now.
+        /// An evicted pod would be recreated from a different revision of its pod template.
         case newRevision = "new-revision"
-        /// The scheduler may put a pod on a node that cannot run its images, or that does not get its volume.
+        /// The scheduler may put a pod on a node that cannot run its images or attach its volume.
         case wrongNode = "wrong-node"
-        /// Pods that wait for a node already, and compete for room.
+        /// Some pods are already Pending, and compete for capacity.
         case pendingPods = "pending-pods"
-        /// The scheduler may delete pods to make room for one that waits for its node.
+        /// An evicted pod is expected to stay Pending until its own node is back. The scheduler may instead preempt
+        /// other pods to place it.
         case preemption
-        /// Pods of Jobs that begin their work anew when evicted.
+        /// Job pods restart their work from the beginning when they are evicted.
         case jobRunning = "job-running"
         /// Volumes or Services can only be reached at the address of a node.
         case neededAddress = "needed-address"
         /// The playbook is made for another kind of plan, distribution or operating system.
         case playbookRequirement = "playbook-requirement"
-        /// A check over SSH has found that the playbook would fail on a machine, or lose something there.
+        /// A check over SSH has found that the playbook would fail on a node, or that something on the node would be
+        /// lost.
         case machineCheck = "machine-check"
-        /// A check over SSH could not be made, so nobody knows whether the playbook would succeed.
+        /// A check over SSH could not run, so it is unknown whether the playbook would succeed.
         case machineUnknown = "machine-unknown"
-        /// A check of the cluster could not be made, because its data did not load or no table has it.
+        /// Evenkeel could not do one of its checks. Either the data for the check did not load, or Evenkeel's built-in
+        /// tables have no entry for the case.
         case notChecked = "not-checked"
-        /// No node takes part.
+        /// The request selects no node that needs work.
         case nothingToDo = "nothing-to-do"
     }
 }
 
 extension Finding.Rule {
-    /// The rules about the playbook's work on a machine. The subject of such a finding is the code of its check.
+    /// The rules about running the playbook on a node. For these findings, `subject` is the code that identifies the
+    /// check.
     package static let machineRules: Set<Finding.Rule> = [.playbookRequirement, .machineCheck, .machineUnknown]
 }
 
-/// What several findings of one rule have in common, as `2 pods have no controller: nothing recreates them`.
+/// The summary line for several findings of one rule, such as `2 pods have no controller: nothing recreates them`.
 package struct FindingHeadline: Hashable, Sendable {
-    /// What is counted.
+    /// The noun that is counted, such as "pod".
     private var noun: String
-    /// What is wrong with one of them.
+    /// The rest of the headline after the noun, for a count of one.
     private var singular: LocalizableMessage
-    /// And with several, where that is said in other words.
+    /// The rest of the headline after the noun, for other counts. Nil if it is the same as `singular`.
     private var plural: LocalizableMessage?
 
     private init(_ noun: String, _ singular: LocalizableMessage, _ plural: LocalizableMessage? = nil) {
         (self.noun, self.singular, self.plural) = (noun, singular, plural)
     }
 
-    /// Whether it tells how many pods there are, and not how many workloads or budgets.
+    /// True if the headline counts pods, and not workloads or PDBs.
     package var countsPods: Bool { noun.hasSuffix("pod") }
 
-    /// - Parameter terms: what the readers call things.
+    /// Builds the headline for `count` items, in the words of the given orchestrator.
     package func text(_ count: Int, in terms: OrchestratorWording = OrchestratorWording()) -> LocalizableMessage {
         terms.translate("\(count, noun) \(count == 1 ? singular : plural ?? singular)")
     }
 
-    /// - Parameter severity: an obstacle keeps its node in service; anything else only says what people may notice.
+    /// - Parameter severity: Some rules have one headline for blocking findings, and another for warnings and notes.
     package static func of(_ rule: Finding.Rule, _ severity: Finding.Severity) -> FindingHeadline {
         (severity == .obstacle ? nil : effects[rule]) ?? all[rule] ?? FindingHeadline("finding", "of \(rule.rawValue)")
     }
@@ -176,26 +182,27 @@ package struct FindingHeadline: Hashable, Sendable {
         "will be away until their own nodes are back"
     )
 
-    /// Of findings that tell how long a workload is down.
+    /// The headline of findings about a workload's downtime.
     package static let outage = FindingHeadline(
         "workload",
         "will be down until its node is back",
         "will be down until their nodes are back"
     )
 
-    /// Of findings about data that stays on its node.
+    /// The headline of findings about data that stays behind on a node.
     package static let dataLeftBehind = FindingHeadline(
         "workload",
         "may start without the data on its node",
         "may start without the data on their nodes"
     )
 
-    /// Rules of which the headline says all: the findings differ only in whom they are about.
+    /// The rules whose headline already explains the whole problem. Findings of such a rule differ only in the affected
+    /// object.
     package static let selfExplanatoryRules: Set<Finding.Rule> = [
         .barePod, .jobRunning, .externalCordon, .nodeNotReady, .controlPlaneFirst, .missingNode,
     ]
 
-    /// Each rule has one.
+    /// The headline of every rule.
     package static let all =
         budgets.merging(pods) { $1 }.merging(placement) { $1 }.merging(nodes) { $1 }.merging(sources) { $1 }
 

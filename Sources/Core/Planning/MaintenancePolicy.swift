@@ -1,27 +1,29 @@
 package import ClusterModel
 
-/// What the operator allows a campaign to do.
+/// The limits and options that the user sets for a plan.
 package struct MaintenancePolicy: Hashable, Sendable {
-    /// How many of the cluster's nodes may be out at once; a percentage is cut, but is never less than one node.
+    /// How many nodes may be out of service at once. A percentage rounds down, to at least one node.
     package var maxOut: CountOrPercent
-    /// How many nodes of one zone may be out at once; nil sets no limit. A percentage is of that zone's nodes.
+    /// How many nodes of one zone may be out of service at once. Nil sets no limit. A percentage refers to the nodes of
+    /// that zone.
     package var perZone: CountOrPercent?
-    /// Limits for pools of nodes; a node may be in several.
+    /// How many nodes of each node pool may be out of service at once. A node may be in several pools.
     package var pools: [NodePoolMaxUnavailable]
-    /// All nodes of a wave stand in one zone.
+    /// If true, all nodes of a wave are in the same zone.
     package var oneZoneAtATime: Bool
-    /// How many pods of a workload without a budget may be down at once; nil sets no limit.
+    /// How many pods of a workload without a PDB may be down at once. Nil means no limit.
     ///
-    /// Applies to every controller, except where it is known to keep no number of like pods; see `Pod.mayBeReplica`.
+    /// Applies to every controller that may have replicas; see `Pod.mayBeReplica`.
     package var defaultBudget: CountOrPercent?
     /// A small first wave of workers that is watched before the others follow.
     package var canary: CanaryPolicy?
     package var jobs: JobPolicy
-    /// Nodes still to come ask the scheduler to prefer others, so that pods land where they may stay.
+    /// If true, nodes of later waves get a taint that makes the scheduler prefer other nodes. Evicted pods then tend to
+    /// land on nodes where they can stay.
     package var steering: Bool
-    /// After the last wave pods move from full nodes to emptier ones.
+    /// If true, pods are moved from full nodes to emptier ones after the last wave.
     package var rebalance: Bool
-    /// Obstacles that somebody has answered for.
+    /// The blocking findings that the user has accepted.
     package var waivers: [Waiver]
 
     package init(
@@ -48,10 +50,11 @@ package struct MaintenancePolicy: Hashable, Sendable {
         self.waivers = waivers
     }
 
-    /// The limit in nodes for a cluster of `nodes`.
+    /// How many nodes may be out of service at once, in a cluster with `nodes` nodes.
     package func nodesOut(of nodes: Int) -> Int { Self.limit(maxOut, of: nodes) }
 
-    /// The limit in nodes that `value` sets for a group of `nodes`: at least one.
+    /// Converts a count or percentage into a number of nodes, for a group with `nodes` nodes. The result is at least
+    /// one.
     package static func limit(_ value: CountOrPercent, of nodes: Int) -> Int {
         switch value {
         case .count(let count): max(1, count)
@@ -60,11 +63,11 @@ package struct MaintenancePolicy: Hashable, Sendable {
     }
 }
 
-/// How many nodes of a pool may be out at once.
+/// How many nodes of a node pool may be out of service at once.
 package struct NodePoolMaxUnavailable: Hashable, Sendable {
-    /// Which nodes make the pool.
+    /// Selects the nodes of the pool.
     package var selector: LabelSelector
-    /// A percentage is of the pool's nodes.
+    /// How many nodes of the pool may be out of service at once. A percentage refers to the pool's nodes.
     package var maxOut: CountOrPercent
 
     package init(selector: LabelSelector, maxOut: CountOrPercent) {
@@ -73,11 +76,11 @@ package struct NodePoolMaxUnavailable: Hashable, Sendable {
     }
 }
 
-/// The first wave of workers, kept small.
+/// The size of the first, small wave of workers, and how long that wave is observed.
 package struct CanaryPolicy: Hashable, Sendable {
-    /// How many workers are maintained and watched before a wider wave begins.
+    /// How many workers are maintained and then observed before a larger wave begins.
     package var nodes: Int
-    /// How long the wave is watched after it has come back.
+    /// How long the wave is observed after its nodes are back.
     package var soak: Duration
 
     package init(nodes: Int, soak: Duration) {
@@ -85,30 +88,32 @@ package struct CanaryPolicy: Hashable, Sendable {
         self.soak = soak
     }
 
-    /// How many of `nodes` still have to be watched after `watched` of them; nil if wider waves may begin.
+    /// How many canary nodes are still missing: the policy asks for `nodes`, and `watched` are done. Nil if normal
+    /// waves may begin.
     ///
-    /// Where `maxOut` allows no wave that is wider than the canary, one canary wave is enough.
+    /// If `maxOut` is not above `nodes`, no later wave can be larger than the canary. One canary wave is then enough.
     static func missing(of nodes: Int, after watched: Int, maxOut: Int) -> Int? {
         if watched == 0 { return max(1, nodes) }
         return watched < nodes && nodes < maxOut ? nodes - watched : nil
     }
 }
 
-/// What a drain does with the pods of Jobs, and with others whose work has an end; see `Pod.isBatch`.
+/// How a drain treats Job pods and other batch pods; see `Pod.isBatch`.
 package enum JobPolicy: Hashable, Sendable {
-    /// They are evicted as others are; the Job begins them anew.
+    /// Batch pods are evicted like other pods, and restart their work.
     case evict
-    /// They are waited for this long, then evicted.
+    /// The drain waits this long for batch pods, then evicts them.
     case wait(upTo: Duration)
-    /// They are never evicted: a node waits until they have ended.
+    /// Batch pods are never evicted. The node waits until they finish.
     case never
 
-    /// Whether something that speaks against an eviction matters for the pod: one that ends by itself is not evicted.
+    /// Whether this eviction risk matters for the pod. A rule that forbids evicting a Job pod does not matter if the
+    /// drain waits for Jobs to finish.
     package func considers(_ risk: EvictionRisk, of pod: Pod) -> Bool {
         guard case .forbidden = risk, pod.owner?.kind == "Job" else { return true }
         return !waitsForJobs
     }
 
-    /// Jobs mostly end by themselves, and no budget is asked for that.
+    /// True if drains wait for Jobs to finish. Job pods then do not count against a PDB.
     package var waitsForJobs: Bool { self != .evict }
 }

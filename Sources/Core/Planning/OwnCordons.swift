@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// A node that the author of a plan has cordoned takes part in that plan. The permission is a waiver with a `cordonOwner`.
+/// Lets a plan include a node that the user who makes the plan has already cordoned. The plan records this as a waiver
+/// (an accepted finding) whose `cordonOwner` names that user.
 extension Waiver {
     private static let ownCordonReason = " has cordoned it, and makes this plan"
 
@@ -14,22 +15,24 @@ extension Waiver {
         )
     }
 
-    /// The owner in a waiver that an earlier release has saved. Those releases wrote it only into the reason.
+    /// Extracts who cordoned the node from the `reason` text of a waiver. Earlier Evenkeel releases stored that name
+    /// only in the text.
     static func cordonOwner(of rule: Finding.Rule, inReason reason: String) -> String? {
         guard rule == .externalCordon, reason.hasSuffix(ownCordonReason) else { return nil }
         return String(reason.dropLast(ownCordonReason.count))
     }
 
-    /// Whether this waiver was made for the cordon that `owner` has on `node`.
+    /// Whether this waiver (a finding that the user has accepted) is for the cordon that `owner` has set on `node`.
     package func isForCordon(of node: String, by owner: String?) -> Bool {
         cordonOwner != nil && cordonOwner == owner && subject == node
     }
 }
 
 extension MaintenancePolicy {
-    /// The waivers for own cordons that are still on their nodes, with the same owner.
+    /// The waivers (accepted findings) for nodes that the plan's author had cordoned before planning. Includes only
+    /// nodes that are still cordoned by the same user.
     ///
-    /// - Parameter cluster: as it was read, with the owners of its cordons.
+    /// - Parameter cluster: The cluster as it was read, with the annotations that say who set each cordon.
     func ownCordons(in cluster: Cluster) -> [Waiver] {
         waivers.filter { waiver in
             guard let node = cluster.node(waiver.subject), node.unschedulable else { return false }
@@ -39,8 +42,9 @@ extension MaintenancePolicy {
 }
 
 extension Cluster {
-    /// As ``namingCordons(except:)``, but an accepted cordon does not become foreign work, which would hide a hold or a lock on
-    /// the same node. It stays a cordon that the run does not remove.
+    /// Like ``markingCordonsAsExternal(except:)``, except for the cordons that the plan's author has set and accepted.
+    /// Those stay plain cordons, which the run does not remove. Marking them as external maintenance would hide a hold
+    /// annotation or another tool's lock on the same node.
     func markingCordonsAsExternal(except run: String?, accepting ownCordons: [Waiver]) -> Cluster {
         var cluster = self
         for waiver in ownCordons where waiver.cordonOwner != run {

@@ -1,14 +1,14 @@
 package import ClusterModel
 
 extension Plan {
-    /// As many as tell one cluster from another.
+    /// The number of node UIDs to store. This is enough to identify a cluster.
     private static let maxUIDs = 20
 
-    /// The same plan with the UIDs of its nodes; of a big one, of some nodes from its whole length.
+    /// A copy of the plan with the UIDs of its nodes. A large plan stores an evenly spaced sample.
     package func recordingNodeUIDs(of cluster: Cluster) -> Plan {
         var plan = self
         plan.nodeUIDs = [:]
-        // Nobody finds those of an anonymous snapshot in the cluster.
+        // Store no UIDs for an anonymized snapshot, because its UIDs would not match the real cluster.
         if cluster.anonymizedAt != nil { return plan }
         let known = nodes.compactMap { cluster.node($0) }.filter { !$0.uid.isEmpty }
         let count = min(known.count, Self.maxUIDs)
@@ -19,7 +19,8 @@ extension Plan {
         return plan
     }
 
-    /// Whether none of the nodes that are there is the one that the plan was made for. Single nodes are replaced now and then.
+    /// Whether the plan was made for another cluster. True only if none of the stored node UIDs matches. A few
+    /// mismatches are normal, because single nodes get replaced.
     package func isForOtherNodes(than cluster: Cluster) -> Bool {
         let present = nodeUIDs.filter { cluster.node($0.key)?.uid.isEmpty == false }
         return !present.isEmpty && present.allSatisfy { cluster.node($0.key)?.uid != $0.value }

@@ -1,21 +1,21 @@
 package import ClusterModel
 
-/// A whole campaign: which nodes leave service together, in which order, and where their pods can go meanwhile.
+/// A maintenance plan: which nodes are drained together, in which order, and where their pods can go.
 package struct Plan: Hashable, Sendable {
     package var request: PlanRequest
     package var policy: MaintenancePolicy
-    /// What runs on each node, whole, so that a run does what was planned and nothing else.
+    /// The complete playbook for each node, so that a run executes exactly what was planned.
     package var playbook: AttachedPlaybook?
     /// When the cluster was read.
     package var createdAt: Instant
-    /// When the cluster's names were replaced in the snapshot that it was made from; nil where they are the cluster's own.
+    /// The time when the plan's snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// UIDs that the cluster gave some of the nodes, by their names: names such as `worker-1` are those of many clusters.
+    /// The UIDs of some nodes, by name. They identify the cluster, because names such as `worker-1` are common.
     package var nodeUIDs: [String: String]
     package var waves: [Wave]
     package var findings: [Finding]
     package var bounds: PlanCostLowerBounds
-    /// How long a run takes, where somebody has reckoned it.
+    /// The estimated duration of a run. Nil if it was not computed.
     package var estimate: TimeEstimate?
 
     package init(
@@ -42,13 +42,15 @@ package struct Plan: Hashable, Sendable {
         self.estimate = estimate
     }
 
-    /// In the order of their waves; a node that goes up through several versions comes once.
+    /// The planned nodes in wave order. A node appears once, even if an upgrade over several minor versions drains it
+    /// several times.
     package var nodes: [String] {
         var seen: Set<String> = []
         return waves.flatMap(\.nodes).filter { seen.insert($0).inserted }
     }
 
-    /// A control-plane node that the plan leaves out, though a trial of a new version needs all of them.
+    /// In an upgrade that can be rolled back: a control-plane node that the plan leaves out. Such an upgrade must
+    /// include all control-plane nodes. Nil if none is left out, and for other plans.
     package var missingServer: String? {
         if request.trialPhase == nil { return nil }
         let planned = Set(nodes)
@@ -69,23 +71,24 @@ package struct Plan: Hashable, Sendable {
 
 /// Nodes that are out of service at the same time.
 package struct Wave: Hashable, Sendable {
-    /// From 1.
+    /// The wave's number, starting at 1.
     package var number: Int
-    /// Drain-and-recover rounds: what the neediest node needs by itself to stay within every budget.
+    /// The number of eviction rounds that the slowest node needs. In one round, as many pods are evicted as the PDBs
+    /// allow, and their replacements become Ready.
     package var rounds: Int
     package var nodes: [String]
-    /// Every pod that the wave evicts, and a place for it: the witness.
+    /// Every pod that the wave evicts, with a target node. The targets prove that the pods fit.
     package var moves: [PlannedMove]
-    /// Which budgets the wave spends, and how much of them.
+    /// The evictions of this wave, counted for each PDB and for each default limit of a workload without a PDB.
     package var budgets: [WaveDisruptionBudgetUsage]
-    /// The version that this wave brings its nodes to; nil where the campaign upgrades nothing.
+    /// The version to which this wave upgrades its nodes. Nil if the plan is not an upgrade.
     package var version: Version?
-    /// A canary: watched for the policy's soak time before the next wave.
+    /// True for a canary wave: a small first wave that is observed for some time before the next wave starts.
     package var isCanary: Bool
-    /// Why these nodes come here.
+    /// Why these nodes are in this wave.
     package var reason: String
 
-    /// Of one that holds a single node of the control plane.
+    /// The `reason` of a wave with a single control-plane node.
     package static let controlPlaneReason = "control plane first, one at a time"
 
     package init(
@@ -113,7 +116,7 @@ package struct Wave: Hashable, Sendable {
 package struct PlannedMove: Hashable, Sendable {
     package var pod: PodID
     package var from: String
-    /// The node it came from where the pod has no other place and waits for its own node's return.
+    /// The target node. Equals `from` if the pod fits nowhere else, and stays Pending until its own node is back.
     package var to: String
 
     package init(pod: PodID, from: String, to: String) {
@@ -123,14 +126,15 @@ package struct PlannedMove: Hashable, Sendable {
     }
 }
 
-/// How much of a budget a wave spends.
+/// The evictions of one wave under one PDB, or under the limit that Evenkeel applies to a workload without a PDB.
 package struct WaveDisruptionBudgetUsage: Hashable, Sendable {
-    /// A budget's `NAMESPACE/NAME`, or the workload the policy's default budget stands for, and how many others share it.
+    /// The PDB's `NAMESPACE/NAME`. If there is no PDB, the display name of the workloads that share Evenkeel's default
+    /// limit.
     package var budget: String
     package var evictions: Int
-    /// What it allows at once.
+    /// The number of evictions that the budget allows at once.
     package var allowed: Int
-    /// Comes from the policy, not from the cluster.
+    /// True for the limit that Evenkeel applies to a workload without a PDB. False for a PDB.
     package var isDefault: Bool
 
     package init(budget: String, evictions: Int, allowed: Int, isDefault: Bool = false) {
@@ -141,7 +145,7 @@ package struct WaveDisruptionBudgetUsage: Hashable, Sendable {
     }
 }
 
-/// What no plan for the same campaign can do with less of.
+/// The minimum numbers of waves, eviction rounds and evictions that any plan for the same request needs.
 package struct PlanCostLowerBounds: Hashable, Sendable, Codable {
     package var waves: Int
     package var rounds: Int
@@ -163,12 +167,12 @@ package struct PlanTotals: Hashable, Sendable, Codable {
 
 /// The text of the playbook that a plan was made for.
 package struct AttachedPlaybook: Hashable, Sendable, Codable {
-    /// The file it was read from.
+    /// The path of the playbook file.
     package var file: String
-    /// Where a relative `file` is seen from: the working folder of whoever planned.
+    /// The working directory at planning time, against which a relative `file` is resolved.
     package var folder: String?
     package var text: String
-    /// Values for the playbook's inputs, secrets left out.
+    /// The values of the playbook's inputs, without secrets.
     package var inputs: [String: String]
 
     package init(file: String, in folder: String? = nil, text: String, inputs: [String: String] = [:]) {

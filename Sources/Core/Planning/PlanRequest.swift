@@ -1,33 +1,34 @@
 package import ClusterModel
 
-/// What is to be done to the nodes.
+/// The user's request for a plan: what to do, and to which nodes.
 package struct PlanRequest: Hashable, Sendable {
     package enum PlanKind: Hashable, Sendable {
-        /// Bring every chosen node's kubelet (and with it the control plane) to this version.
+        /// Upgrades the kubelet and the control plane of every selected node to this version.
         case upgrade(to: Version)
-        /// Run a playbook on every chosen node.
+        /// Runs a playbook on every selected node.
         case maintenance
-        /// Drain a machine for good; `with` names the node that takes its place, where it has joined already.
+        /// Drains a node permanently. `with` names the replacement node, if that has already joined.
         case replace(node: String, with: String?)
     }
 
     package var purpose: PlanKind
-    /// Which nodes take part; an empty selector means all.
+    /// Selects the nodes. An empty selector selects all.
     package var selector: LabelSelector
-    /// Where not nil, only these nodes take part.
+    /// If set, only these nodes are selected.
     package var nodeNames: [String]?
-    /// Nodes that are left alone though they are selected.
+    /// Nodes to skip, although they are selected.
     package var skippedNodes: [String]
-    /// In an upgrade over several minors: the patch of a minor on the way, at most one of each.
+    /// The patch releases to use for the intermediate minors of an upgrade, at most one for each minor.
     package var intermediateVersions: [Version]
-    /// In an upgrade over several minors: workers go over minors though the makers of the distribution do not support it.
+    /// If true, workers skip minors although their distribution does not support this.
     package var skipsMinors = false
-    /// Of a replacement: the Node object is deleted once the node is drained.
+    /// If true, a replaced node's Node object is deleted after the drain.
     package var deletesNode: Bool
-    /// Of a drain by hand: the node stays cordoned until somebody uncordons it, and pods may wait for that.
+    /// True for a manual drain, after which the node stays cordoned until the user uncordons it. Pods that fit nowhere
+    /// else may stay Pending until the uncordon.
     package var awaitsUncordon: Bool
 
-    /// Of an upgrade with a way back: which part of it this is; nil for an upgrade in one go.
+    /// The phase of an upgrade that can be rolled back (see `TrialPhase`). Nil for a normal upgrade.
     package var trialPhase: TrialPhase?
 
     package init(
@@ -50,58 +51,61 @@ package struct PlanRequest: Hashable, Sendable {
 
     package func includes(_ node: Node) -> Bool { selects(node) && !cannotMaintain(node) }
 
-    /// No playbook runs on Windows. A drain alone asks nothing of the machine.
+    /// True if the node runs Windows and the request would run a playbook on it. Playbooks do not run on Windows. A
+    /// request that only drains the node is possible.
     package func cannotMaintain(_ node: Node) -> Bool { returnsNodes && node.isWindows }
 
-    /// Whether the node is meant, able to take part or not.
+    /// Whether the request selects the node, even if the node cannot be maintained.
     package func selects(_ node: Node) -> Bool {
         if case .replace(let name, _) = purpose { return node.name == name }
         return selector.matches(node.labels) && (nodeNames?.contains(node.name) ?? !node.isVirtual)
             && !skippedNodes.contains(node.name)
     }
 
-    /// Whether the nodes come back from their wave.
+    /// True if the nodes return to service after their wave.
     package var returnsNodes: Bool {
         if case .replace = purpose { false } else { true }
     }
 
-    /// Whether a pod that can run nowhere else may wait until its node is back.
+    /// Whether an evicted pod that fits on no other node may stay Pending until its own node is back.
     package var letsPodsWait: Bool { returnsNodes || awaitsUncordon }
 
-    /// The node that takes the place of the one that leaves.
+    /// The node that replaces the drained node.
     package var replacementNode: String? {
         if case .replace(_, let replacement) = purpose { replacement } else { nil }
     }
 
-    /// The cluster as it is when the first pod leaves: whoever takes a node's place has what people had given that one.
+    /// The cluster as it will be at the first eviction. A replacement node then has the labels and taints of the old
+    /// node.
     package func expectedCluster(from cluster: Cluster) -> Cluster {
         guard case .replace(let node, let replacement?) = purpose else { return cluster }
         return cluster.copyingMetadata(from: node, to: replacement)
     }
 
-    /// The version the nodes are brought to, if that is what this campaign is for.
+    /// The target version of an upgrade. Nil for other purposes.
     package var targetVersion: Version? {
         if case .upgrade(let version) = purpose { version } else { nil }
     }
 
-    /// The version that a playbook installs; a control plane may get it while all kubelets stay as they are.
+    /// The version that the playbook installs. In the test phase of an upgrade that can be rolled back, only the
+    /// control plane gets this version. The kubelets stay unchanged.
     package var installedVersion: Version? { targetVersion ?? trialPhase?.to }
 }
 
-/// A part of an upgrade with a way back.
+/// One phase of an upgrade that can be rolled back.
 ///
-/// First the control plane gets the new version and behaves as the old one (`--emulated-version`). Then people look, and it is
-/// either confirmed, or the old version comes back on the same data.
+/// First the control plane runs the new version with `--emulated-version` set to the old one. Then the user confirms
+/// the upgrade, or rolls back on the same data.
 package struct TrialPhase: Hashable, Sendable {
     package enum Kind: String, Hashable, Sendable, CaseIterable {
         case trial
         case back
-        /// The point of no return.
+        /// Completes the upgrade. No rollback is possible afterwards.
         case confirm
     }
 
     package var kind: Kind
-    /// What the API servers are at before.
+    /// The version of the API servers before this phase.
     package var from: Version
     package var to: Version
 

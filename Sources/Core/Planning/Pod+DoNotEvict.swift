@@ -1,7 +1,8 @@
 package import ClusterModel
 
 extension Pod {
-    /// Whether its annotation forbids to evict it: by itself, or because its work would be lost.
+    /// True if an annotation forbids evicting the pod. The Cluster Autoscaler's `safe-to-evict: "false"` counts only if
+    /// work would be lost: for a Job pod, or a pod that is not recreated.
     package var isEvictionForbidden: Bool {
         switch doNotEvictAnnotation {
         case nil: false

@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// What selects a pod, looked up once for all replicas that stand side by side in the order of names.
+/// Caches which selectors match the most recently checked pod. Pods are sorted by name, so replicas follow each other
+/// and reuse one result.
 ///
-/// Selectors see a pod's namespace and labels; budgets also whether its successor starts first.
+/// The result is reused if the namespace and labels are equal. For PDBs, `Pod.startsFirst` must be equal too.
 struct SelectorMatchCache {
     private var last: (pod: Pod, selecting: [Int])?
 

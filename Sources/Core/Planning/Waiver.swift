@@ -1,13 +1,15 @@
 package import ClusterModel
 
-/// An obstacle that somebody has answered for: the campaign goes on in spite of it until the waiver expires.
+/// The user's acceptance of a finding that would block a drain. Plans and runs ignore that finding until the waiver
+/// expires.
 package struct Waiver: Hashable, Sendable {
     package var rule: Finding.Rule
-    /// A node's name, or the `NAMESPACE/NAME` of a workload, pod or budget.
+    /// A node's name, or the `NAMESPACE/NAME` of a workload, pod or PDB.
     package var subject: String
     package var reason: String
     package var expires: Instant
-    /// If set, the waiver accepts only a cordon of this owner, and no hold or other work on the node.
+    /// If set, the waiver accepts only a cordon that this user has set. It does not accept a hold annotation or another
+    /// tool's work on the node.
     package var cordonOwner: String?
 
     package init(rule: Finding.Rule, subject: String, reason: String, expires: Instant, cordonOwner: String? = nil) {
@@ -20,7 +22,7 @@ package struct Waiver: Hashable, Sendable {
 }
 
 extension Waiver {
-    /// How long it holds, as people write it: `2026-12-24` to the end of that day, or a moment in RFC 3339.
+    /// The expiry as users write it: a date such as `2026-12-24` for the end of that day, or an RFC 3339 time.
     package var until: String {
         let day: Int64 = 86_400_000
         if expires.milliseconds % day == 0 {
@@ -32,7 +34,7 @@ extension Waiver {
     /// `RULE SUBJECT until DATE: REASON`, as `--waive` takes it.
     package var text: String { "\(rule.rawValue) \(subject) until \(until): \(reason)" }
 
-    /// Whether it lets a pod wait for its own node where no other one may take it.
+    /// True if the waiver lets a pod that fits on no other node stay Pending until its own node is back.
     package var letsPodsWait: Bool { Self.placementRules.contains(rule) }
 
     private static let placementRules: Set<Finding.Rule> = [
@@ -41,14 +43,15 @@ extension Waiver {
 }
 
 extension Pod {
-    /// What a waiver may call it: its workload, whose next pods have other names, or this pod alone.
+    /// The names by which a waiver can refer to this pod: that of its workload, or its own.
     package var waiverSubjects: [String] {
         (workload.map { ["\($0.namespace)/\($0.name)"] } ?? []) + ["\(id)"]
     }
 }
 
 extension MaintenancePolicy {
-    /// Whether an obstacle of `rule` on any of `subjects` is waived at `moment`.
+    /// Whether a waiver that is valid at `moment` accepts a blocking finding of `rule` for one of the object names in
+    /// `subjects`.
     package func waives(_ rule: Finding.Rule, subjects: [String], at moment: Instant) -> Bool {
         waivers.contains {
             $0.rule == rule && $0.cordonOwner == nil && moment < $0.expires && subjects.contains($0.subject)
@@ -57,10 +60,11 @@ extension MaintenancePolicy {
 }
 
 extension Finding.Rule {
-    /// Whether somebody may answer for an obstacle of this rule; skew and the limits of the policy itself stand.
+    /// True if the user may accept a blocking finding of this rule with a waiver. That is not possible for version
+    /// skew, or for the policy's own limits.
     package var isWaivable: Bool { Self.waivable.contains(self) }
 
-    /// In the order of their declaration.
+    /// The rules that can be waived, in declaration order.
     package static let waivable: [Finding.Rule] = [
         .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .barePod, .noCapacity, .pinnedPod,
         .uncountedBudget,
@@ -70,7 +74,7 @@ extension Finding.Rule {
     ]
 }
 
-/// Why a text is no waiver.
+/// Why a text is not a valid waiver.
 package enum WaiverError: Error, Hashable, Sendable, CustomStringConvertible {
     case form
     case rule(String)

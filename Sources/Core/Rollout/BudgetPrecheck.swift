@@ -1,18 +1,21 @@
 import ClusterModel
 
-/// What budgets and the order of StatefulSets let go at this moment: a node that needs more would be refused, so no proof is
-/// asked for.
+/// A cheap check of whether PDBs or the pod order of StatefulSets block the drain of a node right now. It avoids the
+/// expensive validation against the live cluster for nodes that would fail anyway.
 ///
-/// A node that passes here may still be refused. With waivers only the proof can tell.
+/// A node that passes this check may still fail the full validation. This check does not consider waivers (findings
+/// that the user has accepted). With waivers, only the full validation can decide.
 struct BudgetPrecheck {
     fileprivate enum PrecheckDisruptionLimitKey: Hashable {
         case budget(BudgetID)
         case workload(WorkloadID)
-        /// A StatefulSet that would not make this pod again yet.
+        /// If this pod were evicted, its StatefulSet would not recreate it yet. The StatefulSet first waits for a pod
+        /// with a lower ordinal.
         case order(PodID)
     }
 
-    /// What keeps a node: at least so many of its pods need room of one account.
+    /// The disruption limit, such as a PDB, that blocks the drain of a node. Also has the minimum number of the node's
+    /// pods that count against this limit.
     struct BlockingDisruptionLimit: Sendable {
         fileprivate var account: PrecheckDisruptionLimitKey
         fileprivate var pods: Int
@@ -20,13 +23,14 @@ struct BudgetPrecheck {
 
     private let cluster: LiveCluster
     private let defaultBudget: CountOrPercent?
-    /// How many healthy pods workloads had when the wave began.
+    /// The number of healthy pods of each workload when the wave began.
     private let healthyBefore: [WorkloadID: Int]
-    /// Pods that have still to leave the nodes that are being emptied.
+    /// For each disruption limit, such as a PDB: how many of its pods still have to leave the nodes that are being
+    /// drained.
     private var pendingEvictions: [PrecheckDisruptionLimitKey: Int] = [:]
     private var disruptionsAllowed: [PrecheckDisruptionLimitKey: Int]
 
-    /// - Parameter draining: nodes that pods have still to leave.
+    /// - Parameter draining: the nodes that still have pods to evict.
     init(_ cluster: LiveCluster, defaultBudget: CountOrPercent?, healthyBefore: [WorkloadID: Int], draining: [String]) {
         (self.cluster, self.defaultBudget, self.healthyBefore) = (cluster, defaultBudget, healthyBefore)
         disruptionsAllowed = cluster.snapshot.budgets.reduce(into: [:]) {
@@ -39,7 +43,7 @@ struct BudgetPrecheck {
         }
     }
 
-    /// Nil where nothing keeps the node.
+    /// Returns the disruption limit, such as a PDB, that blocks the drain of the node. Nil if nothing blocks the drain.
     mutating func blockingLimit(on node: String) -> BlockingDisruptionLimit? {
         var needed: [PrecheckDisruptionLimitKey: Int] = [:]
         for pod in cluster.pods(on: node) {
@@ -55,7 +59,8 @@ struct BudgetPrecheck {
         return nil
     }
 
-    /// Whether it keeps its node now, if the pods there still need as much.
+    /// True if the disruption limit, such as a PDB, still blocks the drain of a node. Reuses the pod count in
+    /// `blocker`, and does not count the node's pods again.
     mutating func stillBlocks(_ blocker: BlockingDisruptionLimit) -> Bool {
         if case .order(let id) = blocker.account {
             return cluster.pod(id).map(cluster.isBlockedByEarlierOrdinal) ?? false
@@ -65,7 +70,9 @@ struct BudgetPrecheck {
         return allowed <= 0 || pendingEvictions[blocker.account].map { $0 + blocker.pods > allowed } ?? false
     }
 
-    /// Those whose room the pod takes when it leaves. A budget that an operator keeps may be lifted in time.
+    /// Returns the disruption limits that an eviction of the pod counts against: its PDBs, or Evenkeel's own limit for
+    /// workloads without a PDB. Ignores PDBs that a Kubernetes operator manages, because the operator may relax them
+    /// when the drain starts.
     private func limitKeys(of pod: Pod) -> [PrecheckDisruptionLimitKey] {
         guard pod.isEvictable, pod.isHealthy, pod.phase == .running, !pod.startsFirst, pod.owner?.kind != "Job" else {
             return []

@@ -1,36 +1,44 @@
 import ClusterModel
 import Planning
 
-/// How many pods may be asked to leave right now, so that no budget is overdrawn and hardly any eviction refused.
+/// Counts how many pods may be evicted right now, so that no disruption limit is exceeded and few evictions are
+/// refused.
 ///
-/// The API server has the last word on budgets of its own; on the policy's default budget, and past a budget that a
-/// waiver names, this ledger has it.
+/// The API server enforces PDBs, but two other limits are enforced only by this type. One is the limit that Evenkeel
+/// applies to workloads without a PDB. The other is one pod at a time for a PDB that the user has allowed Evenkeel to
+/// bypass.
 struct EvictionBudgetTracker {
     enum EvictionDecision: Hashable {
         case mayBeEvicted
-        /// Its budget is whole and has no room: only an operator can lift it, or move the pod, and some do so when asked.
+        /// No pod of the PDB is missing, but the PDB still allows no disruption. Only a Kubernetes operator can relax
+        /// the PDB or move the pod. Some operators do so when they see an eviction request, so Evenkeel may send one.
         case mayAskOperator
-        /// Past what the API server would allow, by this waiver; `isRefused` where it never allows an eviction.
+        /// The pod may be deleted in spite of its PDBs, because the user has allowed that with a waiver (an accepted
+        /// finding). `isRefused` is true if the API server will never allow an eviction of the pod.
         case mayBeDeleted(waiver: String, isRefused: Bool)
-        /// Another pod under the same waived budget goes first.
+        /// The user allows deleting the pods of this PDB, but only one at a time. Another pod of the PDB is removed
+        /// first.
         case mustWaitForOtherPod
         case mustStay
 
-        /// No budget lets the pod go, and none will by waiting alone.
+        /// True if the PDBs do not allow this pod's eviction, and waiting alone will not change that.
         var isBlocked: Bool { self != .mayBeEvicted && self != .mustStay }
     }
 
     private let cluster: LiveCluster
     private let defaultBudget: CountOrPercent?
     private let waivers: [Waiver]
-    /// How many healthy pods workloads had when the wave began.
+    /// The number of healthy pods of each workload when the wave began.
     private let healthyBefore: [WorkloadID: Int]
-    /// By node: how many pods of a workload can only come back there.
+    /// For each cordoned node and each workload: the number of pods that fit on no other node. These pods stay Pending
+    /// until the cordoned node is back.
     private let waiting: [String: [WorkloadID: Int]]
-    /// Pods on their way out that the view still shows as staying, and as healthy, for each account.
+    /// The evicted pods that the watched cluster state does not show as terminating yet, for each PDB or workload.
+    /// `staying` counts all these pods, and `healthy` counts those that still appear healthy.
     private var leaving: [DisruptionLimitKey: (staying: Int, healthy: Int)] = [:]
     private var disruptionsLeft: [DisruptionLimitKey: Int] = [:]
-    /// Budgets past which a pod is let go in this round.
+    /// The PDBs that are being bypassed in the current round of evictions, with the user's permission. One pod of each
+    /// PDB is already being deleted, so no second pod may be deleted.
     private var exceededBudgets: Set<BudgetID> = []
 
     private enum DisruptionLimitKey: Hashable {
@@ -43,10 +51,10 @@ struct EvictionBudgetTracker {
     ]
 
     /// - Parameters:
-    ///   - waivers: those that hold now.
-    ///   - before: how many healthy pods workloads had when the wave began.
-    ///   - leaving: pods by UID that are on their way out though the view may still show them healthy.
-    ///   - waiting: by node that is out, how many pods of a workload are away as long as the node.
+    ///   - waivers: the findings that the user has accepted, without expired ones.
+    ///   - healthyBefore: the number of healthy pods of each workload when the wave began.
+    ///   - leaving: the pods that are being evicted, by UID. The cluster may still show these pods as healthy.
+    ///   - waiting: by cordoned node and workload, the number of pods that stay Pending until that node is back.
     init(
         _ cluster: LiveCluster,
         defaultBudget: CountOrPercent?,
@@ -72,7 +80,8 @@ struct EvictionBudgetTracker {
         }
     }
 
-    /// Whether the pod may be asked to leave now; takes it off the account if so.
+    /// Decides whether the pod may be evicted now. If so, subtracts one from the disruptions that the pod's PDBs or its
+    /// workload still allow.
     mutating func reserveEviction(of pod: Pod) -> EvictionDecision {
         guard pod.phase == .running else { return .mayBeEvicted }
         let budgets = cluster.budgets(of: pod)
@@ -94,7 +103,9 @@ struct EvictionBudgetTracker {
         return permission(for: pod, under: budgets)
     }
 
-    /// The API server answers 500 for a pod under several budgets, for ever.
+    /// Decides between eviction and deletion for a pod that may leave. The API server always refuses to evict a pod
+    /// with several PDBs (HTTP 500). Such a pod is deleted instead, if the user has allowed that with a waiver (an
+    /// accepted finding).
     private func permission(for pod: Pod, under budgets: [DisruptionBudget]) -> EvictionDecision {
         guard budgets.count > 1 else { return .mayBeEvicted }
         let subjects = pod.waiverSubjects + budgets.map { "\($0.id)" }
@@ -102,7 +113,8 @@ struct EvictionBudgetTracker {
         return .mayBeDeleted(waiver: waiver, isRefused: true)
     }
 
-    /// A waived budget lets one pod go at a time, and the next only once as many are there as it expects.
+    /// Decides what happens to a pod whose PDBs allow no disruption. If the user has allowed bypassing a PDB, its pods
+    /// are deleted one at a time. The next pod is deleted only when the PDB has all its expected pods again.
     private mutating func decideForExhaustedBudgets(_ pod: Pod, _ budgets: [DisruptionBudget]) -> EvictionDecision {
         var reasons: [String] = []
         for budget in budgets where disruptionsLeft[.budget(budget.id)] ?? count(under: budget).allowed(by: budget) <= 0
@@ -123,7 +135,8 @@ struct EvictionBudgetTracker {
         cluster.surplus(under: budget) >= leaving[.budget(budget.id)]?.staying ?? 0
     }
 
-    /// It keeps every pod that there is, and the controller has counted so: waiting alone brings no room.
+    /// True if the PDB requires every existing pod to be healthy, and the PDB's status is up to date. Such a PDB will
+    /// not allow a disruption, however long the run waits.
     private func requiresAllPods(_ budget: DisruptionBudget) -> Bool {
         count(under: budget).spare(under: budget.rule) <= 0 && budget.status?.isCurrent != false
     }
@@ -159,7 +172,9 @@ struct EvictionBudgetTracker {
         .workload(cluster.snapshot.defaultBudgetOwner(of: workload))
     }
 
-    /// With a waiver one pod goes at a time, and the next only once as many are healthy as when the wave began.
+    /// True if one pod may exceed the disruption limit that Evenkeel applies to workloads without a PDB. The user must
+    /// have allowed this with a waiver (an accepted finding). Also, as many pods must be healthy as when the wave
+    /// began, so pods leave one at a time.
     private func mayExceed(_ account: DisruptionLimitKey, _ healthy: Int) -> Bool {
         guard case .workload(let id) = account, waiver(of: Self.budgetRules, ["\(id.namespace)/\(id.name)"]) != nil
         else {
@@ -167,15 +182,19 @@ struct EvictionBudgetTracker {
         }
         let members = cluster.snapshot.serviceGroups[id] ?? [id]
         let totalBefore = members.compactMap { healthyBefore[$0] }.reduce(0, +)
-        // Nobody has counted whole groups then.
+        // Some workloads consist of groups, each with a leader pod and worker pods. For such a workload, `healthy`
+        // counts groups, but `totalBefore` counts pods. So compare `totalBefore` with the number of healthy pods
+        // instead.
         let isGrouped = cluster.snapshot.groupLeaders.contains(id)
         let healthyPods = members.compactMap { cluster.healthyPods[$0] }.reduce(-(leaving[account]?.healthy ?? 0), +)
         return totalBefore > 0 && (isGrouped ? healthyPods : healthy) >= totalBefore
     }
 
-    /// Pods that wait for this node: the others there have to leave, or they never come back.
+    /// Counts the workload's evicted pods that stay Pending until `node` is back. The caller counts these pods as
+    /// healthy. Otherwise they would block the rest of the drain, and the node would never come back.
     ///
-    /// A single one of several is the last to go, and no reason to hurry those before it.
+    /// Returns 0 if only one of several pods of the workload has to wait. That pod is evicted last, so it blocks no
+    /// other eviction.
     private func podsWaitingForNode(of workload: WorkloadID, on node: String?) -> Int {
         guard let node, let waiting = waiting[node],
             !cluster.snapshot.groupLeaders.contains(cluster.snapshot.defaultBudgetOwner(of: workload))
@@ -187,7 +206,9 @@ struct EvictionBudgetTracker {
         }
     }
 
-    /// How many pods of the workload may leave beside those that have to stay. One may where none is missing.
+    /// Returns how many pods of the workload may be evicted now. Some workloads must keep healthy pods: a majority for
+    /// a quorum, or one pod for a webhook. One eviction is always allowed if as many pods are healthy as when the wave
+    /// began.
     private func maxEvictions(forWorkloadOf pod: Pod) -> Int {
         let kept = cluster.snapshot.podsToKeep(besides: pod)
         guard kept > 0, let id = pod.workload else { return .max }
@@ -196,7 +217,8 @@ struct EvictionBudgetTracker {
         return max(healthy - kept, healthy >= healthyBefore[id, default: 0] ? 1 : 0)
     }
 
-    /// Without those that are about to leave.
+    /// Counts the pods that the PDB selects. Pods that are being evicted do not count as healthy, even if the cluster
+    /// still shows them as healthy.
     private func count(under budget: DisruptionBudget) -> ReplicaCount {
         var count = cluster.count(under: budget)
         count.healthy -= leaving[.budget(budget.id)]?.healthy ?? 0

@@ -1,19 +1,22 @@
-/// What a halt means for commands and reports. The journal stores the raw values.
+/// The machine-readable reason for a halt, used by commands and reports. The journal stores the raw values.
 package enum HaltCode: String, Hashable, Sendable, Codable {
-    /// Nothing failed: the run was asked to end after this wave.
+    /// Nothing failed: the run was asked to stop after a certain wave, and has finished that wave.
     case lastWave
-    /// Nothing failed: an unattended run has ended its process until the next maintenance window.
+    /// Nothing failed: a run without a user present is paused until the next maintenance window, and its process has
+    /// exited.
     case awaitsWindow
-    /// The next wave could not be proven safe in time. None of its nodes was touched.
+    /// The validation against the live cluster did not find the next wave safe before the timeout. No node of that wave
+    /// was changed.
     case notProven
-    /// The API did not answer any more.
+    /// The cluster's API stopped answering.
     case clusterUnreachable
     /// Nothing failed: a request to stop is the only cause.
     case interrupted
     case other
 
-    /// For journals of releases that stored no code. The whole sentence must match, because the end of a reason can be the
-    /// output of a step.
+    /// Derives the halt code from the text of the halt reason. Older Evenkeel releases stored only this text in the
+    /// journal. The whole sentence must match, because a reason can end with a step's output, which may contain any
+    /// words.
     package init(legacyReason text: String) {
         let wave = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
         if text == "interrupted" {

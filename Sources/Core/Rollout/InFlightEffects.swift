@@ -1,13 +1,14 @@
-/// Effects that were given out and have no outcome yet, at hand by node: a big wave asks for them all the time.
+/// The actions (`RunEffect`s) that the state machine has requested, and that have no outcome yet. They are indexed by
+/// node, because a large wave looks them up very often.
 struct InFlightEffects: Sendable {
     private var onNodes: [String: Set<RunEffect>] = [:]
     private var others: Set<RunEffect> = []
 
     var isEmpty: Bool { onNodes.isEmpty && others.isEmpty }
-    /// What is being done to any node.
+    /// The unfinished actions that change a node.
     var nodeEffects: some Sequence<RunEffect> { onNodes.values.joined() }
 
-    /// What is being done to none.
+    /// The unfinished actions that are not about a single node.
     var globalEffects: [RunEffect] { Array(others) }
 
     func contains(_ effect: RunEffect) -> Bool {
@@ -18,7 +19,7 @@ struct InFlightEffects: Sendable {
         others.contains(where: holds) || onNodes.values.contains { $0.contains(where: holds) }
     }
 
-    /// What is being done to the node.
+    /// Returns the actions that are in progress on the node.
     func effects(on node: String) -> Set<RunEffect> { onNodes[node, default: []] }
 
     mutating func insert(_ effect: RunEffect) {

@@ -1,20 +1,27 @@
 import ClusterModel
 
-/// How many pods those workloads want whose controllers nobody reads, such as a CloneSet: as many as they have had.
+/// Estimates the desired replicas of workloads whose controller objects Evenkeel does not read, such as a CloneSet. The
+/// estimate is the number of pods that the workload has had.
 ///
-/// A pod that this run has taken is missed until there is another one, however long that takes. One that goes otherwise is
-/// missed for a minute: by then its controller has made another one, or somebody has scaled it down. So an autoscaler does not
-/// hold the run up. The same is true for all pods of a controller that nobody knows: it may never make one again.
+/// If this run evicts a pod, the estimate stays the same, however long the replacement takes. If a pod disappears for
+/// another reason and is not replaced within one minute, the estimate is lowered. So a scale-down by an autoscaler
+/// cannot block the run.
+///
+/// A controller of an unknown kind may never replace pods. For such a controller, the one-minute limit also applies to
+/// evicted pods.
 struct LastKnownReplicas: Sendable {
     private(set) var wanted: [WorkloadID: Int] = [:]
-    /// When pods went that this run has not taken, as long as their workloads miss any.
+    /// For each workload: the times when its pods disappeared without an eviction by this run. The times are kept as
+    /// long as the workload has fewer pods than estimated.
     private var losses: [WorkloadID: [Instant]] = [:]
-    /// Their pods as they were before the cluster went out of sight.
+    /// The pods of the workloads with estimated replicas, as last seen before the watch of the cluster was interrupted.
     var lastSeen: [Pod] = []
 
     private static let replacementTimeout: Duration = .seconds(60)
 
-    /// - Parameter isMore: one of the pods is new, and takes the place of one that is missing.
+    /// Records the workload's current number of pods, and raises the estimate of its desired replicas if necessary.
+    ///
+    /// - Parameter isMore: true if one of the pods is new, and replaces a missing pod.
     mutating func recordCount(_ pods: Int, of workload: WorkloadID, isMore: Bool = false) {
         if pods >= wanted[workload, default: 0] {
             wanted[workload] = pods
@@ -24,28 +31,34 @@ struct LastKnownReplicas: Sendable {
         }
     }
 
-    /// Takes over how many pods there were before; those that are missing now are given up at the end.
+    /// Sets the estimate of the workload's desired replicas to an earlier pod count, `pods`. Only `present` pods exist
+    /// now. If the missing pods are not replaced by `end`, the estimate is lowered again.
     mutating func restoreCount(_ pods: Int, of workload: WorkloadID, present: Int, until end: Instant) {
         if pods <= present { return }
         wanted[workload] = pods
         losses[workload] = Array(repeating: end + (Duration.zero - Self.replacementTimeout), count: pods - present)
     }
 
-    /// - Parameter missing: how many pods the workload lacks; others that went have been replaced.
+    /// Records that a pod of the workload has disappeared at `instant`.
+    ///
+    /// - Parameter missing: the number of pods that the workload lacks now. At most this many losses are recorded,
+    ///   because all other lost pods have been replaced.
     mutating func recordLoss(podOf workload: WorkloadID, of missing: Int, at instant: Instant) {
         if losses[workload, default: []].count < missing { losses[workload, default: []].append(instant) }
     }
 
-    /// While nobody could look, no controller could make a pod again either.
+    /// Gives lost pods more time to be replaced. `gap` is the time for which the watch of the cluster was interrupted.
+    /// While the API was down, no controller could replace a pod.
     mutating func extend(by gap: Duration) {
         if gap > .zero { losses = losses.mapValues { $0.map { $0 + gap } } }
     }
 
     mutating func forget(_ workload: WorkloadID) { (wanted[workload], losses[workload]) = (nil, nil) }
 
-    /// Gives up pods that nobody has made again in time.
+    /// Lowers the estimated replicas by one for each lost pod that was not replaced in time. The run then no longer
+    /// waits for these pods.
     ///
-    /// - Returns: workloads that want fewer pods from now on.
+    /// - Returns: the workloads whose estimate was lowered.
     mutating func expireLosses(until now: Instant) -> [WorkloadID] {
         if losses.isEmpty { return [] }
         var changed: [WorkloadID] = []
@@ -60,12 +73,13 @@ struct LastKnownReplicas: Sendable {
     }
 }
 
-/// What is remembered stands in the picture of the cluster as if it had been read there, so that it holds for every rule: for
-/// budgets, for proofs, and for the end of a wave.
+/// Writes estimated replica counts into the run's in-memory copy of the cluster, as if they had been read from the API.
+/// So all checks use the estimates: the disruption limits, the validation of a wave, and the decision that a wave is
+/// finished.
 extension RunStateMachine {
-    /// Takes in a change of the cluster.
+    /// Applies a change of the cluster.
     ///
-    /// - Returns: false where it says nothing new.
+    /// - Returns: false if the change contains nothing new.
     mutating func applyChange(_ change: ClusterChange) -> Bool {
         let before: Pod? =
             switch change {
@@ -83,7 +97,8 @@ extension RunStateMachine {
         return true
     }
 
-    /// Nobody can look at the cluster until there is a new list.
+    /// Discards the run's in-memory copy of the cluster when the watch is interrupted. The cluster's state is unknown
+    /// until the next snapshot.
     mutating func dropCluster() {
         if let cluster, !replicas.wanted.isEmpty {
             replicas.lastSeen = cluster.snapshot.pods.filter { $0.workload.map { replicas.wanted[$0] != nil } ?? false }
@@ -91,7 +106,7 @@ extension RunStateMachine {
         cluster = nil
     }
 
-    /// Takes in a new list of all there is.
+    /// Replaces the run's in-memory copy of the cluster with a new snapshot.
     mutating func applySnapshot(_ snapshot: Cluster) {
         let earlier = cluster?.snapshot.pods ?? replicas.lastSeen
         replicas.lastSeen = []
@@ -109,8 +124,9 @@ extension RunStateMachine {
         for id in replicas.wanted.keys { publishReplicas(id) }
     }
 
-    /// What an earlier process of the run has seen, which may have taken pods a moment ago. Those that are not there again in
-    /// the time that a wave has to recover never will be: an autoscaler may have removed them.
+    /// After a resume, restores the workload's pod count that the run's previous process saw. The current count may be
+    /// too low, because that process may have just evicted pods. The run waits for the missing pods only until the
+    /// recovery timeout, because an autoscaler may have removed them.
     private mutating func restorePodCount(of workload: WorkloadID, present: Int) {
         guard let lastNodeEventAt, now.since(lastNodeEventAt) < spec.timeouts.recover else { return }
         let end = lastNodeEventAt + spec.timeouts.recover
@@ -122,11 +138,12 @@ extension RunStateMachine {
         return cluster?.pod(pod.id)?.uid != pod.uid
     }
 
-    /// Gives up pods that nobody has made again in time.
+    /// Lowers the estimated replicas of workloads whose lost pods were not replaced in time. The run then no longer
+    /// waits for these pods.
     mutating func expireLostPods() {
         if cluster == nil { return }
         for id in replicas.expireLosses(until: now) {
-            // None is left: somebody has deleted the workload.
+            // If the workload has no pod left, assume that it was deleted, and forget its estimated replicas.
             if cluster?.presentPods[id] == nil { replicas.forget(id) }
             publishReplicas(id)
         }
@@ -151,14 +168,16 @@ extension RunStateMachine {
         publishReplicas(id)
     }
 
-    /// Whether the pod went because this run wanted it to.
+    /// True if this run has evicted or deleted the pod.
     private func hasEvicted(_ pod: Pod) -> Bool {
         guard let node = pod.node else { return false }
         return nodes[node]?.leaving[pod.uid] != nil || isRelocating(pod.uid)
             || inFlight.effects(on: node).contains { $0.removes(pod) }
     }
 
-    /// Only while pods are missing: nothing else that the entry of a workload says is known of this one.
+    /// Adds the workload with its estimated replicas to the run's in-memory copy of the cluster, if the workload lacks
+    /// pods. Otherwise removes that entry again. The entry has only a replica count, because nothing else is known
+    /// about the workload.
     private mutating func publishReplicas(_ id: WorkloadID) {
         let wanted = replicas.wanted[id, default: 0]
         if wanted > cluster?.presentPods[id] ?? 0 {

@@ -1,12 +1,13 @@
 import ClusterModel
 
 extension LiveCluster {
-    /// How many of these pods the default budget lets go, a healthy one beside broken ones too, unless the run has moved one that is
-    /// missing yet.
+    /// Returns how many pods may be evicted under the disruption limit that Evenkeel applies to workloads without a
+    /// PDB. If unhealthy pods have used up the limit, one healthy pod may still be allowed to leave. This exception
+    /// does not apply while a pod that the run evicted is still missing.
     ///
     /// - Parameters:
-    ///   - count: of the workload, without pods that are about to leave.
-    ///   - before: how many were healthy when the wave began.
+    ///   - count: the pod counts of the workload, without the pods that are about to leave.
+    ///   - before: the number of healthy pods when the wave began.
     func allowed(
         _ count: ReplicaCount,
         of workload: WorkloadID,

@@ -1,38 +1,39 @@
-/// What people and the clock want of a run, as far as it concerns its nodes.
+/// How a run treats its nodes at the moment: continue, pause, stop or abort.
 enum RunMode: Int {
     case normal
-    /// The maintenance window has closed, and the policy is to pause then.
+    /// The maintenance window has closed, and the user's settings say that the run then pauses.
     case pause
-    /// It comes to a safe halt: nodes at work get through their playbook.
+    /// The run halts safely: nodes in maintenance finish their playbook first.
     case stop
-    /// It halts after the present step of each node.
+    /// The run halts after the current step of each node.
     case stopSoon
-    /// The campaign is given up.
+    /// The run is being aborted.
     case abort
 }
 
-/// What becomes of a node next.
+/// The next action for a node.
 enum NodeAction {
-    /// It stays as it is.
+    /// Do nothing with the node.
     case idle
-    /// It is cordoned, and its pods leave.
+    /// Cordon the node and evict its pods.
     case drain
-    /// The next step of the playbook runs.
+    /// Run the next step of the playbook.
     case runStep
-    /// It is looked at until it is Ready, at its version.
+    /// Wait until the node is Ready and has the target version.
     case verify
-    /// It goes back to service once its gates are open.
+    /// Uncordon the node once the user's conditions (gates) for this node are met.
     case finish
-    /// It goes back to service at once, as nothing of the playbook has begun there.
+    /// Uncordon the node at once, because no playbook step has started there.
     case release
-    /// It goes back if nothing has begun there, or if the policy has its steps undone.
+    /// Uncordon the failed node if no playbook step has started on it. Also uncordon it if the user's settings say that
+    /// the steps of a failed node are undone.
     case cleanUp
-    /// Its steps are undone as far as they can be, and it goes back where that is safe.
+    /// Undo the node's steps as far as possible, and uncordon it if that is safe.
     case rollBack
 
-    /// The whole way of a node, whatever people want meanwhile.
+    /// Returns the next action for a node, from its phase and the mode of the run.
     static func next(_ progress: NodeProgress, on mode: RunMode) -> NodeAction {
-        // A table is read by its columns.
+        // swift-format is disabled for the next statement, to keep the columns of the table aligned.
         // swift-format-ignore
         let actions: [NodeAction] =
             switch (progress.phase, hasBegun: !progress.isUntouched) {

@@ -1,85 +1,91 @@
 package import ClusterModel
 
-/// How far a run has come with one node.
+/// The progress of one node in a run.
 package struct NodeProgress: Hashable, Sendable {
     package var phase: NodePhase = .pending
-    /// The run took the node from the scheduler and has not given it back.
+    /// True if the run has cordoned the node and has not uncordoned it.
     package var isCordoned = false
-    /// A cordon was asked for, and nobody knows what came of it.
+    /// True if a cordon was requested, and its outcome is unknown.
     var mayBeCordoned = false
-    /// How often somebody has given it back while the run had it.
+    /// How often the run found the node uncordoned during its maintenance.
     package internal(set) var externalUncordons = 0
-    /// An earlier process began to empty it, for a reason that may no longer hold.
+    /// True if an earlier process of the run began to drain the node. Before the drain continues, it must be validated
+    /// against the live cluster again.
     var needsProof = false
-    /// The node that takes its place has what people had given this one.
+    /// True if the node's labels, taints and annotations were copied to its replacement node.
     package var isMetadataCopied = false
-    /// Its machine is off, as somebody has proven.
+    /// True if it has been confirmed that the node's machine is powered off.
     package var isPoweredOff = false
-    /// Playbook steps that are done.
+    /// The number of completed playbook steps.
     package var stepsDone = 0
-    /// The boot id from before a reboot that the present step has begun.
+    /// Set if the current playbook step has started a reboot: the node's boot ID from before that reboot.
     package var rebootedFrom: String?
-    /// When the present step ordered a reboot.
+    /// The time when the current step ordered a reboot.
     var rebootOrderedAt: Instant?
-    /// On which machine its last step ended; nil where that is not known.
+    /// The machine ID (`/etc/machine-id`) that the node had when its last playbook step ended. Nil if unknown.
     package internal(set) var machineID: String?
-    /// The last reboot that a step has brought; nil where none has.
+    /// The last reboot of the node that a playbook step caused. Nil if there was none.
     var boot: RebootRecord?
-    /// The end of its last step or undo; nil if there was none.
+    /// Data about the end of the last playbook step or undo script on the node. Nil if none has run.
     var lastStep: StepEnd?
     package internal(set) var podStartCheck = PodStartCheck.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
-    /// The node was uncordoned after its maintenance, and then started no pod.
+    /// True if the node was uncordoned after its maintenance, and then failed to start pods.
     package internal(set) var hasFailedInService = false
-    /// What it had ready before it left service; nil where that is not known.
+    /// The components that were ready on the node before its maintenance, such as DaemonSet pods. Nil if unknown.
     package var readiness: NodeReadiness?
-    /// When the present phase began.
+    /// The time when the current phase began.
     package var since = Instant(milliseconds: 0)
-    /// Pods the API server has agreed to let go and that are still there, by UID.
+    /// The pods whose eviction was accepted and that still exist, by UID.
     package var leaving: [String: PodID] = [:]
-    /// Since when each of them is to go.
+    /// The time when the eviction of each leaving pod was accepted, by UID.
     var leavingSince: [String: Instant] = [:]
-    /// Not before this may a refused pod be asked for again, by UID.
+    /// The earliest time to retry a refused eviction, by pod UID.
     package var retryAt: [String: Instant] = [:]
-    /// Since when a pod has been refused again and again, by UID.
+    /// The time when the eviction of a pod was first refused, by UID.
     package var refusedSince: [String: Instant] = [:]
-    /// What the API server said when it refused a pod last, by UID.
+    /// The API server's message for the last refused eviction, by pod UID.
     var refusals: [String: String] = [:]
-    /// The person who wants the run to do without the node; nil where nobody does.
+    /// The user who asked to skip the node. Nil if no user did.
     package internal(set) var skippedBy: String?
-    /// Why the node failed, and where.
+    /// The reason why the node failed, and the phase in which it failed.
     package var failure: Failure?
-    /// Steps that changed something on the node, in their order.
+    /// The indices of the steps that changed something on the node, in order.
     package var changedSteps: [Int] = []
-    /// Why an abort leaves the node cordoned, or why the campaign goes on without it.
+    /// The reason why the node stays cordoned after an abort, or why the run skipped it.
     package var remark: String?
     /// Why the run skipped the node; nil if it did not.
     var skipCode: SkipCode?
 
-    /// What tells whether the node has reported since its machine came up.
+    /// The data about a reboot of the node. The run uses it to find out whether the kubelet has reported since the
+    /// reboot.
     struct RebootRecord: Hashable, Sendable {
-        /// As the machine calls it.
+        /// The boot ID that the machine reports.
         var id: String
         var at: Instant
-        /// The node's last word when the machine was back; nil where nobody saw it.
+        /// The kubelet's last heartbeat time in the Node object, read when the machine was back from its reboot. Nil if
+        /// the node was not observed then.
         var heartbeat: Instant?
-        /// When the reboot was ordered; nil if a script did it, or if a later step has changed the node.
+        /// The time when Evenkeel ordered the reboot. Nil if a playbook script rebooted the node itself, or if a later
+        /// step has changed the node.
         var orderedAt: Instant?
     }
 
     struct StepEnd: Hashable, Sendable {
         var at: Instant
-        /// The node's heartbeat at that moment; nil if the cluster was not visible.
+        /// The kubelet's last heartbeat time in the Node object, read when the step ended. Nil if the watch of the
+        /// cluster was interrupted then.
         var heartbeat: Instant?
     }
 
     /// Whether a pod has started on the node since its last step.
     package enum PodStartCheck: Hashable, Sendable {
-        /// No step has run.
+        /// No check that the node can start pods is needed, because no playbook step has run on the node.
         case notNeeded
         case probeIsDue
-        /// There is no probe pod, so the run watches for another pod.
+        /// No test pod (probe pod) checks the node. Instead, the run watches whether the first regular pod on the node
+        /// starts.
         case awaitsFirstPod
         case proven
     }
@@ -89,29 +95,32 @@ package struct NodeProgress: Hashable, Sendable {
         package var reason: String
     }
 
-    /// Nothing of the playbook has begun here, so the node may be given back as it is.
+    /// True if no playbook step has changed the node, and no step is in progress. Such a node can be uncordoned without
+    /// undoing anything.
     package var isUntouched: Bool { changedSteps.isEmpty && rebootedFrom == nil && !stepBegan }
 
-    /// A step has begun, whose outcome may be unknown.
+    /// True if a step has started, and may have left partial changes.
     package var stepBegan = false
-    /// The present step failed, and its own undo has run already.
+    /// True if the current step failed, and its undo script has already run.
     var isStepUndone = false
 
-    /// It may go back to service at any time: nothing is missed then but a drain.
+    /// True if the node can be uncordoned at any time, because no playbook step has touched it. The only cost is that
+    /// the node would have to be drained again.
     package var isSafeToUncordon: Bool { isUntouched && [.admitted, .draining, .inMaintenance].contains(phase) }
 
-    /// It was passed by, since nothing could be done on its machine: `resume` tries again.
+    /// True if the run skipped the node because Evenkeel could not work on the node's machine. `resume` tries the node
+    /// again.
     var isUnreachable: Bool { phase == .skipped && skipCode == .unreachable }
 
-    /// It has failed after its drain, so a step may have changed it.
+    /// True if the node failed after its drain, so that a step may have changed it.
     package var hasFailedAfterDrain: Bool {
         phase == .failed && failure.map { ![.pending, .admitted, .draining].contains($0.phase) } ?? true
     }
 
-    /// The run has it, or may have it without knowing.
+    /// True if the run has cordoned the node, or may have done so without seeing the result.
     package var needsUncordon: Bool { isCordoned || mayBeCordoned }
 
-    /// It is empty, and no step has ended on it yet.
+    /// True if the node is drained, and no step has ended on it yet.
     package var awaitsFirstStep: Bool {
         phase == .inMaintenance && stepsDone == 0 && changedSteps.isEmpty && rebootedFrom == nil
     }
@@ -121,7 +130,7 @@ package struct NodeProgress: Hashable, Sendable {
         since = instant
     }
 
-    /// The part of the fold that concerns nothing but this node.
+    /// Applies an event that affects only this node.
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .measured(_, let fitness): self.readiness = fitness
@@ -129,7 +138,8 @@ package struct NodeProgress: Hashable, Sendable {
             leaving[uid] = pod
             leavingSince[uid] = instant
             (retryAt[uid], refusals[uid]) = (nil, nil)
-            // Only a machine that reports again is asked to end pods: that it was off is no longer proven.
+            // The run evicts pods from a powered-off node only after its kubelet has reported again. So an accepted
+            // eviction means that the machine is no longer powered off.
             isPoweredOff = false
         case .evictionRefused(_, _, let uid, let reason, let retryAt):
             self.retryAt[uid] = retryAt

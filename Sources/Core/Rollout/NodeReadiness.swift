@@ -1,15 +1,17 @@
 package import ClusterModel
 
-/// What a node had ready before it left service. It is back once all of that is ready again: a node without its network
-/// agent is Ready too, and the pods that come to it hang.
+/// The components that were ready on a node before its maintenance. The node counts as back when all of them are ready
+/// again.
+///
+/// The Ready condition is not enough: a node without its network agent is Ready too, but new pods hang there.
 package struct NodeReadiness: Hashable, Sendable, Codable {
-    /// DaemonSets whose pod on the node was Ready.
+    /// The DaemonSets whose pod on the node was Ready.
     package var agents: [WorkloadID]
-    /// Pods that the kubelet runs from files, the node's API server and member of etcd among them.
+    /// The static pods that were Ready, such as the node's API server and etcd member.
     package var staticPods: [PodID]
-    /// Extended resources, as `nvidia.com/gpu`.
+    /// The extended resources of the node, such as `nvidia.com/gpu`.
     package var devices: [String: Int64]
-    /// Drivers of volumes that had registered.
+    /// The volume drivers that were registered on the node.
     package var drivers: [String]
 
     package init(
@@ -24,10 +26,11 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
         self.drivers = drivers
     }
 
-    /// As the cluster shows the node now.
+    /// Records what is ready on the node now.
     init(of node: Node, in cluster: LiveCluster) {
         let pods = cluster.pods(on: node.name).filter(\.isHealthy)
-        // Those of a swarm only come once the host takes tasks again.
+        // Skip the global services of Docker Swarm, which are like DaemonSets. Their tasks start only after the host is
+        // uncordoned, so the run cannot wait for them before the uncordon.
         let agents = pods.filter { $0.isDaemon && $0.owner?.kind != WorkloadID.globalServiceKind }
         self.agents = Set(agents.compactMap(\.workload)).sorted()
         staticPods = pods.filter(\.isMirror).map(\.id)
@@ -37,12 +40,13 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 
     var isEmpty: Bool { self == NodeReadiness() }
 
-    /// The first thing that is still missing, in words; nil where all is there.
+    /// Describes the first component that was ready on the node before its maintenance, and is not ready again yet. Nil
+    /// if all are ready.
     func missingComponent(on node: Node, in cluster: LiveCluster) -> String? {
         let present = NodeReadiness(of: node, in: cluster)
         if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
-        // A DaemonSet that somebody has deleted meanwhile is not missed.
+        // Ignore a DaemonSet that was deleted in the meantime.
         if let agent = agents.first(where: { !present.agents.contains($0) && cluster.workloads[$0] != nil }) {
             return "\(agent) has no Ready pod there"
         }
@@ -55,7 +59,8 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
 }
 
 extension Taint {
-    /// Whoever prepares nodes takes it away once the node can work, as `node.cilium.io/agent-not-ready`.
+    /// True for a startup taint, such as `node.cilium.io/agent-not-ready`. An agent removes such a taint once the node
+    /// can run pods.
     fileprivate var isNotReadyTaint: Bool {
         guard effect != .preferNoSchedule else { return false }
         let keywords = [

@@ -1,31 +1,35 @@
 import ClusterModel
 
-/// The open checks that nodes start pods after their maintenance.
+/// Tracks the pending checks of whether nodes can start pods after their maintenance.
 struct PodStartTracker: Sendable {
-    /// A probe pod that has not started yet.
+    /// A probe pod that has not started yet. A probe pod is a small test pod that checks whether a node can start pods.
     struct PendingProbePod: Sendable {
         var since: Instant
         var reason: String
     }
 
-    /// The first pod that came to an unproven node, and has not started yet.
+    /// The first pod that was scheduled to a node after the node's maintenance, while that pod has not started yet. Its
+    /// start will show that the node can run pods.
     struct PendingFirstPod: Sendable {
         var pod: PodID
         var since: Instant
     }
 
-    /// By node. The journal does not restore this.
+    /// The test pods (probe pods) that have not started yet, by node. A resumed run does not restore them from the
+    /// journal.
     var probes: [String: PendingProbePod] = [:]
-    /// By node. The journal does not restore this.
+    /// For each node: the first pod that was scheduled to it after its maintenance, while that pod has not started. A
+    /// resumed run does not restore these entries from the journal.
     var firstPods: [String: PendingFirstPod] = [:]
     /// By cordoned node: its evictable pods whose workloads have pods that are expected to wait for their node.
     /// The journal does not restore this.
     var waitingPods: [String: [Pod]] = [:]
-    /// Nodes that had no probe pod, and on which no pod has started yet.
+    /// The nodes that have not yet shown that they can start pods after their maintenance. No test pod (probe pod) was
+    /// run on them, and no other pod has started on them.
     private(set) var unprovenNodes: Set<String> = []
     /// Nodes that have failed the checks after their maintenance, and have not passed them since.
     private(set) var failedNodes: Set<String> = []
-    /// When the run last evicted a pod, or saw an evicted pod end.
+    /// The time when the run last evicted a pod, or saw an evicted pod end.
     private(set) var lastEviction = Instant(milliseconds: 0)
 
     /// - Parameter nodes: the state of the nodes after the event.
@@ -41,7 +45,8 @@ struct PodStartTracker: Sendable {
         default: break
         }
         if event.isEvictionEvent { return }
-        // Other events can reset a node, for example for the next minor of an upgrade.
+        // Other events can reset a node's progress, for example before its upgrade to the next minor version. So keep
+        // only the nodes that still wait for their first pod to start.
         unprovenNodes = unprovenNodes.filter { nodes[$0]?.podStartCheck == .awaitsFirstPod }
         failedNodes = failedNodes.filter { nodes[$0]?.hasFailedVerification == true }
         firstPods = firstPods.filter { unprovenNodes.contains($0.key) }

@@ -1,46 +1,51 @@
 package import ClusterModel
 
-/// Something that the run wants done. Each can be repeated without harm.
+/// An action that the state machine asks the executor to perform. Every effect is idempotent.
 package enum RunEffect: Hashable, Sendable, Codable {
-    /// Check the wave's proof on the live cluster.
+    /// Check on the live cluster that the wave is safe to start.
     case prove(wave: Int)
-    /// See whether one of these nodes, of a wave to come, may start beside those that are out.
+    /// Check whether any of these nodes may be drained ahead of its planned wave, while other nodes are still in
+    /// maintenance.
     case proveEarlyStart(nodes: [String], wave: Int)
-    /// Look whether the gate is open.
+    /// Check whether a gate (a condition, set by the user, that the run waits for) is met.
     case checkGate(gate: String, place: GatePointInRun)
-    /// Do on the node, while it is in service, what the playbook has for it then.
+    /// Run the playbook's preparation steps on the node, before it is cordoned.
     case prepare(node: String)
     case cordon(node: String)
     case evict(node: String, pod: PodID, uid: String)
-    /// Delete the pod past its budgets; the waiver is what lets the run do so.
+    /// Delete the pod and ignore its PDBs. `waiver` describes the user's exception that allows the deletion.
     case delete(node: String, pod: PodID, uid: String, waiver: String)
-    /// Run the step; `rebootedFrom` is the boot id from before a reboot that this step had begun.
+    /// Run the playbook step on the node. If an earlier attempt of this step had started a reboot, `rebootedFrom` is
+    /// the boot ID from before that reboot.
     case perform(node: String, step: Int, rebootedFrom: String?)
-    /// Take back what the step did on the node.
+    /// Undo the changes that the step made on the node.
     case undo(node: String, step: Int)
-    /// Start a probe pod on the cordoned node, wait for it, and delete it.
+    /// Check that the cordoned node can start pods: create a small test pod on the node, wait until it starts, and
+    /// delete it.
     case probe(node: String)
     case uncordon(node: String)
-    /// Give `heir` the labels, taints and annotations that people had given the node.
+    /// Copy the labels, taints and annotations that users set on the node to its replacement node.
     case inherit(node: String, heir: String)
-    /// Empty a node whose machine is off, without that machine.
+    /// Remove the pods from a node whose machine is powered off.
     case evacuate(node: String)
-    /// Delete the Node object of a node that has left for good.
+    /// Delete the Node object of a node that is removed permanently.
     case deleteNode(node: String)
-    /// Bring it about that exactly `nodes` carry the steering mark: set it on `mark`, take it from `unmark`.
+    /// Update which nodes have Evenkeel's `PreferNoSchedule` taint, which makes the scheduler prefer other nodes. Add
+    /// the taint to the nodes in `mark`, and remove it from those in `unmark`. Afterwards exactly `nodes` have the
+    /// taint.
     case steer(nodes: [String], mark: [String], unmark: [String])
-    /// Look which pod is to move to an emptier node next, and how full the nodes are.
+    /// Choose the next pod to move to an emptier node, and measure how full the nodes are.
     case rebalance(mayMove: Bool)
-    /// Write the event down and hand it back.
+    /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
-    /// Come back at this moment, if nothing else happened before.
+    /// Call the state machine again at this time, unless something else happens first.
     case wake(at: Instant)
-    /// The run is over.
+    /// End the run.
     case conclude(RunConclusion)
 }
 
 extension RunEffect {
-    /// The node that it is done to; nil where it does something else.
+    /// The node that the effect changes. Nil if the effect is not about a single node.
     package var node: String? {
         switch self {
         case .prepare(let node), .cordon(let node), .evict(let node, _, _), .delete(let node, _, _, _),
@@ -52,10 +57,11 @@ extension RunEffect {
         }
     }
 
-    /// Needs its intent written down first.
+    /// True if the effect changes the cluster or a node's machine. Such an effect must be written to the journal before
+    /// it is performed.
     package var isMutating: Bool { if case .steer = self { true } else { node != nil } }
 
-    /// Whether the event is this effect's outcome.
+    /// True if the event is the outcome of this effect.
     func isCompleted(by event: RunEvent) -> Bool {
         switch (self, event) {
         case (.prove(let wave), .waveAdmitted(let admitted, _)): wave == admitted
@@ -70,7 +76,8 @@ extension RunEffect {
         case (.delete(_, _, let uid, _), .deletionAdmitted(_, _, let other, _)): uid == other
         case (.delete(_, _, let uid, _), .evictionRefused(_, _, let other, _, _)): uid == other
         case (.delete(_, _, let uid, _), .podGone(_, _, let other)): uid == other
-        // Its node had been given back, and is emptied again first.
+        // A new cordon also ends the request to run a step. The node was found uncordoned, so the run drains it again
+        // before the step runs.
         case (.perform(let node, _, _), .cordoned(let other)): node == other
         case (.perform(let node, let step, _), .stepFinished(let other, let number, _)): node == other && step == number
         case (.uncordon(let node), .uncordoned(let other)), (.inherit(let node, _), .inherited(let other, _, _)),
@@ -99,6 +106,6 @@ extension RunEffect {
 package enum RunConclusion: Hashable, Sendable, Codable {
     case finished
     case halted(reason: String)
-    /// Given up for good.
+    /// The user has stopped the run permanently.
     case aborted
 }

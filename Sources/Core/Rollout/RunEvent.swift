@@ -1,118 +1,132 @@
 package import ClusterModel
 package import Planning
 
-/// Something that happened in a run. A run's state is the fold over its events, and they are all the journal keeps.
+/// Something that happened in a run. The journal stores these events, and replaying them restores the state of the run.
 package enum RunEvent: Hashable, Sendable, Codable {
-    /// The wave's proof held on the live cluster; `healthy` is what each workload had at that moment.
+    /// The wave was validated against the live cluster, and may start. `healthy` has the number of healthy pods of each
+    /// workload at that moment.
     case waveAdmitted(wave: Int, healthy: [WorkloadHealth])
-    /// Pods did not land where the plan had them, so what remains was planned anew, inside the same policy.
+    /// The remaining waves were planned again under the same policy, for example because pods were not scheduled as
+    /// planned.
     case replanned(reason: String, waves: [PlannedWave])
-    /// The node of a wave to come starts with the present one, as its own proof held beside the nodes that are out;
-    /// `healthy` is what the workloads of its pods had at that moment.
+    /// A node of a later wave starts before its wave. The live cluster shows that it can be drained safely while the
+    /// current nodes are in maintenance. `healthy` has the number of healthy pods of the node's workloads at that
+    /// moment.
     case joined(node: String, healthy: [WorkloadHealth])
-    /// All that the playbook has for the node before it leaves service is done.
+    /// The playbook's preparation steps are done on the node.
     case prepared(node: String, steps: [StepReport])
-    /// What the node has ready, and must have again when it comes back.
+    /// Records the node's ready components, such as DaemonSet pods and devices, before its maintenance. The same
+    /// components must be ready again after the maintenance.
     case measured(node: String, fitness: NodeReadiness)
-    /// The run took the node from the scheduler.
+    /// The run has cordoned the node.
     case cordoned(node: String)
-    /// The API server agreed to let the pod go.
+    /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
-    /// The pod was deleted past its budgets, as a waiver of the plan lets the run do.
+    /// The pod was deleted instead of evicted, in spite of its PDBs. The user has allowed this with a waiver (an
+    /// accepted finding) in the plan.
     case deletionAdmitted(node: String, pod: PodID, uid: String, waiver: String)
-    /// The API server refused for now.
+    /// The API server has refused the eviction for now.
     case evictionRefused(node: String, pod: PodID, uid: String, reason: String, retryAt: Instant)
-    /// The pod is no longer there.
+    /// The pod no longer exists.
     case podGone(node: String, pod: PodID, uid: String)
-    /// Nothing that can be evicted is left on the node; where it leaves for good, that runs elsewhere.
+    /// No evictable pod is left on the node. If the node is removed permanently, its pods already run elsewhere.
     case drained(node: String)
-    /// A step is about to reboot the machine that has this boot id.
+    /// A step is about to reboot the node. `bootID` is the boot ID from before the reboot.
     case rebooting(node: String, step: Int, bootID: String)
     case stepFinished(node: String, step: Int, report: StepReport)
-    /// A pod has started on the node, with its network, since the node's last step. `pod` is nil for the probe pod.
+    /// A pod has started on the node and got its network, after the node's last playbook step. `pod` is nil if that pod
+    /// is the probe pod, a test pod that Evenkeel creates.
     case podStarted(node: String, pod: PodID?)
-    /// No probe pod can check the node, so the first pod that starts there is the proof. `reason` is nil if the
-    /// orchestrator has no probe pods.
+    /// Evenkeel cannot create its test pod (probe pod) on the node. So the first regular pod that starts on the node
+    /// must show that the node works. `reason` is nil if the orchestrator has no probe pods.
     case probeUnavailable(node: String, reason: String?)
-    /// A step has written a line that begins with `evenkeel-notice: `; `text` is the rest of it.
+    /// A step has written a line that begins with `evenkeel-notice: `. `text` is the rest of that line.
     case stepNotice(node: String, step: String, text: String)
-    /// An attempt at a step has failed, and the next one follows. `attempts` is how many the playbook allows.
+    /// An attempt at a step has failed, and the next one follows. `attempts` is the maximum that the playbook allows.
     case stepRetried(node: String, step: String, failedAttempt: Int, attempts: Int, reason: String)
-    /// The node is Ready, and at the version that was asked for.
+    /// The node is Ready, and has the target version.
     case verified(node: String)
-    /// The run gave the node back to the scheduler.
+    /// The run has uncordoned the node.
     case uncordoned(node: String)
-    /// The node takes pods already, and nobody saw since when: somebody has given it back, or a process that died then.
+    /// The run found the node already uncordoned, and does not know since when. Either a user uncordoned the node, or
+    /// an earlier Evenkeel process did so and crashed before recording it.
     case foundOpen(node: String)
-    /// The workloads that the node had carried are as healthy as before; its wave goes on with other nodes.
+    /// The workloads that had pods on the node are as healthy as before. The wave continues with its other nodes.
     case recovered(node: String)
-    /// The node has left service for good, and stays cordoned.
+    /// The node is permanently out of service, and stays cordoned.
     case retired(node: String)
-    /// `heir` has all that people had given the node; `gained` is what was new to it.
+    /// The user-set labels, taints and annotations of the node were copied to its replacement node. `gained` lists the
+    /// added entries.
     case inherited(node: String, heir: String, gained: [String])
-    /// The node has left service for good, and its Node object is deleted.
+    /// The node is permanently out of service, and its Node object is deleted.
     case deleted(node: String)
-    /// The node's machine is off, as `proof` says: from here on its pods are removed without it.
+    /// The node's machine is powered off, and `proof` describes the evidence. From now on, the node's pods are removed
+    /// without waiting for the kubelet.
     case declaredOff(node: String, proof: String)
-    /// etcd does not count the node's member any more.
+    /// The node's member was removed from etcd.
     case memberRemoved(node: String, member: String)
-    /// The cluster has removed the pods of a node whose machine is off, and detached their volumes.
+    /// The cluster has removed the pods of a powered-off node, and detached their volumes.
     case evacuated(node: String)
-    /// All nodes of the wave are back, and its workloads as healthy as before it.
+    /// All nodes of the wave are back, and the workloads are as healthy as before the wave.
     case waveFinished(wave: Int)
-    /// From here on these nodes may carry the steering mark.
+    /// These nodes may carry the `PreferNoSchedule` taint from now on. The taint steers pods away from nodes that still
+    /// await maintenance.
     case steering(nodes: [String])
-    /// Exactly these nodes carry the steering mark; `trouble` says where it could not be set.
+    /// Exactly these nodes carry the `PreferNoSchedule` taint that steers pods away from nodes that await maintenance.
+    /// `trouble` describes a failure to set the taint.
     case steered(nodes: [String], trouble: String?)
     case nodeFailed(node: String, phase: NodePhase, reason: String)
     /// A node of the cluster turned NotReady. It does not have to be a node of the plan.
     case nodeNotReady(node: String, message: String?, inMaintenance: Bool)
     case nodeReadyAgain(node: String)
-    /// A person wants the run to do without the node, and to continue with the others.
+    /// A user has asked the run to skip the node, and to continue with the other nodes.
     case skipWanted(node: String, by: String)
-    /// Somebody asked the run to stop.
+    /// The run was asked to stop.
     case interrupted
-    /// Says who has asked. `who` is USER@HOST or an order, where that is known. `interrupted` follows.
+    /// Records who asked the run to stop; an `interrupted` event follows. `who` is `USER@HOST`, or names the signed
+    /// order (a signed instruction to Evenkeel's agent). It is nil if unknown.
     case stopRequested(by: StopRequestSource, who: String?)
-    /// Nothing is in flight any more and nothing new will start.
-    /// `code` is nil only in journals of older releases.
+    /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
+    /// releases.
     case halted(reason: String, code: HaltCode? = .other)
     case resumed
     case finished
-    /// A process took the run up.
+    /// A process has started or resumed the run.
     case takenUp(by: RunSession)
-    /// Nothing new starts for now.
+    /// The run is paused: for now, it starts the maintenance of no further node.
     case held(reason: String)
-    /// Somebody asked a stopping run to come to its halt without finishing the playbook on nodes that are at work.
+    /// A stopping run was asked to halt sooner, without finishing the playbook on the nodes in maintenance.
     case hurried
-    /// Somebody gave the campaign up: what is owned goes back to service where that is safe.
+    /// A user is aborting the run. The run's nodes are uncordoned where that is safe.
     case aborting(by: String)
-    /// What the step had done on the node is about to be taken back: from here on only part of it may be there.
+    /// The step is about to be undone on the node. From now on, its changes may be partly reverted.
     case undoing(node: String, step: Int)
-    /// What the step had done on the node is taken back.
+    /// The undo of the step on the node has ended.
     case undone(node: String, step: Int, report: StepReport)
-    /// An abort leaves the node cordoned, as giving it back would not be safe.
+    /// The node stays cordoned, for example because an abort cannot uncordon it safely.
     case left(node: String, reason: String)
-    /// The campaign is over for good; nodes that were left are named before.
+    /// The run is aborted and cannot be resumed. Earlier `left` events name the nodes that stay cordoned.
     case aborted
-    /// The gate is open, at this place of the campaign.
+    /// A gate (a user-defined check that the run waits for) has passed at this point of the run.
     case gateOpened(gate: String, place: GatePointInRun)
-    /// The gate did not open in time, or somebody said no: nothing new starts.
+    /// A gate (a user-defined check that the run waits for) did not pass in time, or approval was denied. The run
+    /// starts no further node.
     case gateClosed(gate: String, place: GatePointInRun, reason: String)
-    /// The cluster is no longer as it was planned for, and the policy is to halt then.
+    /// The cluster no longer matches the plan, and the policy is to halt in that case.
     case drifted(reason: String)
-    /// The campaign goes on without the node. `code` is nil only in journals of older releases.
+    /// The run continues without the node. `code` is nil only in journals of older releases.
     case skipped(node: String, reason: String, code: SkipCode? = .other)
-    /// After the last wave a pod is to move to an emptier node; so full are the nodes before that.
+    /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
+    /// move.
     case relocating(PodRelocation, NodeUtilizationRange)
-    /// Its workload is whole again; `hasLeft` is false where the scheduler chose the same node.
+    /// The workload of the moved pod is healthy again. `hasLeft` is false if the scheduler chose the same node.
     case relocated(pod: PodID, hasLeft: Bool)
-    /// No further pod is moved.
+    /// Rebalancing has ended: no more pods are moved.
     case rebalanced(RebalanceSummary)
 }
 
 extension RunEvent {
-    /// The node that it is about; nil where it is about more.
+    /// The node that the event is about. Nil if the event is not about a single node.
     package var node: String? {
         switch self {
         case .cordoned(let node), .evictionAdmitted(let node, _, _), .evictionRefused(let node, _, _, _, _),
@@ -142,7 +156,7 @@ extension RunEvent {
         }
     }
 
-    /// It is about one pod on the way, and brings its node no further.
+    /// True if the event is about the eviction of one pod, and does not change the phase of its node.
     package var isEvictionEvent: Bool {
         switch self {
         case .evictionAdmitted, .deletionAdmitted, .evictionRefused, .podGone: true
@@ -151,31 +165,33 @@ extension RunEvent {
     }
 }
 
-/// Where in a campaign a gate stands.
+/// The point in a run at which a gate is checked. A gate is a user-defined check that must pass before the run
+/// continues.
 package enum GatePointInRun: Hashable, Sendable, Codable {
     case campaign
     case wave(Int)
-    /// Before the node goes back to service.
+    /// The gate is checked after this node's maintenance. The node is uncordoned only when the check has passed.
     case node(String)
     case end
 }
 
-/// Who took a run up, from where, and with what.
+/// Records one start or resume of a run: which user and which process executed the run, and with which inputs.
 package struct RunSession: Hashable, Sendable, Codable {
-    /// USER@HOST.
+    /// The user, as `USER@HOST`.
     package var user: String
     package var process: Int
-    /// The program's release.
+    /// The version of Evenkeel.
     package var release: String
     /// SHA-256 of the plan file, in hexadecimal.
     package var plan: String
-    /// The playbook's steps for each group of nodes that has the same ones.
+    /// The playbook's steps, grouped by the nodes that have the same steps.
     package var steps: [PlaybookStepNamesForNodes]
     /// The playbook's inputs, without the secret ones.
     package var inputs: [String: String]
-    /// SHA-256 of each file that the run brings to nodes, in hexadecimal; nil where there is none, or too many.
+    /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no files, or too many.
     package var files: [String: String]?
-    /// Nil in journals of older releases.
+    /// The maintenance windows of the run, and the maintenance schedule that started it, if any. Nil in journals of
+    /// older releases.
     package var conditions: RunStartConditions?
 
     package init(
@@ -203,7 +219,7 @@ package struct RunSession: Hashable, Sendable, Codable {
     }
 }
 
-/// The names of the playbook's steps on these nodes.
+/// A group of nodes, and the names of the playbook steps that run on them.
 package struct PlaybookStepNamesForNodes: Hashable, Sendable, Codable {
     package var nodes: [String]
     package var steps: [String]
@@ -213,7 +229,7 @@ package struct PlaybookStepNamesForNodes: Hashable, Sendable, Codable {
         self.steps = steps
     }
 
-    /// One list for all nodes that have the same steps, in a fixed order.
+    /// Groups the nodes that have the same steps, and sorts the groups.
     package static func lists(of steps: [String: [String]]) -> [PlaybookStepNamesForNodes] {
         let groups = Dictionary(grouping: steps.keys.sorted()) { steps[$0, default: []] }
         return groups.map { PlaybookStepNamesForNodes(nodes: $0.value, steps: $0.key) }
@@ -221,13 +237,13 @@ package struct PlaybookStepNamesForNodes: Hashable, Sendable, Codable {
     }
 }
 
-/// A wave as a journal keeps it.
+/// A wave in the form that the journal stores.
 package struct PlannedWave: Hashable, Sendable, Codable {
     package var rounds: Int
     package var nodes: [String]
-    /// The version that the wave brings its nodes to, as `v1.36.2`, where it is not the campaign's own.
+    /// The target version of the wave's nodes, such as `v1.36.2`. Nil if it is the target version of the whole plan.
     package var version: String?
-    /// Nil but for a canary.
+    /// True for a canary wave: a small wave that tests the playbook before the other nodes follow. Otherwise nil.
     package var isCanary: Bool?
 
     package init(rounds: Int, nodes: [String], version: String? = nil, isCanary: Bool? = nil) {
@@ -247,11 +263,12 @@ package struct PlannedWave: Hashable, Sendable, Codable {
     }
 }
 
-/// How many healthy pods a workload had.
+/// The number of healthy pods that a workload had.
 package struct WorkloadHealth: Hashable, Sendable, Codable {
     package var workload: WorkloadID
     package var healthy: Int
-    /// How many of them wait for their own node's return, by a waiver; nil where none does.
+    /// How many of the workload's healthy pods will stay Pending after their eviction, until their own node is
+    /// uncordoned. The user has accepted this with a waiver. Nil if there are no such pods.
     package var waiting: Int?
 
     package init(workload: WorkloadID, healthy: Int, waiting: Int? = nil) {
@@ -261,11 +278,11 @@ package struct WorkloadHealth: Hashable, Sendable, Codable {
     }
 }
 
-/// What a playbook step did on a node.
+/// The result of a playbook step on a node.
 package struct StepReport: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case done
-        /// The step's check said that there was nothing to do.
+        /// The step's check found nothing to do.
         case alreadyDone
         case failed
     }
@@ -273,15 +290,15 @@ package struct StepReport: Hashable, Sendable, Codable {
     package var name: String
     package var outcome: Outcome
     package var attempts: Int
-    /// The end of what it wrote, standard error included.
+    /// The end of the step's output, including standard error.
     package var output: String
-    /// Why it failed, in one line.
+    /// The reason why the step failed, in one line.
     package var failure: String?
-    /// The step's own undo has run after its last attempt: nothing of the step is left.
+    /// True if the step's undo script ran after its last attempt, so that none of its changes remain.
     package var isUndone: Bool?
-    /// What the machine calls its boot after a reboot that the step has brought; nil for a step that brings none.
+    /// The node's boot ID after a reboot by this step. Nil if the step did not reboot.
     package var bootID: String?
-    /// Which machine it was, see machine-id(5); nil where it does not tell.
+    /// The ID of the node's machine, see machine-id(5). Nil if the machine does not report it.
     package var machineID: String?
 
     package init(name: String, outcome: Outcome, attempts: Int = 1, output: String = "", failure: String? = nil) {
@@ -296,24 +313,24 @@ package struct StepReport: Hashable, Sendable, Codable {
 extension StepReport {
     private static let maxLineLength = 300
 
-    /// Why it failed, in one line, with what the program it ran said of that.
+    /// The failure in one line: the step's name, the reason, and the error output of its script.
     package var failureMessage: String { "step \u{201C}\(name)\u{201D}: \(cause)" }
 
-    /// The same without the step's name.
+    /// The failure in one line, without the step's name.
     package var cause: String {
         let end = errorLines.map { ": \($0.drop(while: \.isWhitespace).prefix(Self.maxLineLength))" }.joined()
         return "\(failure ?? "failed")\(end)"
     }
 
-    /// The first two of its last lines that are marked as errors or else speak of a failure, and without any the very last
-    /// one: many programs end with a hint.
+    /// Up to two error lines from the end of the output, or else the last line. Error lines are preferred, because the
+    /// last line of many programs is only a hint, not the error.
     private var errorLines: [Substring] {
         let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
         func last(where matches: (String) -> Bool) -> [Substring]? {
             let found = lines.suffix(8).filter { matches($0.lowercased()) }.prefix(2)
             return found.isEmpty ? nil : Array(found)
         }
-        // As kubeadm marks what its checks have found, before the error that sums it up.
+        // kubeadm marks each failed preflight check with `[ERROR`, and prints only a summary after them.
         return last { $0.contains("[error") } ?? last { text in Self.errorPrefixes.contains { text.hasPrefix($0) } }
             ?? last { text in Self.failureKeywords.contains { text.contains($0) } } ?? Array(lines.suffix(1))
     }
@@ -326,15 +343,16 @@ extension StepReport {
     ]
 }
 
-/// Where a node stands in its way out of service and back.
+/// The phase of a node's maintenance, from pending through drain and playbook to recovery.
 package enum NodePhase: String, Hashable, Sendable, Codable, CaseIterable {
     case pending = "waiting"
     case admitted, draining
     case inMaintenance = "servicing"
     case verifying, returning, returned, recovered, failed
-    /// The campaign goes on without it: gone, or served already by somebody else.
+    /// The run continues without the node, for example because it was deleted or is already up to date.
     case skipped
 
-    /// As in "failed while …": what fails on a node that waits for its wave is its preparation.
+    /// The phase as text for messages such as "failed while …". For `pending` the text is "being prepared", because a
+    /// pending node can only fail in its preparation steps.
     package var text: String { self == .pending ? "being prepared" : rawValue }
 }

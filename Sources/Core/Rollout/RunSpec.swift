@@ -1,70 +1,81 @@
 package import ClusterModel
 package import Planning
 
-/// What the machine needs to know of a campaign before it begins.
+/// The plan and the settings that the state machine needs for one run.
 package struct RunSpec: Hashable, Sendable {
     package var waves: [Wave]
-    /// By which a node says that this run has cordoned it; nil takes every cordon that names somebody for its own.
+    /// The run's ID. The run writes this ID as the owner on each node that it cordons. If nil, every cordon that names
+    /// an owner counts as this run's.
     package var run: String?
-    /// Names of the playbook's steps for each node.
+    /// The names of the playbook's steps for each node.
     package var steps: [String: [String]]
-    /// Nodes on which the playbook does something before any node leaves service.
+    /// The nodes that have preparation steps, which run before any node is cordoned.
     package var nodesToPrepare: Set<String>
-    /// The node that brings the whole cluster to the new version: nothing goes on without it. Nil where there is none.
+    /// The node that is upgraded first, and whose playbook moves the whole cluster to the new version. The run cannot
+    /// continue without this node. Nil if there is none.
     package var leader: String?
-    /// Of each node the steps that can be taken back, by their place among its steps.
+    /// The indices of the steps that can be undone, by node.
     package var undoableSteps: [String: Set<Int>]
-    /// The kubelet version each node must have afterwards, unless its wave names another; nil where it does not matter.
+    /// The kubelet version that each node must have afterwards, unless its wave has another one. Nil if the version
+    /// does not matter.
     package var targetVersion: Version?
-    /// Holds workloads that have no budget of their own; nil sets no limit.
+    /// The disruption limit for workloads without a PDB. Nil means no limit.
     package var defaultBudget: CountOrPercent?
-    /// How long a canary wave is watched before the next one starts.
+    /// How long the run watches the cluster after a canary wave (a small test wave), before the next wave starts.
     package var soak: Duration
-    /// What happens to the pods of Jobs on a node that is drained.
+    /// How a drain treats the pods of Jobs.
     package var jobs: JobPolicy
-    /// Obstacles that the campaign goes on in spite of.
+    /// The waivers: findings that would block a node, but that the user has accepted.
     package var waivers: [Waiver]
-    /// False where the nodes leave for good: they are drained, and stay cordoned.
+    /// False if the nodes are removed permanently: they are drained, and stay cordoned.
     package var returnsNodes: Bool
-    /// The node that gets what people had given one that leaves for good, before its first pod leaves.
+    /// The node that gets the labels, taints and annotations of a removed node, before the first eviction.
     package var replacementNode: String?
-    /// The Node objects of nodes that leave for good are deleted in the end.
+    /// True if the Node objects of removed nodes are deleted at the end.
     package var deletesNodes: Bool
-    /// Nodes still to come ask the scheduler to prefer others.
+    /// True if nodes that await maintenance get a `PreferNoSchedule` taint, so that the scheduler prefers other nodes.
     package var steers: Bool
-    /// After the last wave pods move from full nodes to emptier ones.
+    /// True if pods are moved from full nodes to emptier ones after the last wave.
     package var rebalances: Bool
-    /// When nodes of waves to come start.
+    /// Decides when the nodes of later waves start.
     package var pace: NextWaveStartPolicy
-    /// How many nodes may be out at once; nil leaves that to whoever proves the waves.
+    /// The maximum number of nodes that are unavailable at the same time. If nil, the only limit is that each wave must
+    /// be validated as safe on the live cluster.
     package var maxOut: CountOrPercent?
-    /// How many more may be drained meanwhile, at the eager pace; nil for none.
+    /// How many nodes beyond `maxOut` may be drained in advance, and then wait for their playbook. Applies only if
+    /// `pace` is `eager`. Nil means none.
     package var drainAhead: CountOrPercent?
-    /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
+    /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
-    /// The run ends after the wave of this number, whatever is still to come; nil where it carries out the whole plan.
+    /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// `evenkeel maintain` or the agent has started the run. It halts where another run would wait for the next window, so
-    /// that they read clock, settings and orders again. It also ends although some nodes could not be prepared.
+    /// True if `evenkeel maintain` or Evenkeel's agent has started the run, not a user. Such a run halts instead of
+    /// sleeping until the next maintenance window. So the clock, the settings and the agent's signed orders are read
+    /// again before it continues. Such a run also finishes if the preparation steps failed on some nodes.
     package var isUnattended = false
-    /// The run only finishes the nodes that are out of service, and then halts as if its window had closed.
+    /// True if the run only finishes the nodes that are in maintenance, and then halts as if its maintenance window had
+    /// closed.
     package var startsNoWave = false
-    /// How many nodes must have failed before nothing new starts.
+    /// The number of failed nodes at which the run stops.
     package var maxFailures: Int
-    /// A failed node's steps are taken back where they can be, and it returns to service; else it stays for inspection.
+    /// True if the steps of a failed node are undone where possible, and the node is uncordoned. Otherwise it stays
+    /// cordoned for inspection.
     package var undoesFailures: Bool
-    /// Halts where the cluster is no longer as planned, in place of planning the rest anew.
+    /// True if the run halts when the cluster no longer matches the plan, instead of planning the remaining waves
+    /// again.
     package var haltsOnDrift: Bool
-    /// Names of the gates that stand before the first wave, before each wave, before a node's return, and at the end.
+    /// The names of the gates: user-defined checks that must pass before the run continues. Gates are checked before
+    /// the first wave, before each wave, before each uncordon, or at the end.
     package var gates: GateNames
-    /// When waves may start.
+    /// The maintenance windows in which waves may start.
     package var windows: WindowSchedule
-    /// What becomes of nodes that are out when a window closes.
+    /// Decides what happens to nodes in maintenance when a maintenance window closes.
     package var onWindowClose: WindowClosePolicy
-    /// How long a wave of one round is expected to take, and each further round; of matter for the windows only.
+    /// The expected durations of a node's maintenance and of one round of evictions. They are used to decide whether a
+    /// wave fits into a maintenance window.
     package var expected: ExpectedDurations
     package var timeouts: RunTimeouts
-    /// Nil if the run does not check that nodes start pods after their maintenance, as in a rehearsal.
+    /// Nil if the run does not check that nodes start pods after their maintenance, as in a simulation.
     package var podCheck: PodStartCheckOptions?
 
     package init(
@@ -126,24 +137,28 @@ package struct RunSpec: Hashable, Sendable {
     }
 }
 
-/// What the check that a node starts pods needs to know of the orchestrator.
+/// The orchestrator's parameters for the check that a node can start pods.
 package struct PodStartCheckOptions: Hashable, Sendable {
-    /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
+    /// How long a node can still be shown as Ready after its node agent (such as the kubelet) or its container runtime
+    /// has stopped.
     package var notReadyDelay: Duration
 
     package init(notReadyDelay: Duration) { self.notReadyDelay = notReadyDelay }
 }
 
-/// When nodes of waves to come start.
+/// Decides when the nodes of later waves start.
 package enum NextWaveStartPolicy: String, Hashable, Sendable, Codable, CaseIterable {
-    /// Once all of the wave before are back, and its workloads as healthy as before it.
+    /// A wave starts when all nodes of the previous wave are back, and the workloads are as healthy as before.
     case wave
-    /// As soon as their own proof holds beside those that are out, and the limits allow.
+    /// A node does not wait for its wave. It starts as soon as it can be drained safely while the current nodes are in
+    /// maintenance. The limit on unavailable nodes still applies.
     case eager
 }
 
 extension RunSpec {
-    /// The same for a run whose time is ahead of the clock by so much: windows, waivers and what the cluster dates mean the clock.
+    /// Returns a copy for a run whose internal clock is ahead of the wall clock by `lead`. This happens if the wall
+    /// clock was set back, because the journal's times never go backwards. Maintenance windows, the expiry of waivers
+    /// and the cluster's timestamps still use the wall clock.
     package func ahead(by lead: Duration) -> RunSpec {
         var spec = self
         spec.windows.clockOffset = lead
@@ -152,20 +167,20 @@ extension RunSpec {
     }
 }
 
-/// What becomes of nodes that are out when a maintenance window closes.
+/// Decides what happens to nodes in maintenance when a maintenance window closes.
 package enum WindowClosePolicy: String, Hashable, Sendable, Codable, CaseIterable {
-    /// They are serviced to their end.
+    /// The nodes finish their maintenance.
     case finish
-    /// They stop after their present step, and go on in the next window.
+    /// The nodes stop after their current step, and continue in the next maintenance window.
     case pause
 }
 
-/// What a wave is expected to take at most.
+/// The expected maximum durations of the parts of a wave.
 package struct ExpectedDurations: Hashable, Sendable {
-    /// What is done to a node, and the recovery of its workloads afterwards.
+    /// The time for the playbook on one node, plus the recovery of its workloads.
     package var maintenance: Duration
     package var round: Duration
-    /// The same as `service` for nodes that were measured by themselves.
+    /// The measured maintenance time of individual nodes, which overrides `maintenance`.
     package var maintenanceByNode: [String: Duration]
 
     package init(maintenance: Duration = .zero, round: Duration = .zero, maintenanceByNode: [String: Duration] = [:]) {
@@ -175,15 +190,17 @@ package struct ExpectedDurations: Hashable, Sendable {
     }
 }
 
-/// How long the cluster may take before the run halts.
+/// The timeouts of a run.
 package struct RunTimeouts: Hashable, Sendable {
-    /// For all pods to have left a node, and to run elsewhere if it leaves for good.
+    /// The timeout for all pods to leave a node. If the node is removed permanently, they must also run elsewhere by
+    /// then.
     package var drain: Duration
-    /// For one pod to be gone after it was told to; nil for as long as the drain may take.
+    /// The timeout for one pod to disappear after its eviction. If nil, only the drain timeout applies.
     package var pod: Duration?
-    /// For a node to be Ready after its service.
+    /// The timeout for a node to become Ready after its maintenance.
     package var nodeReady: Duration
-    /// For the workloads to be healthy again after a wave, and for a wave's proof to hold.
+    /// The timeout for the workloads to become healthy after a wave. It also limits how long a wave may wait to pass
+    /// its validation against the live cluster.
     package var recover: Duration
 
     package init(

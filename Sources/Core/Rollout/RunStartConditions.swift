@@ -1,13 +1,17 @@
-/// The conditions under which a run was started. Each process that takes the run up records them again, so they are in the
-/// journal and in the cluster's copy, and no later process needs them as options.
+/// The conditions under which a run was started, such as its maintenance windows. Each process that resumes the run
+/// records them again, in the journal and in the cluster. So the user need not repeat them as command-line options on a
+/// resume.
 package struct RunStartConditions: Hashable, Sendable, Codable {
-    /// The maintenance windows, as the settings write them; empty where work is always allowed.
+    /// The maintenance windows, in the format of the settings file. Empty if work is always allowed.
     package var windows: [String]
-    /// The windows came from the settings file, so an edit of that file changes them.
+    /// True if the maintenance windows came from the settings file. An edit of that file then changes the windows of
+    /// this run.
     package var followsSettings: Bool
-    /// The name of the entry under `maintenance` that started the run; nil for a run that a person started.
+    /// The name of the schedule that started the run: an entry under `maintenance` in the settings. Nil for a run that
+    /// a user started.
     package var maintenance: String?
-    /// The serial number of the standing order that has this entry.
+    /// The serial number of the signed order that contains the `maintenance` entry, if the entry came from one. A
+    /// signed order is a signed instruction to Evenkeel's agent, here for recurring maintenance.
     package var order: Int?
 
     package init(windows: [String] = [], followsSettings: Bool = false, maintenance: String? = nil, order: Int? = nil) {
@@ -17,12 +21,14 @@ package struct RunStartConditions: Hashable, Sendable, Codable {
     }
 }
 
-/// Who has asked a run to stop. The journal stores the raw values.
+/// The source of a request to stop a run. The journal stores the raw values.
 package enum StopRequestSource: String, Hashable, Sendable, Codable {
-    /// `evenkeel pause`, or a signed order.
+    /// A user asked for the stop, with `evenkeel pause` or with a signed order (a signed instruction to Evenkeel's
+    /// agent).
     case person
     /// Ctrl-C, or a signal whose sender is not known.
     case signal
-    /// `evenkeel maintain` or the agent, which continues the run itself when it may.
+    /// `evenkeel maintain` or Evenkeel's agent stopped the run. Both resume the run by themselves when maintenance is
+    /// allowed again.
     case service
 }

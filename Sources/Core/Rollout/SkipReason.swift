@@ -1,6 +1,7 @@
 package import ClusterModel
 
-/// Why a run goes on without a node. The run decides by the code; the text is for people, and may quote a webhook or a machine.
+/// The reason why a run skips a node, as a code and a text. The run's logic uses only the code. The text is for users,
+/// and may quote a message from a webhook or from the node.
 package struct SkipReason: Hashable, Sendable {
     package var code: SkipCode
     package var text: String
@@ -17,9 +18,10 @@ package struct SkipReason: Hashable, Sendable {
         SkipReason(code: .other, text: "was cordoned by \(owner ?? "somebody else") meanwhile, and is left as it is")
     }
 
-    /// With how many of its steps done.
+    /// A user or another tool has uncordoned the node during its maintenance. `done` is the number of completed steps.
     ///
-    /// - Parameter owner: who has cordoned it since, empty if the cordon has no name; nil if the node is in service.
+    /// - Parameter owner: the owner of the new cordon, if the node was cordoned again. Empty if that cordon names no
+    ///   owner. Nil if the node is schedulable.
     static func takenOver(by owner: String?, _ done: Int, of steps: Int) -> SkipReason {
         let who = owner.map { $0.isEmpty ? "somebody else" : $0 }
         let what = who.map { "was given back during its maintenance, and is cordoned by \($0) now" }
@@ -50,21 +52,21 @@ package struct SkipReason: Hashable, Sendable {
     }
 }
 
-/// What a skip means for the rest of the run. The journal stores the raw values.
+/// The machine-readable reason for a skip. The journal stores the raw values.
 package enum SkipCode: String, Hashable, Sendable, Codable {
     /// The node is no longer in the cluster.
     case gone
-    /// The playbook's `needed` found nothing to do.
+    /// The playbook's `needed` script found nothing to do.
     case notNeeded
     /// The node has the target version.
     case atVersion
-    /// The node's machine could not be used.
+    /// Evenkeel could not reach or use the node's machine.
     case unreachable
-    /// The node still needs its maintenance.
+    /// The node was skipped for any other reason, and still needs its maintenance.
     case other
 
-    /// For journals of releases that stored no code. Each sentence must match from its first letter, because the end of a
-    /// reason can be the text of a webhook.
+    /// Derives the code from the reason text, for journals of releases that stored no code. The known sentences are
+    /// matched only at the start of the text, because its end may quote any message from a webhook.
     package init(legacyReason text: String) {
         let words = text.split(separator: " ")
         if text == SkipReason.gone.text {

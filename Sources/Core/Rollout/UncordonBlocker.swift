@@ -1,22 +1,26 @@
 import ClusterModel
 
-/// What a node lacks before it may go back to service.
+/// The reason why a node cannot be uncordoned yet after its maintenance.
 enum UncordonBlocker {
     case gone
     case notReady(message: String?)
-    /// The cluster shows what the kubelet said before the reboot.
+    /// The node's status is still the one from before the reboot.
     case noReportSinceReboot
-    /// Ready, but without its agents, devices or drivers.
+    /// The node is Ready, but DaemonSet pods, devices or volume drivers are missing.
     case missingComponent(String)
-    /// Only the node's API server is still at the old version.
+    /// The kubelet has the target version, but the node's API server does not.
     case oldServer(Version)
     case oldKubelet(Version?, wanted: Version)
-    /// The probe pod has not started; the reason is nil before its first status was read.
+    /// The probe pod, which tests that the node can start pods, has not started. `reason` is nil until the pod's status
+    /// was first read.
     case probePod(reason: String?)
-    /// There is no probe pod, and the Ready condition may be from before the last step. It counts from this moment on.
+    /// No test pod can check the node, and its Ready condition may date from before the last playbook step. So the run
+    /// waits, and trusts the condition only from `until` on.
     case staleReady(until: Instant)
 
-    /// - Parameter limit: how long the run has waited before it gave up; nil while it waits.
+    /// Describes why the node cannot be uncordoned.
+    ///
+    /// - Parameter limit: the timeout after which the run gave up; nil while the run still waits.
     func text(after limit: Duration? = nil) -> String {
         let time = limit.map { DurationFormatter.text($0) }
         switch self {
@@ -41,7 +45,7 @@ enum UncordonBlocker {
 }
 
 extension RunStateMachine {
-    /// Nil where the node may go back.
+    /// Returns why the node cannot be uncordoned yet. Nil if it can.
     func uncordonBlocker(of node: String, _ cluster: LiveCluster) -> UncordonBlocker? {
         guard let liveNode = cluster.node(node), let progress = nodes[node] else { return .gone }
         if !liveNode.ready { return .notReady(message: liveNode.notReadyMessage) }
@@ -49,7 +53,8 @@ extension RunStateMachine {
         if let missing = requiredReadiness(of: node).missingComponent(on: liveNode, in: cluster) {
             return .missingComponent(missing)
         }
-        // A node that failed in service had its version, and may have moved to a wave of the next minor.
+        // Skip the version check for a node that failed after its uncordon: the node passed this check before the
+        // uncordon. The failure has moved it to the current wave, which may already target the next minor version.
         if let wantedVersion, !progress.hasFailedInService, !cluster.snapshot.satisfies(wantedVersion, on: liveNode) {
             if liveNode.kubeletVersion?.satisfies(wantedVersion) == true { return .oldServer(wantedVersion) }
             return .oldKubelet(liveNode.kubeletVersion, wanted: wantedVersion)
@@ -58,22 +63,27 @@ extension RunStateMachine {
         return endOfStaleReady(liveNode, progress).map { .staleReady(until: $0) }
     }
 
-    /// Until the kubelet reports after a reboot, the cluster shows the status from before it.
+    /// True if the kubelet has reported its status since the reboot. Until then, the cluster shows the node's status
+    /// from before the reboot.
     private func hasReported(_ liveNode: Node, since boot: NodeProgress.RebootRecord) -> Bool {
         if liveNode.bootID == boot.id { return true }
-        // Not every agent tells the boot id.
+        // Not every node agent reports the boot ID. If the node has no heartbeat and no boot ID, there is nothing to
+        // wait for.
         if liveNode.heartbeat == nil { return liveNode.bootID.isEmpty }
         return hasHeartbeat(liveNode, after: boot.at, otherThan: boot.heartbeat)
     }
 
-    /// The heartbeat must also have changed, because the node's clock may be ahead of ours.
+    /// True if the node has sent a heartbeat after `moment`. The heartbeat must also be newer than `last`, the
+    /// heartbeat that was known at `moment`. Otherwise a node whose clock is ahead would pass with an old heartbeat.
     private func hasHeartbeat(_ liveNode: Node, after moment: Instant, otherThan last: Instant?) -> Bool {
         guard let heartbeat = liveNode.heartbeat, last.map({ heartbeat > $0 }) ?? true else { return false }
         return heartbeat + spec.windows.clockOffset > moment
     }
 
-    /// A healthy kubelet writes its status only every five minutes. But a node that is still Ready after the
-    /// orchestrator's delay has renewed its Lease since the last step.
+    /// Returns the time from which the node's Ready condition can be trusted after the last playbook step. Waiting for
+    /// a new status would be slow: a healthy kubelet writes its status only every five minutes. Instead, the run waits
+    /// for `notReadyDelay`, in which a broken node turns NotReady. A node that is still Ready then has renewed its
+    /// Lease since the step.
     ///
     /// - Returns: nil if the Ready condition is known to be newer than the last step.
     func endOfStaleReady(_ liveNode: Node, _ progress: NodeProgress) -> Instant? {
@@ -82,7 +92,8 @@ extension RunStateMachine {
         }
         let isFromReboot = progress.boot.map { $0.orderedAt != nil && $0.id == liveNode.bootID } ?? false
         let isFresh = isFromReboot || hasHeartbeat(liveNode, after: step.at, otherThan: step.heartbeat)
-        // A kubelet that has lost its runtime reports this version at once, but NotReady only 30 seconds later.
+        // A kubelet that has lost its container runtime reports the runtime version `Unknown` at once, but NotReady
+        // only 30 seconds later. So do not trust its Ready condition yet.
         if isFresh, !liveNode.containerRuntime.hasSuffix("://Unknown") { return nil }
         let end = watchGaps.deadline(for: check.notReadyDelay, since: step.at)
         return now < end ? end : nil

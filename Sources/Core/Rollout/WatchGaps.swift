@@ -1,16 +1,20 @@
 import ClusterModel
 
-/// Times in which the cluster could not be seen. They count towards no deadline that is judged by what it shows.
+/// The periods in which the watch on the cluster was down. They do not count towards timeouts that depend on the state
+/// of the cluster.
 struct WatchGaps: Sendable {
     private var past: [(start: Instant, end: Instant)] = []
     private var began: Instant?
 
-    /// Only the latest matter: whatever waits now has begun a short time ago.
+    /// The number of watch outages to remember. Older outages do not matter, because all timeouts that are still
+    /// running began recently.
     private static let maxCount = 100
 
     mutating func begin(at now: Instant) { began = began ?? now }
 
-    /// - Returns: how long the gap was; zero where there was none.
+    /// Records that the watch on the cluster works again.
+    ///
+    /// - Returns: how long the watch was down; zero if it was not down.
     mutating func end(at now: Instant) -> Duration {
         guard let start = began else { return .zero }
         began = nil
@@ -18,7 +22,8 @@ struct WatchGaps: Sendable {
         return now.since(start)
     }
 
-    /// When the limit is over for what has waited since `start`.
+    /// Returns when a timeout of `limit` that began at `start` expires. The timeout is extended by the periods in which
+    /// the watch was down.
     func deadline(for limit: Duration, since start: Instant) -> Instant {
         past.reduce(start + limit) { end, gap in
             gap.end > start && gap.start <= end ? end + gap.end.since(max(gap.start, start)) : end

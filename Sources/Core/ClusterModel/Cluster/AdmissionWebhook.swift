@@ -1,32 +1,33 @@
-/// A webhook without whose answer the API refuses what it has to judge (`failurePolicy: Fail`), and who answers.
+/// An admission webhook with `failurePolicy: Fail`. While its pods are down, the API server rejects the requests that
+/// it matches.
 package struct AdmissionWebhook: Hashable, Sendable {
-    /// What it has to judge, as far as it matters to a drain.
+    /// The kinds of requests that the webhook intercepts, as far as they affect a drain.
     package struct Scope: OptionSet, Hashable, Sendable {
         package let rawValue: Int
         package init(rawValue: Int) { self.rawValue = rawValue }
 
-        /// New pods.
+        /// The webhook intercepts the creation of every pod.
         package static let pods = Scope(rawValue: 1)
-        /// Only some of the new pods, or those of some namespaces.
+        /// The webhook intercepts the creation of some pods only, for example in some namespaces.
         package static let somePods = Scope(rawValue: 2)
-        /// Changes of nodes: no node is cordoned, nor put back into service, without it.
+        /// The webhook intercepts node updates. While the webhook is down, no node can be cordoned or uncordoned.
         package static let nodes = Scope(rawValue: 4)
-        /// The moment at which the scheduler gives a pod its node.
+        /// The webhook intercepts the binding of a pod to a node by the scheduler.
         package static let bindings = Scope(rawValue: 8)
-        /// Evictions themselves.
+        /// The webhook intercepts pod evictions.
         package static let evictions = Scope(rawValue: 16)
     }
 
     package var name: String
-    /// The object that it stands in, as kubectl names it: `validatingwebhookconfiguration/NAME`.
+    /// The object that defines the webhook, as kubectl names it: `validatingwebhookconfiguration/NAME`.
     package var configuration: String
     package var service: PodID
-    /// Of that service; it selects the pods that answer. Nil where there is no such service.
+    /// The pod selector of the webhook's Service. Nil if the Service does not exist.
     package var selector: Labels?
     package var scope: Scope
-    /// Some of the objects in its scope are excepted by expressions (`matchConditions`), which nobody here can judge.
+    /// True if the webhook has `matchConditions`. Evenkeel cannot evaluate these expressions.
     package var hasConditions: Bool
-    /// The namespaces whose objects it judges, and which of their objects; empty selectors mean all.
+    /// Selects the namespaces to which the webhook applies. An empty selector matches all, as for `objectSelector`.
     package var namespaceSelector: LabelSelector
     package var objectSelector: LabelSelector
 
@@ -50,9 +51,10 @@ package struct AdmissionWebhook: Hashable, Sendable {
         self.objectSelector = objectSelector
     }
 
-    /// Whether a pod like this one can only be created if the webhook answers.
+    /// Whether the webhook intercepts the creation of this pod.
     ///
-    /// - Parameter labels: of the pod's namespace. The API server itself sets the one with its name.
+    /// - Parameter labels: The labels of the pod's namespace. `kubernetes.io/metadata.name` is added, as the API server
+    ///   does.
     package func interceptsCreation(_ pod: Pod, inNamespaceWith labels: Labels) -> Bool {
         !scope.isDisjoint(with: [.pods, .somePods]) && matches(pod, inNamespaceWith: labels)
     }
@@ -69,7 +71,7 @@ package struct AdmissionWebhook: Hashable, Sendable {
 
     package func isServed(by pod: Pod) -> Bool { selects(pod.labels, in: pod.id.namespace) }
 
-    /// Whether pods with these labels are behind it.
+    /// Whether the webhook's Service selects pods with these labels.
     func selects(_ labels: Labels, in namespace: String) -> Bool {
         guard namespace == service.namespace, let selector, !selector.isEmpty else { return false }
         return selector.allSatisfy { labels[$0.key] == $0.value }
@@ -77,7 +79,8 @@ package struct AdmissionWebhook: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// Pods that alone answer a webhook for changes of nodes: while one is away, no node can be put back into service.
+    /// Pods that are the only backend of a webhook for node updates. While such a pod is down, no node can be
+    /// uncordoned.
     package var soleNodeWebhookPods: Set<PodID> {
         Set(
             webhooks.filter { $0.scope.contains(.nodes) }.compactMap { webhook in

@@ -1,14 +1,14 @@
 extension Cluster {
-    /// What has made `earlier` into this cluster, for a backend whose server sends no changes.
+    /// Computes the changes from `earlier` to this cluster, for backends that have no watch.
     ///
-    /// - Returns: nil where changes cannot say all of it.
+    /// - Returns: Nil if the clusters differ in a way that no `ClusterChange` can describe.
     package func changes(since earlier: Cluster) -> [ClusterChange]? {
         var changes = nodes.filter { earlier.node($0.name) != $0 }.map { ClusterChange.node($0) }
         changes += earlier.nodes.filter { node($0.name) == nil }.map { .nodeGone($0.name) }
         changes += workloads.values.filter { earlier.workloads[$0.id] != $0 }.map { .workload($0) }
         changes += budgets.filter { !earlier.budgets.contains($0) }.map { .budget($0) }
         changes += volumes.values.filter { earlier.volumes[$0.claim] != $0 }.map { .volume($0) }
-        // A new pod comes before the one that it takes over from goes.
+        // Report a replacement pod before the deletion of the pod that it replaces.
         changes += pods.filter { earlier.pod($0.id) != $0 }.map { .pod($0) }
         changes += earlier.pods.filter { pod($0.id) == nil }.map { .podGone($0.id, uid: $0.uid) }
         changes += earlier.volumes.keys.filter { volumes[$0] == nil }.map { .volumeGone($0) }

@@ -1,7 +1,9 @@
 extension Cluster {
-    /// A smaller cluster of which every rule says the same as of the whole one, as long as only pods on `leaving` move.
+    /// Returns a smaller copy of the cluster for checking a drain of the given nodes. Every safety check gives the same
+    /// result as on the full cluster, as long as only pods on these nodes move.
     ///
-    /// Left out are pods on other nodes that no rule ties to those: of them only the room is left that they take.
+    /// Unrelated pods on other nodes are removed. Their requests are subtracted from the allocatable resources of their
+    /// nodes.
     package func relevantPart(forDraining leaving: Set<String>) -> Cluster {
         let dependencies = EvictionRelevantPodFilter(to: leaving, in: self)
         let areRelevant = mapByTemplate(dependencies.isRelevant)
@@ -26,15 +28,16 @@ extension Cluster {
     }
 }
 
-/// What makes pods elsewhere matter to those that leave their nodes.
+/// Decides which pods on other nodes affect the eviction of the pods on the drained nodes.
 private struct EvictionRelevantPodFilter {
-    /// What selects pods of a namespace, or is selected there.
+    /// The pods to evict in one namespace, and the PDBs and selectors that matter for them.
     private struct NamespaceRules {
-        /// Pods that leave, one for all that are known to be alike.
+        /// The pods to evict, with only one from each group of equivalent pods.
         var evicted: [Pod] = []
-        /// Budgets that have a say in who leaves.
+        /// The PDBs that select a pod to evict.
         var budgets: [DisruptionBudget] = []
-        /// Of those who are counted together with pods that leave.
+        /// Selectors for other pods that matter to the evicted pods: from topology spread constraints, and for the pods
+        /// that an operator can fail over to.
         var selectors: [LabelSelector] = []
         var terms: Set<PodAffinityTerm> = []
     }
@@ -43,12 +46,12 @@ private struct EvictionRelevantPodFilter {
     private let serviceGroups: [WorkloadID: [WorkloadID]]
     private var rulesByNamespace: [String: NamespaceRules] = [:]
     private var workloads: Set<WorkloadID> = []
-    /// Affinities that find their namespaces by labels.
+    /// Affinity terms that have a `namespaceSelector`.
     private var crossNamespaceTerms: Set<PodAffinityTerm> = []
     private var bindPorts = false
     private var haveVolumes = false
     private let haveDevices: Bool
-    /// For new pods, and for changes of nodes.
+    /// The webhooks that affect a drain.
     private let webhooks: [AdmissionWebhook]
 
     init(to nodes: Set<String>, in cluster: Cluster) {
@@ -94,11 +97,13 @@ private struct EvictionRelevantPodFilter {
         haveVolumes = haveVolumes || pod.mountsVolumes
     }
 
-    /// Whether the pod matters wherever it stands, by all that it has in common with those of its template.
+    /// Whether the pod matters for the planned evictions, whichever node it runs on. Uses only fields that all pods of
+    /// a pod template share.
     func isRelevant(_ pod: Pod) -> Bool {
         if pod.describesItsNode || pod.workload.map(workloads.contains) == true { return true }
         if bindPorts && !pod.hostPorts.isEmpty || haveVolumes && pod.mountsVolumes { return true }
-        // What a node offers of devices cannot be told from what a driver does once some are taken off.
+        // Keep pods that request devices. A removed pod's requests are subtracted from its node's allocatable
+        // resources. That would be wrong for devices, whose count may come from a driver instead of the kubelet.
         if haveDevices, !pod.requests.extended.isEmpty { return true }
         if webhooks.contains(where: { $0.isServed(by: pod) }) { return true }
         if let rules = rulesByNamespace[pod.id.namespace] {

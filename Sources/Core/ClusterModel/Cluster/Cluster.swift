@@ -1,4 +1,4 @@
-/// Everything the planner and the runner know of a cluster at one moment.
+/// The state of a cluster at one moment: everything that planning and execution need.
 package struct Cluster: Hashable, Sendable {
     /// Sorted by name.
     package private(set) var nodes: [Node]
@@ -8,77 +8,82 @@ package struct Cluster: Hashable, Sendable {
     package private(set) var workloads: [WorkloadID: Workload]
     /// Sorted by namespace and name.
     package private(set) var budgets: [DisruptionBudget]
-    /// By claim.
     package private(set) var volumes: [ClaimID: Volume]
-    /// How many volumes of a driver a node attaches at most, by node and driver: `Int.max` for any number, and no entry where
-    /// the driver has not registered.
+    /// The volume attach limits, by node and CSI driver. `Int.max` means no limit. A driver that has not registered has
+    /// no entry.
     package private(set) var volumeLimits: [String: [String: Int]]
-    /// Labels of nodes by which volumes and their drivers know from where they can be reached.
+    /// The node labels that volumes and CSI drivers use as topology keys.
     package var storageKeys: Set<String> = []
-    /// By node, and by the names of ``Volume/room(of:for:)``: the storage for volumes that come and go with their pods. What such
-    /// volumes take is part of it, so it stays the same while pods move.
+    /// The storage capacity for ephemeral volumes, by node and resource name. Includes the capacity in use, so it stays
+    /// constant while pods move.
     package var storageCapacity: [String: [String: Int64]] = [:]
     package private(set) var devices: DeviceInventory
     /// The labels of the namespaces by name.
     package private(set) var namespaces: [String: Labels]
-    /// Nodes whose controller manager or scheduler leads at the moment, as far as it is known.
+    /// The nodes that run the leading controller manager or scheduler, if known.
     package var leaders: Set<String>
-    /// Kinds of objects that the source did not hold at all.
+    /// The kinds of objects that the snapshot does not contain at all.
     package var missingKinds: Set<ObjectKind>
-    /// As far as the source holds them.
+    /// The admission webhooks with `failurePolicy: Fail`. Empty if the snapshot contains none.
     package var webhooks: [AdmissionWebhook] = []
-    /// As far as the source holds them.
+    /// The ResourceQuotas that limit pods. Empty if the snapshot contains none.
     package var quotas: [PodQuota] = []
-    /// Workloads that the policy's default budget counts as one: by each, all of them in order. Most clusters have none.
+    /// Groups of workloads that together form one service. Each group shares one default disruption limit, which
+    /// Evenkeel applies where no PDB exists. Maps each member to its whole group, sorted. Empty in most clusters.
     ///
-    /// They have one pod each and are all there is behind a Service, such as a quorum of three StatefulSets, belong to one object of
-    /// an operator, or their pods form groups.
+    /// A group consists of single-pod workloads behind one Service, of the workloads of one custom resource, or of a
+    /// LeaderWorkerSet.
     package var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
-    /// StatefulSets whose pods each lead a group of workers. They are partners of the workers' StatefulSets.
+    /// The leader StatefulSets of LeaderWorkerSets: each of their pods leads a group of workers. In `serviceGroups`,
+    /// each is grouped with the StatefulSets of its workers.
     package var groupLeaders: Set<WorkloadID> = []
-    /// DaemonSets behind any Service.
+    /// DaemonSets whose pods are selected by a Service.
     package var servedDaemonSets: Set<WorkloadID> = []
     /// DaemonSets that can be reached from outside of the cluster through a Service.
     package var exposedDaemonSets: Set<WorkloadID> = []
-    /// What was odd in the source, sorted by its text.
+    /// Warnings from reading the snapshot, sorted by text.
     package private(set) var notes: [SnapshotWarning]
     /// The version the API server states; nil in a snapshot without it.
     package var serverVersion: Version?
-    /// The oldest version that any API server behaves as (`--emulated-version`); nil where all behave as their own.
+    /// The oldest `--emulated-version` of any API server. Nil if no API server sets it.
     package var emulatedVersion: Version?
-    /// What each API server behaves as, by node, as far as their pods tell.
+    /// The Kubernetes version that each API server behaves as, by node, as read from its pod.
     package var effectiveServerVersions: [String: Version] = [:]
-    /// The release of each member of etcd, by node, as far as their pods tell.
+    /// The version of each etcd member, by node, as read from its pod.
     package var memberVersions: [String: Version] = [:]
-    /// Addresses and host names of machines that serve the API, as far as the cluster tells them.
+    /// The known addresses and host names of the API servers.
     package var apiHosts: Set<String> = []
-    /// Addresses and host names of the machines that keep the cluster's state, as far as its API servers name others than
-    /// themselves.
+    /// The addresses and host names of external datastore servers, such as etcd, that the API servers are configured to
+    /// use.
     package var datastoreHosts: Set<String> = []
-    /// What the cluster keeps its state in, whose members need a majority.
+    /// The name of the cluster's datastore, whose members need a quorum.
     package var datastore = etcd
 
     package static let etcd = "etcd"
-    /// Of MicroK8s.
+    /// The datastore of MicroK8s.
     package static let dqlite = "dqlite"
-    /// What its people call things.
+    /// The words that this orchestrator uses for nodes, pods and other objects.
     package var wording = OrchestratorWording()
     package var upgradeCheckData = PreUpgradeClusterFacts()
-    /// When a kubelet has reported last: the cluster was read a few minutes later at most. Nil where no node says so.
+    /// The time of the latest kubelet heartbeat on any node. The snapshot was taken at most a few minutes later. Nil if
+    /// no node has a heartbeat.
     package var lastReport: Instant?
-    /// When all names were replaced, so that the snapshot could leave its site; nil where they are the cluster's own.
+    /// The time when the snapshot was anonymized. Nil if it has the real names.
     package var anonymizedAt: Instant?
-    /// Worked out before pods were left out; nil where all are there.
+    /// Set only in a reduced copy of a cluster, from which pods were removed: the `allNodeBoundServices` of the full
+    /// cluster.
     var cachedNodeBoundServices: [NodeBoundService]?
-    /// Likewise.
+    /// Set only in a reduced copy of a cluster, from which pods were removed: the `exceededQuotas` of the full cluster.
     var cachedExceededQuotas: [String: [QuotaUsage]]?
-    /// Likewise.
+    /// Set only in a reduced copy of a cluster, from which pods were removed: the `unavailableComponents` of the full
+    /// cluster.
     var cachedUnavailableComponents: [UnavailableComponent]?
     /// By workload: the HorizontalPodAutoscaler that sets how many pods it has.
     package var autoscalers: [WorkloadID: String] = [:]
-    /// What hangs on the address of a machine, by that address: volumes that it serves, and Services that are reached there.
+    /// The volumes and Services that refer to a node's address or host name, keyed by that address or name.
     package var dependents: [String: Set<String>] = [:]
-    /// Worked out before budgets or pods were left out; nil where all are there.
+    /// Set only in a reduced copy of a cluster, from which PDBs or pods were removed: whether KubeVirt protects VMs
+    /// with PDBs in the full cluster.
     var hasMachineBudgets: Bool?
 
     package init(
@@ -110,13 +115,13 @@ package struct Cluster: Hashable, Sendable {
         cachedTemplateRanges = SameTemplatePodIndexRanges(self.pods)
     }
 
-    /// A big cluster's pods come in order, and must not be there twice.
+    /// Sorts the pods only if needed. A large cluster's pods arrive sorted, and a copy would double the memory.
     private static func inOrder(_ pods: [Pod]) -> [Pod] {
         let isOrdered = pods.indices.dropFirst().allSatisfy { pods[$0 - 1].precedes(pods[$0]) }
         return isOrdered ? pods : pods.sorted { $0.id < $1.id }
     }
 
-    /// Kinds of objects that a picture of a cluster is made of.
+    /// The kinds of objects in a snapshot.
     package enum ObjectKind: String, Hashable, Sendable, CaseIterable {
         case nodes
         case pods
@@ -135,23 +140,22 @@ package struct Cluster: Hashable, Sendable {
         budgets.sortedIndex(of: id) { $0.id }.map { budgets[$0] }
     }
 
-    /// Where the pod stands in `pods`.
+    /// The index of the pod in `pods`.
     package func podIndex(of id: PodID) -> Int? { pods.sortedIndex(of: id) { $0.id } }
 
     /// The pods that are bound to `node`, finished ones too.
     package func pods(on node: String) -> [Pod] { pods.filter { $0.node == node } }
 
-    /// What the claims of `pod` are bound to, and the volumes that it names itself; claims that the picture does not hold are
-    /// left out.
+    /// The pod's claimed volumes and inline volumes. Claims that are missing from the snapshot are omitted.
     package func volumes(of pod: Pod) -> [Volume] {
         let claimed = pod.claims.compactMap { volumes[ClaimID(namespace: pod.id.namespace, name: $0)] }
         return pod.inlineVolumes.isEmpty ? claimed : claimed + pod.inlineVolumes
     }
 
-    /// The budgets that select `pod`.
+    /// The PDBs that select `pod`.
     package func budgets(of pod: Pod) -> [DisruptionBudget] { budgets.filter { $0.selects(pod) } }
 
-    /// The budgets of a namespace, sorted by name.
+    /// The PDBs of a namespace, sorted by name.
     package func budgets(in namespace: String) -> [DisruptionBudget] { budgets.filter { $0.id.namespace == namespace } }
 
     /// The same cluster with these pods in place of its own.
@@ -162,7 +166,7 @@ package struct Cluster: Hashable, Sendable {
         return other
     }
 
-    /// The same cluster without any budget, for whoever only asks for room.
+    /// A copy without PDBs, for checks of capacity only.
     package var withoutBudgets: Cluster {
         var other = self
         other.hasMachineBudgets = guardsMachinesByBudgets
@@ -170,8 +174,8 @@ package struct Cluster: Hashable, Sendable {
         return other
     }
 
-    /// How many pods a budget expects: the replicas of the workloads its pods belong to, and each pod whose workload
-    /// has no such number, as the disruption controller counts.
+    /// The expected pod count of a PDB, as the disruption controller computes it. Sums the replicas of the selected
+    /// workloads. A pod whose controller has no replica count adds one.
     package func expectedPods(of budget: DisruptionBudget) -> Int {
         let selected = pods.filter { budget.selects($0) && !$0.isFinished }
         let counted = Set(selected.compactMap(\.workload)).compactMap { workloads[$0]?.replicas }
@@ -181,7 +185,7 @@ package struct Cluster: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// Takes these amounts off what the nodes offer, by node.
+    /// Subtracts these amounts, keyed by node name, from the nodes' allocatable resources.
     mutating func subtractAllocatable(_ amounts: [String: Resources]) {
         for index in nodes.indices {
             if let amount = amounts[nodes[index].name] { nodes[index].allocatable -= amount }
@@ -206,15 +210,16 @@ extension Cluster {
     mutating func removeVolume(_ claim: ClaimID) { volumes[claim] = nil }
     mutating func removeNamespace(_ name: String) { namespaces[name] = nil }
 
-    /// Takes the pod away unless another one has its name by now.
+    /// Removes the pod with this name and UID. A newer pod with the same name but another UID is kept.
     mutating func removePod(_ id: PodID, uid: String) {
         if let index = podIndex(of: id), pods[index].uid == uid { pods.remove(at: index) }
     }
 }
 
-/// An array kept sorted by a key, looked up by bisection.
+/// Binary search in an array that is sorted by a key.
 extension Array {
-    /// - Parameter keyOf: a closure, as it reads the key in place; a key path copies the whole element for each look.
+    /// - Parameter keyOf: Reads the key. A closure is used because a key path would copy the whole element on each
+    ///   access.
     @inline(__always)
     fileprivate func insertionIndex<Key: Comparable>(of key: Key, by keyOf: (Element) -> Key) -> Int {
         var low = startIndex

@@ -1,4 +1,4 @@
-/// One change of a cluster, as a watch tells it.
+/// One change of a cluster, as reported by a watch.
 package enum ClusterChange: Hashable, Sendable {
     case node(Node)
     case nodeGone(String)
@@ -10,21 +10,21 @@ package enum ClusterChange: Hashable, Sendable {
     case budgetGone(BudgetID)
     case volume(Volume)
     case volumeGone(ClaimID)
-    /// How many volumes of each driver a node attaches at most from now on.
+    /// The new volume attach limits of a node, by CSI driver.
     case volumeLimits(node: String, [String: Int])
     case devices(DeviceInventory)
     case namespace(String, labels: Labels)
     case namespaceGone(String)
-    /// The nodes whose components lead from now on.
+    /// The nodes that now run the leading controller manager or scheduler.
     case leaders(Set<String>)
-    /// What the API server on a node behaves as from now on.
+    /// The API server on this node now behaves as this Kubernetes version.
     case effectiveServerVersion(node: String, Version)
-    /// All quotas that there are from now on, sorted by namespace and name.
+    /// The complete new list of quotas, sorted by namespace and name.
     case quotas([PodQuota])
 }
 
 extension Cluster {
-    /// Brings the picture up to date by one change.
+    /// Updates the cluster with one change.
     package mutating func apply(_ change: ClusterChange) {
         switch change {
         case .node(let node): replace(node)

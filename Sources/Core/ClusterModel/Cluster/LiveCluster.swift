@@ -1,23 +1,22 @@
-/// A cluster that is followed change by change, for whoever asks small questions of a big one all the time.
+/// A cluster that is updated by watch events, with indexes for frequent small queries.
 ///
-/// A change costs what it touches, and so does an answer: none looks at all pods.
+/// Updates and queries are incremental: they do not scan all pods.
 package struct LiveCluster: Sendable {
     /// The whole cluster as it is now.
     package private(set) var snapshot: Cluster
-    /// By node, each list in the order of names; those without a node stand under the empty name.
+    /// The pods of each node, sorted by name. Unscheduled pods have the empty string as key.
     private var pods: [String: [Pod]] = [:]
     private var budgets: [String: [DisruptionBudget]] = [:]
     private var selections: [BudgetID: BudgetPodCounts] = [:]
-    /// How many healthy pods each workload has, without those whose work has an end; none where it has no entry.
+    /// The number of healthy pods of each workload, without batch pods. No entry means zero.
     package private(set) var healthyPods: [WorkloadID: Int] = [:]
-    /// The pods of each workload that are not finished, those that are ending too.
+    /// The number of unfinished pods of each workload, including terminating ones.
     package private(set) var presentPods: [WorkloadID: Int] = [:]
-    /// Those among them that somebody has asked to leave.
+    /// The number of terminating pods of each workload.
     private var terminatingPods: [WorkloadID: Int] = [:]
-    /// The numbered pods of each workload that are not Ready, or are asked to leave.
+    /// For each workload: its pods with an ordinal that are not Ready or are terminating.
     private var unready: [WorkloadID: Set<PodID>] = [:]
-    /// Of each workload that wants its pods to be Ready for some time (`minReadySeconds`): the healthy ones that may still
-    /// have to wait for it.
+    /// For each workload with `minReadySeconds`: the healthy pods that may not have been Ready for that long yet.
     private var minReadyWaits: [WorkloadID: [PodID: MinReadyWait]] = [:]
 
     private struct MinReadyWait: Sendable {
@@ -25,12 +24,12 @@ package struct LiveCluster: Sendable {
         var end: Instant
     }
 
-    /// The pods of a budget that are not finished.
+    /// Counts of the unfinished pods that a PDB selects.
     fileprivate struct BudgetPodCounts: Sendable {
         var healthy = 0
-        /// Of each workload; nil is that of pods without one.
+        /// The number of pods by workload. The key nil is for pods without a workload.
         var pods: [WorkloadID?: Int] = [:]
-        /// Those among them that somebody has asked to leave.
+        /// The number of terminating pods by workload.
         var terminating: [WorkloadID?: Int] = [:]
     }
 
@@ -43,7 +42,7 @@ package struct LiveCluster: Sendable {
         for pod in cluster.pods { addToIndexes(pod) }
     }
 
-    /// - Returns: false where it says nothing new.
+    /// - Returns: False if the change had no effect.
     @discardableResult
     package mutating func apply(_ change: ClusterChange) -> Bool {
         switch change {
@@ -62,7 +61,7 @@ package struct LiveCluster: Sendable {
             return true
         case .node(let node):
             let isNew = self.node(node.name) != node
-            // An equal node may still have a later heartbeat.
+            // Apply the change even if the node compares as equal. `==` ignores the heartbeat, which may be newer.
             snapshot.apply(change)
             return isNew
         case .effectiveServerVersion(let node, let version) where snapshot.effectiveServerVersions[node] == version:
@@ -78,7 +77,8 @@ package struct LiveCluster: Sendable {
             if known == budget { return false }
             snapshot.apply(change)
             budgets[budget.id.namespace] = snapshot.budgets(in: budget.id.namespace)
-            // Its status changes often, what it selects hardly ever.
+            // Recount the PDB's pods only if its selector has changed. The status of a PDB changes often, the selector
+            // rarely.
             if known == nil || known?.selector != budget.selector { count(budget) }
             return true
         case .budgetGone(let id):
@@ -106,26 +106,27 @@ extension LiveCluster {
 
     package func budget(_ id: BudgetID) -> DisruptionBudget? { budgets[id.namespace]?.first { $0.id == id } }
 
-    /// The drivers of volumes that have registered on the node.
+    /// The CSI drivers that have registered on the node.
     package func volumeDrivers(on node: String) -> [String] { snapshot.volumeLimits[node, default: [:]].keys.sorted() }
 
     /// The pods that are bound to `node`, finished ones too, sorted by namespace and name.
     package func pods(on node: String) -> [Pod] { pods[node, default: []] }
 
-    /// The budgets that select `pod`, sorted by name.
+    /// The PDBs that select `pod`, sorted by name.
     package func budgets(of pod: Pod) -> [DisruptionBudget] {
         budgets[pod.id.namespace, default: []].filter { $0.selects(pod) }
     }
 
-    /// How many healthy pods the workload has that have been Ready for as long as it asks, as of the last `ripen(until:)`.
+    /// The number of healthy pods that have been Ready for `minReadySeconds`, as of the last
+    /// `updateAvailability(until:)`.
     package func availablePods(of workload: WorkloadID) -> Int {
         healthyPods[workload, default: 0] - (minReadyWaits[workload]?.count ?? 0)
     }
 
-    /// When the next pod counts as available.
+    /// The earliest time at which a pod completes its `minReadySeconds`.
     package var nextAvailability: Instant? { minReadyWaits.values.flatMap { $0.values.map(\.end) }.min() }
 
-    /// The pods that the budget selects.
+    /// The replica counts of the pods that the PDB selects.
     package func count(under budget: DisruptionBudget) -> ReplicaCount {
         let selection = selections[budget.id, default: BudgetPodCounts()]
         return selection.pods.reduce(into: ReplicaCount(desired: 0, healthy: selection.healthy)) { count, entry in
@@ -134,10 +135,10 @@ extension LiveCluster {
         }
     }
 
-    /// How many pods the workloads under a budget have beyond those that they want, without those that are asked to leave;
-    /// negative where some are missing.
+    /// The number of non-terminating pods minus the desired replicas, for the workloads that a PDB covers. Negative if
+    /// pods are missing.
     ///
-    /// A budget may select only the pod that leads: the others of its workload are there all the same.
+    /// All pods of these workloads are counted, even if the PDB selects only one of them, such as a database primary.
     package func surplus(under budget: DisruptionBudget) -> Int {
         let selection = selections[budget.id, default: BudgetPodCounts()]
         return selection.pods.keys.reduce(0) { sum, key in
@@ -148,19 +149,19 @@ extension LiveCluster {
         }
     }
 
-    /// How many pods the workload has that are neither finished nor asked to leave.
+    /// The number of the workload's pods that are neither finished nor terminating.
     package func stayingPods(of workload: WorkloadID) -> Int {
         presentPods[workload, default: 0] - terminatingPods[workload, default: 0]
     }
 
-    /// Whether the pod would not come back before an earlier one of its StatefulSet is Ready.
+    /// Whether the pod's StatefulSet would not recreate it now, because a pod with a lower ordinal is not Ready.
     package func isBlockedByEarlierOrdinal(_ pod: Pod) -> Bool {
         guard let id = pod.workload, let own = pod.id.ordinal, workloads[id]?.isOrdered == true else { return false }
         let earlier = unready[id, default: []].filter { other in other.ordinal.map { $0 < own } ?? false }
         return earlier.contains { self.pod($0).map { !$0.terminating || snapshot.isStuck($0) } ?? false }
     }
 
-    /// How many pods the workload wants; as many as it has, those that are ending too, where nobody says it.
+    /// The workload's replica count. If that is unknown, the number of its pods, including terminating ones.
     package func expectedPods(of workload: WorkloadID) -> Int {
         workloads[workload]?.replicas ?? presentPods[workload, default: 0]
     }
@@ -188,7 +189,8 @@ extension LiveCluster {
     }
 
     private mutating func count(_ pod: Pod, by sign: Int) {
-        // An operator may have work done beside its servers, and nobody waits for a pod that ends by itself.
+        // Do not count batch pods toward their workload. An operator's custom resource may own both server pods and job
+        // pods, and a run must not wait for the job pods.
         let workload = pod.isBatch ? nil : pod.workload
         if pod.isHealthy, let workload {
             let healthy = healthyPods[workload, default: 0] + sign
@@ -228,7 +230,7 @@ extension LiveCluster {
         }
     }
 
-    /// Begins anew for a workload that asks for another time.
+    /// Recomputes when each healthy pod of the workload becomes available, after its `minReadySeconds` has changed.
     private mutating func updateAvailability(_ workload: WorkloadID) {
         minReadyWaits[workload] = nil
         for pod in snapshot.pods where pod.isHealthy && pod.workload == workload {
@@ -236,7 +238,8 @@ extension LiveCluster {
         }
     }
 
-    /// Lets pods count as available whose time is over, and those from a clock that is ahead of ours, so that nobody can tell.
+    /// Marks pods as available once their `minReadySeconds` is over. Also marks pods whose Ready time is in the future
+    /// because of clock skew.
     package mutating func updateAvailability(until now: Instant) {
         for (workload, waits) in minReadyWaits {
             let left = waits.filter { $0.value.since <= now && $0.value.end > now }

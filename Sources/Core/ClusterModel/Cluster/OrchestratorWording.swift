@@ -1,47 +1,52 @@
-/// What people call things on their orchestrator, for advice that they can follow; at first as on Kubernetes.
+/// The words and advice that messages use for one orchestrator. The defaults are those of Kubernetes.
 package struct OrchestratorWording: Hashable, Sendable, Codable {
-    /// One running instance of a workload.
+    /// The word for one running instance of a workload.
     package var pod = "pod"
-    /// What limits how many pods of a workload may be away at once.
+    /// The word for the object that limits how many pods may be unavailable.
     package var budget = "PDB"
-    /// How a node is that takes no new pods, whoever has seen to that.
+    /// This orchestrator's word for a node that accepts no new pods, whatever the cause.
     package var cordoned = "cordoned"
-    /// How a drain leaves its node.
+    /// The word for the state of a node after a drain.
     package var closed = "cordoned"
-    /// What makes a pod leave its node, and what has become of it then.
+    /// The word for removing a pod from its node.
     package var eviction = "eviction"
     package var evicted = "evicted"
-    /// What is said before the name of a volume.
+    /// The words that messages put before the name of a volume.
     package var volume: LocalizableMessage = "the volume of claim"
-    /// False where a pod only ever runs on its own node, and others of its workload serve while that is away.
+    /// False if this orchestrator never moves pods to other nodes. While a node is down, the replicas on other nodes
+    /// must then handle the traffic.
     package var movesPods = true
-    /// A node that serves the orchestrator's API.
+    /// The word for a node that serves the orchestrator's API.
     package var server = "control-plane node"
-    /// Volumes that end with their pod.
+    /// The phrase for volumes that are deleted with their pod.
     package var scratch = "emptyDir volumes"
-    /// What a pod takes for itself on its node.
+    /// The phrase for the resources that a pod reserves on its node.
     package var requests: LocalizableMessage = "the pod's requests"
-    /// What becomes of a pod that runs on each node, where its node is emptied.
+    /// The text that explains why a pod that runs on every node is not evicted.
     package var daemonPodText: LocalizableMessage = "its DaemonSet would make it again right here"
-    /// What is said of nodes on which a pod does not want to run, and what changes that.
+    /// The text that describes nodes that the pod's node affinity excludes.
     package var excludedNodesText: LocalizableMessage = "outside its node affinity"
     package var nodeAffinityFix: LocalizableMessage = "widen the pod's node affinity, or add a node that it matches"
-    /// What lets pods stand beside each other, as a last part of the advice; empty where nothing does.
+    /// An extra suggestion that is appended to the advice for an anti-affinity conflict. Empty if this orchestrator has
+    /// no such option.
     package var antiAffinityFix: LocalizableMessage = ", or make the anti-affinity a preferred one"
-    /// What lets one pod of a workload go at a time.
+    /// The advice on how to change a PDB so that it allows one eviction at a time.
     package var maxUnavailableFix: LocalizableMessage = "set maxUnavailable to 1"
-    /// What lets pods go that are not healthy, as a last part of the advice; empty where nothing does.
+    /// An extra suggestion that is appended to the advice for unhealthy pods that block a drain. Empty if this
+    /// orchestrator has no such option.
     package var unhealthyPodFix: LocalizableMessage = ", or set unhealthyPodEvictionPolicy to AlwaysAllow"
-    /// What is said of a pod that nobody makes again, and what changes that.
+    /// The text that describes a pod without a controller.
     package var barePodText: LocalizableMessage = "has no controller: once evicted, it will not be recreated"
     package var barePodFix: LocalizableMessage = "put it under a Deployment or a Job, or delete it"
 
     package init() {}
 
-    /// What limits how many pods may be away, whether an object of the cluster says so or the default.
+    /// The general word for a disruption limit. It covers both a PDB and the limit that Evenkeel applies to workloads
+    /// without a PDB.
     package var limit: String { budget == OrchestratorWording().budget ? "budget" : budget }
 
-    /// A text without names, in these people's words.
+    /// Replaces Kubernetes words such as "pod" with this orchestrator's words. The text must not contain object names,
+    /// which could be changed too.
     package func translate(_ text: String) -> String {
         let usual = OrchestratorWording()
         if self == usual { return text }
@@ -54,10 +59,11 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
         ].reduce(text) { $0.replacing($1.0, with: $1.1) }
     }
 
-    /// The same, with names and numbers as they are.
+    /// Translates a message into this orchestrator's words, and keeps its arguments unchanged.
     package func translate(_ message: LocalizableMessage) -> LocalizableMessage { message.mapLiterals(translate) }
 
-    /// A plan file holds what its screen needs; findings have the other words in their texts.
+    /// A plan file stores only the words that are needed to display the plan. The other words were used when the plan's
+    /// findings were written, and are not needed again.
     private enum CodingKeys: String, CodingKey, CaseIterable {
         case pod, budget, cordoned, server, scratch, eviction, evicted
 
@@ -74,7 +80,7 @@ package struct OrchestratorWording: Hashable, Sendable, Codable {
         }
     }
 
-    /// Older files lack some.
+    /// Missing keys keep their defaults, because older plan files lack some.
     package init(from decoder: any Decoder) throws {
         let words = try decoder.container(keyedBy: CodingKeys.self)
         for key in CodingKeys.allCases {

@@ -1,18 +1,18 @@
-/// Something odd in what a cluster was read from; it was read all the same.
+/// A problem found while reading a cluster, which did not stop the reading.
 package enum SnapshotWarning: Hashable, Sendable {
-    /// The pod's node is not among the nodes: it runs nowhere that is known, and its budgets count it.
+    /// The pod's node is not in the snapshot. The pod uses no capacity, but its PDBs count it.
     case unknownNode(pod: PodID, node: String)
-    /// Controllers own one another in a circle: none of them is at the top, so each stands for itself.
+    /// Controllers own each other in a cycle. Each is treated as its own workload.
     case ownerCycle(WorkloadID)
-    /// Two different objects of this kind have this name; the later one was kept.
+    /// The snapshot has two different objects with the same kind and name. The later one was kept.
     case duplicate(object: String)
     /// A file in the snapshot's folder that holds no Kubernetes objects.
     case foreignFile(String)
-    /// The API does not let us list this kind.
+    /// The user has no permission to list this kind.
     case notPermitted(kind: String)
     /// The API does not serve this kind.
     case notServed(kind: String)
-    /// What people should know of this very orchestrator's cluster.
+    /// A note that is specific to this orchestrator.
     case remark(LocalizableMessage, fix: LocalizableMessage, isWarning: Bool)
 }
 

@@ -1,9 +1,10 @@
-/// A service that leaves webhooks without an answer which must not fail: the API server refuses every new pod, or eviction, that they judge.
+/// A webhook Service without a Ready pod, whose webhooks have `failurePolicy: Fail`. The API server rejects each pod
+/// creation or eviction that they match.
 struct UnavailableWebhook: Sendable {
     fileprivate enum Cause {
         case serviceMissing
         case scaledToZero(WorkloadID)
-        /// None is ready, this one as the first.
+        /// None of the webhook's pods is Ready. The value is the first of these pods.
         case noReadyPod(PodID)
     }
 
@@ -19,7 +20,7 @@ struct UnavailableWebhook: Sendable {
         self.namespaces = namespaces
     }
 
-    /// Nil for a pod that can be created without an answer, as far as anybody can tell.
+    /// The risk that the webhook blocks the pod's eviction or replacement. Nil if no webhook is known to match the pod.
     func risk(for pod: Pod) -> EvictionRisk? {
         let labels = namespaces[pod.id.namespace]
         let known = webhooks.filter { labels != nil || $0.namespaceSelector.isEmpty }
@@ -61,14 +62,15 @@ extension Cluster {
         }
     }
 
-    /// Why nobody answers the webhook; nil where somebody does, or may.
+    /// Why the webhook cannot answer. Nil if it can, or if this is unknown.
     private func outageCause(of webhook: AdmissionWebhook) -> UnavailableWebhook.Cause? {
         if webhook.selector == nil { return .serviceMissing }
         let backends = podIndices(whereTemplate: webhook.isServed).filter { !pods[$0].isFinished }
         if let first = backends.first {
             return backends.contains { pods[$0].isHealthy } ? nil : .noReadyPod(pods[first].id)
         }
-        // Without its pods, a snapshot may only be incomplete.
+        // The webhook has no pods in the snapshot, but the snapshot may just be incomplete. So report an outage only if
+        // the Service selects a workload that is scaled to zero.
         let scaledToZero = workloads.values.filter { workload in
             workload.scaledToZeroLabels.map { webhook.selects($0, in: workload.id.namespace) } ?? false
         }

@@ -1,36 +1,41 @@
-/// API servers and the kubelets beside them. Packages may have raised only the kubelet, or an upgrade only the API server.
+/// The versions of API servers and kubelets. They can differ on one node, because each may be upgraded alone.
 extension Cluster {
-    /// What the API says of itself, or else the oldest version on a node that serves it; nil for a managed control plane that
-    /// says nothing.
+    /// The version that the API server reports, or else the oldest version on a control-plane node. Nil if both are
+    /// unknown.
     package var knownServerVersion: Version? {
         if let serverVersion { return serverVersion }
         let servers = controlPlane.servers
         return nodes.filter { servers[$0.name] != nil }.compactMap(apiVersion).min()
     }
 
-    /// What the API says of itself, or else the newest version of any kubelet, which is never newer than the API.
+    /// The version that the API server reports, or else the newest kubelet version. A kubelet is never newer than the
+    /// API server.
     package var currentVersion: Version? { serverVersion ?? nodes.compactMap(\.kubeletVersion).max() }
 
-    /// The version of the API server on a control-plane node: as its own pod tells, or else that of the kubelet beside it.
+    /// The API server version on a control-plane node, read from its pod. Falls back to the kubelet version.
     package func apiVersion(on node: Node) -> Version? { apiVersionFromPod(on: node) ?? node.kubeletVersion }
 
-    /// Whether nothing is left to do to bring the node to `target`; a later patch will do.
+    /// Whether the node already runs `target` or a later patch release of it, and so needs no upgrade.
     package func reaches(_ target: Version, on node: Node) -> Bool {
         node.kubeletVersion?.reaches(target) == true && !hasOlderServer(on: node, than: target)
     }
 
-    /// Whether the node has what `target` asks for: its kubelet, and the API server beside it where one tells its version.
+    /// Whether the node's kubelet version matches `target`, and the node's API server (if its version is known) is not
+    /// older than `target`.
     package func satisfies(_ target: Version, on node: Node) -> Bool {
         node.kubeletVersion?.satisfies(target) == true && !hasOlderServer(on: node, than: target)
     }
 
-    /// Whether the node's API server, as its own pod tells, is still to be raised to `version`.
+    /// Whether the node's API server pod shows a version older than `version`.
     package func hasOlderServer(on node: Node, than version: Version) -> Bool {
         apiVersionFromPod(on: node)?.isBehind(version) ?? false
     }
 
-    /// `/version` is read only with a full list, and a watch can outlive the restart of every API server. So the stated
-    /// version is replaced once the pods of all API servers show a newer one.
+    /// Records the version of one API server. Also updates `serverVersion` once all API server pods show a newer
+    /// version.
+    ///
+    /// Otherwise `serverVersion` could stay outdated. It comes from `/version`, which Evenkeel reads only when it lists
+    /// the whole cluster again. A watch can continue through the restart of every API server without such a new list.
     mutating func setEffectiveServerVersion(_ version: Version, on name: String) {
         effectiveServerVersions[name] = version
         let servers = controlPlane.servers.keys
@@ -40,8 +45,9 @@ extension Cluster {
         serverVersion = oldest
     }
 
-    /// One without a patch is what a newer server behaves as (`--emulated-version`). And no kubelet works with a much older API
-    /// server: such a tag is a number that people gave the image themselves.
+    /// The version of the node's API server, read from its pod. Nil if that version has no patch number, because it
+    /// then comes from `--emulated-version`. Also nil if it is more than three minor versions behind the kubelet,
+    /// because the image tag is then a custom one.
     private func apiVersionFromPod(on node: Node) -> Version? {
         guard let server = effectiveServerVersions[node.name], server.patch != nil, let kubelet = node.kubeletVersion,
             let ahead = kubelet.minorsAhead(of: server), ahead <= 3

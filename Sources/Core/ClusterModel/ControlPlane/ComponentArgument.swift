@@ -1,27 +1,27 @@
-/// An argument of one of the programs that make up the cluster, or a value of their configuration.
+/// A command-line flag or configuration value of a Kubernetes component.
 package struct ComponentArgument: Hashable, Sendable {
-    /// As `kube-apiserver`.
+    /// For example `kube-apiserver`.
     package var component: String
-    /// As `--feature-gates`, or the path of a value in a configuration file, as `memorySwap.swapBehavior`.
+    /// A flag such as `--feature-gates`, or a path in a configuration file, such as `memorySwap.swapBehavior`.
     package var name: String
     package var value: String
-    /// The node whose program has it; nil where it is the same for all.
+    /// The node on which the argument is set. Nil if it applies to all nodes.
     package var node: String?
-    /// The object or file in which it stands; nil for a command line.
+    /// The object or file that sets the argument. Nil for a command line.
     package var source: String?
 
     package init(component: String, name: String, value: String = "", node: String? = nil, source: String? = nil) {
         (self.component, self.name, self.value, self.node, self.source) = (component, name, value, node, source)
     }
 
-    /// Feature gates have this name wherever they are set.
+    /// The argument name for feature gates, also when a configuration file sets them.
     package static let featureGates = "--feature-gates"
-    /// The version of a machine's control groups, of the component `kubelet`.
+    /// The argument name under which a node's cgroup version is recorded for the component `kubelet`.
     package static let cgroupVersion = "cgroups"
-    /// Whether the kubelet refuses version 1 of them.
+    /// The kubelet setting that refuses cgroup v1.
     package static let failCgroupV1 = "failCgroupV1"
 
-    /// Reads the words of a command line: `--name=value`, `--name value` and `--name`.
+    /// Parses a command line with the forms `--name=value`, `--name value` and `--name`.
     package static func parse(
         _ words: [String],
         of component: String,
@@ -43,7 +43,7 @@ package struct ComponentArgument: Hashable, Sendable {
         return found
     }
 
-    /// Of `A=true,B=false` the names with their values.
+    /// Splits a value such as `A=true,B=false` into names and values.
     package var settings: [(name: String, value: String)] {
         value.split(separator: ",").compactMap { pair in
             let parts = pair.split(separator: "=", maxSplits: 1).map { String($0.drop { $0 == " " }) }

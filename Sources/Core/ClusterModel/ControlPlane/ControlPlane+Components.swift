@@ -1,26 +1,26 @@
 extension ControlPlane {
-    /// What a pod does for the cluster itself.
+    /// The control-plane components that a pod runs.
     package struct Components: OptionSet, Hashable, Sendable {
         package let rawValue: UInt8
 
         package init(rawValue: UInt8) { self.rawValue = rawValue }
 
-        /// Serves the API.
+        /// The pod runs an API server.
         package static let apiServer = Components(rawValue: 1)
-        /// Has a member of etcd.
+        /// The pod runs an etcd member.
         package static let etcdMember = Components(rawValue: 2)
-        /// Has a member of the second etcd that keeps the events.
+        /// The pod runs a member of the separate etcd for events.
         package static let eventsEtcdMember = Components(rawValue: 4)
     }
 
-    /// Whether the cluster's own components have their pods there.
+    /// Whether this is a namespace of the cluster's own components.
     package static func isSystemNamespace(_ namespace: String) -> Bool {
         namespace == "kube-system" || namespace.hasPrefix("openshift-")
     }
 }
 
 extension ControlPlane.Components {
-    /// What the names of containers, images or commands tell.
+    /// Detects the components from the names of containers, images or commands.
     package init(naming names: [String]) {
         self = []
         if names.contains(where: Self.servers.contains) { insert(.apiServer) }
@@ -28,13 +28,13 @@ extension ControlPlane.Components {
         if names.contains(where: Self.eventMembers.contains) { insert(.eventsEtcdMember) }
     }
 
-    /// What a pod of the cluster's own tells by its name, its labels and its ports.
+    /// Detects the components of a system pod from its name, labels and ports.
     ///
-    /// - Parameter programs: what its containers are called and run, where that counts.
+    /// - Parameter programs: The names and commands of its containers, if relevant.
     package init(of pod: Pod, running programs: [String] = []) {
         let names = pod.ownNames
         self.init(naming: names + programs)
-        // Elsewhere it may be anybody's.
+        // Outside of the system namespaces, "apiserver" could be the name of any application.
         if ControlPlane.isSystemNamespace(pod.id.namespace), (names + programs).contains("apiserver") {
             insert(.apiServer)
         }
@@ -42,23 +42,23 @@ extension ControlPlane.Components {
         if names.contains(where: Self.isNotMainEtcd) { remove(.etcdMember) }
     }
 
-    /// As every installer calls it, and as a control plane that hosts itself does.
+    /// The names that installers and self-hosted control planes give to the API server.
     private static let servers: Set<String> = ["kube-apiserver", "self-hosted-kube-apiserver"]
 
-    /// As kubeadm, RKE2, OpenShift and kops call it, or did.
+    /// The current and former names of etcd in kubeadm, RKE2, OpenShift and kops.
     private static let members: Set<String> = [
         "etcd", "hardened-etcd", "etcd-member", "etcd-manager", "etcd-manager-main", "etcd-server", "etcd-main",
         "kube-etcd",
     ]
 
-    /// As kops calls it, or did.
+    /// The current and former names of the events etcd in kops.
     private static let eventMembers: Set<String> = ["etcd-manager-events", "etcd-server-events"]
 
-    /// Members of etcd talk to one another there.
+    /// The port on which etcd members talk to each other.
     private static let peerPort = 2380
 
-    /// Some installers run a second etcd for events or for the network, whose members would spoil the count of a majority.
-    /// Others run programs of the same image that are no members.
+    /// Whether the name belongs to a second etcd (for events or the network) or to an etcd tool. Such pods must not
+    /// count toward the quorum of the main etcd.
     private static func isNotMainEtcd(_ name: String) -> Bool {
         name.split { !$0.isLetter }.contains { nonMemberKeywords.contains(String($0)) }
     }
@@ -69,18 +69,21 @@ extension ControlPlane.Components {
 }
 
 extension Pod {
-    /// What it does for the cluster. Where nobody has looked at its containers, the name and labels of a static pod tell it.
+    /// The control-plane components that this pod runs. If the snapshot has no data on its containers, they are
+    /// inferred from the name and labels of a static pod.
     var controlPlaneComponents: ControlPlane.Components {
         if let components { return components }
         return mayRunControlPlane ? ControlPlane.Components(of: self) : []
     }
 
-    /// False for a pod that does nothing for the cluster itself, whatever its name.
+    /// False if the pod cannot be a control-plane component, whatever its name is.
     var mayRunControlPlane: Bool { components.map { !$0.isEmpty } ?? (isMirror || owner?.kind == "Node") }
 
-    /// What it is called, without its node's name, which the kubelet puts behind it.
+    /// The names from which a control-plane component is recognized: the pod's name without its node suffix, and the
+    /// values of labels such as `component`.
     ///
-    /// Of a DaemonSet only the name counts: those that watch a component have its labels.
+    /// For a DaemonSet pod, only the DaemonSet's name is used, because exporters often have the labels of the component
+    /// that they monitor.
     fileprivate var ownNames: [String] {
         if isDaemon { return owner.map { [$0.name] } ?? [] }
         let end = node.map { "-\($0)" } ?? ""

@@ -1,34 +1,35 @@
-/// Which nodes serve the API, and which have a member of etcd.
+/// The nodes that run an API server, and the nodes that run an etcd member.
 ///
-/// These are two facts. No single label tells them: installers use different ones, people take them away, and etcd may have
-/// nodes of its own. So everything that tells them is read.
+/// No single label identifies these nodes: installers use different labels, users remove labels, and etcd may have its
+/// own nodes. So all available evidence is combined.
 package struct ControlPlane: Hashable, Sendable {
-    /// How an API server or a member of etcd is, by its pod.
+    /// The health of an API server or etcd member, judged by its pod.
     package enum Health: Hashable, Sendable {
-        /// Its pod is Ready, or such pods cannot be seen in this cluster.
+        /// The component's pod is Ready, or the cluster has no visible pods for this component at all.
         case healthy
         case notReady(PodID)
-        /// Other nodes have such a pod, and this one has none.
+        /// Other nodes have a pod of this component, but this node has none.
         case missing
-        /// Its node says that it does not count for the majority.
+        /// The node reports that its etcd member does not count toward the quorum.
         case withoutVote(EtcdVoteProblem)
     }
 
-    /// API servers by node.
+    /// The health of each API server, by node.
     package private(set) var servers: [String: Health] = [:]
-    /// Members of etcd, or of what the cluster keeps its state in, by node.
+    /// The members of etcd, or of another datastore, by node.
     package private(set) var members: [String: Health] = [:]
-    /// How many of the members have a vote. dqlite gives it to three, and another one gets it if one of these is off.
+    /// The number of voting members. dqlite has at most three, and promotes another member if a voter is down.
     package private(set) var voters = 0
-    /// Members of a second etcd for the events, by node. An API server that has one is not ready without its majority.
+    /// The members of a separate etcd for events, by node. If this etcd loses its quorum, the API servers are not
+    /// ready.
     package private(set) var eventMembers: [String: Health] = [:]
 
-    /// Whether the node does either.
+    /// Whether the node runs an API server or a datastore member.
     package func contains(_ node: String) -> Bool { servers[node] != nil || members[node] != nil }
 }
 
 extension ControlPlane {
-    /// Looks at every node, and at every pod once.
+    /// Detects the control plane in one pass over all nodes and pods.
     fileprivate init(of cluster: Cluster) {
         let pods = ControlPlanePods(of: cluster)
         var servers = Set(pods.servers.keys)
@@ -45,7 +46,8 @@ extension ControlPlane {
         }
         var members = declaredMembers.union(pods.members.keys)
         if members.isEmpty { members = Set(pods.nonSystemMembers.keys) }
-        // Most installers put etcd beside the API server and say no more; it may be a service of the machine, without a pod.
+        // Without other evidence, assume that etcd runs on the API server nodes, as with most installers. etcd may be a
+        // system service without a pod.
         if declaredMembers.isEmpty, cluster.datastoreHosts.isEmpty, members.isSubset(of: servers) {
             members.formUnion(servers.subtracting(withoutEtcd))
         }
@@ -65,20 +67,20 @@ extension ControlPlane {
 }
 
 extension Cluster {
-    /// What the nodes do for the cluster itself. It costs a look at all pods.
+    /// The control-plane roles of the nodes. Each access scans all pods.
     package var controlPlane: ControlPlane { ControlPlane(of: self) }
 }
 
 extension Set<String> {
-    /// With the first part of each name: a node may be called `cp-1` where others say `cp-1.example.com`.
+    /// Adds the first part of each host name: a node may be called `cp-1`, but be listed as `cp-1.example.com`.
     fileprivate var withShortNames: Set<String> {
         union(compactMap { name in name.contains { $0.isLetter } ? name.prefix { $0 != "." }.description : nil })
     }
 }
 
 extension Node {
-    /// k3s and RKE2 put a label on each node that has a member of etcd: others keep the state in a database elsewhere, or in a
-    /// file.
+    /// True for a node of k3s or RKE2, which label each node that runs etcd. A control-plane node without that label
+    /// uses an external database or a local file instead.
     fileprivate var labelsEtcdMembers: Bool {
         let suffix = kubeletVersion?.suffix ?? ""
         return suffix.hasPrefix("+k3s") || suffix.hasPrefix("+rke2")
@@ -92,7 +94,7 @@ private struct ControlPlanePods {
     var servers: [String: ControlPlane.Health] = [:]
     var members: [String: ControlPlane.Health] = [:]
     var eventMembers: [String: ControlPlane.Health] = [:]
-    /// Of etcd outside of the system's namespaces: it is the cluster's where nothing else tells of one, else somebody's own.
+    /// etcd pods outside of the system namespaces. They count as the cluster's etcd only if no other members are found.
     var nonSystemMembers: [String: ControlPlane.Health] = [:]
 
     init(of cluster: Cluster) {
@@ -114,16 +116,19 @@ private struct ControlPlanePods {
         }
     }
 
-    /// Those of the cluster's own etcd, whose members are on these nodes.
+    /// The health of the pods of the cluster's own etcd, whose members run on `nodes`.
     ///
-    /// Without a majority the API would not answer: fewer strays belong to another etcd, and say nothing of this one.
+    /// If the system namespaces have no etcd pods, etcd pods of other namespaces are used, but only if they run on a
+    /// majority of `nodes`. Fewer pods cannot be the cluster's etcd: it would have no quorum, and the API would not
+    /// answer.
     func etcdHealth(on nodes: Set<String>) -> [String: ControlPlane.Health] {
         if !members.isEmpty { return members }
         let strays = nonSystemMembers.filter { nodes.contains($0.key) }
         return strays.count * 2 > nodes.count ? strays : [:]
     }
 
-    /// Of two such pods on one node, the one that is not well counts.
+    /// Records the health of a control-plane pod. If a node has two pods of the same component, the unhealthy one is
+    /// recorded.
     private static func record(
         _ health: ControlPlane.Health,
         on node: String,

@@ -1,27 +1,30 @@
-/// All that nobody can judge of pods, by themselves, by what they claim, and by how others of their workload are.
+/// Finds why the eviction of a pod may do harm: its spec, its volumes and devices, and the state of its workload.
 package struct EvictionRiskFinder: Sendable {
     private let uncountedDevices: [PodID: String]
-    /// Of each workload that makes its pods in their order: the first that is not Ready, or that does not end.
+    /// For each StatefulSet with `OrderedReady`: the first pod that is not Ready or is stuck in Terminating, with
+    /// advice for the user. This pod blocks the creation of pods with higher ordinals.
     private var blockingPods: [WorkloadID: (pod: PodID, fix: LocalizableMessage)] = [:]
-    /// Claims whose data lies on one machine, though their volume does not say on which.
+    /// The PersistentVolume name of each claim whose volume is local to one node, but has no node affinity.
     private let unpinnedLocalVolumes: [ClaimID: String]
-    /// Empty where there is no such data.
+    /// The cluster's nodes. Only needed for local volumes without node affinity, so empty if `unpinnedLocalVolumes` is
+    /// empty.
     private let nodes: [Node]
-    /// Claims whose only replica lies beside their pod.
+    /// The PersistentVolume name of each claim whose volume has a single storage replica, on the node of its pod.
     private let onlyReplicas: [ClaimID: String]
-    /// By pod of a virtual machine that cannot be migrated: the claim that may keep it where it is.
+    /// For each pod of a virtual machine that cannot be migrated: the claim that prevents the migration.
     private let machineDisks: [PodID: ClaimID]
-    /// Of StatefulSets whose pods may come back in another revision.
+    /// The revisions of StatefulSets whose pods may be recreated from another revision.
     private let revisions: [WorkloadID: StatefulSetRevisions]
-    /// By StatefulSet and revision: a pod of it, where none is Ready.
+    /// For each StatefulSet revision without a Ready pod: one of its pods.
     private let brokenRevisions: [WorkloadID: [String: PodID]]
-    /// Namespaces that would not take one of their own pods again.
+    /// Namespaces whose Pod Security level would reject the replacement of one of their pods.
     private let strictNamespaces: [String: PodSecurityLevel]
-    /// The same by quotas that are exceeded.
+    /// By namespace: exceeded quotas, which would reject a replacement pod.
     private let exceededQuotas: [String: [QuotaUsage]]
     private let unavailableWebhooks: [UnavailableWebhook]
     private let unavailableComponents: [UnavailableComponent]
-    /// Empty where no program is absent.
+    /// The cluster's volumes, by claim. Only needed to find pods that depend on an unavailable component, so empty if
+    /// `unavailableComponents` is empty.
     private let volumes: [ClaimID: Volume]
 
     package init(_ cluster: Cluster) {
@@ -88,7 +91,8 @@ package struct EvictionRiskFinder: Sendable {
         return caveats
     }
 
-    /// The scheduler may start the next pod on a node where the data is not.
+    /// Reports a local volume without node affinity: the scheduler may put the replacement pod on a node without the
+    /// data.
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = PodNodeRequirements(of: pod)
         guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
@@ -104,7 +108,8 @@ package struct EvictionRiskFinder: Sendable {
         )
     }
 
-    /// Nobody has asked for the update now, and it may fail.
+    /// Reports that the StatefulSet would recreate the evicted pod from a different revision. The user did not ask for
+    /// such an update, and the new pod may fail to start.
     private func revisionRisk(of pod: Pod) -> EvictionRisk? {
         guard let id = pod.workload, let next = revisions[id]?.changedRevision(of: pod) else { return nil }
         guard let first = brokenRevisions[id]?[next] else { return .revision(id) }
@@ -114,7 +119,8 @@ package struct EvictionRiskFinder: Sendable {
         )
     }
 
-    /// No pod can have any but those that it states itself.
+    /// True if every eviction risk comes from a pod's own spec, and none from other objects such as volumes, quotas or
+    /// webhooks.
     package var hasOnlySpecRisks: Bool {
         uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty && onlyReplicas.isEmpty
             && revisions.isEmpty
@@ -124,7 +130,7 @@ package struct EvictionRiskFinder: Sendable {
 }
 
 extension Cluster {
-    /// What lets a StatefulSet make the pods that come after this one.
+    /// Advice on how to unblock a StatefulSet that waits for this pod.
     fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
         guard pod.terminating, let podNode = pod.node.flatMap(node) else {
             return "wait until \(pod.id) is Ready; repair it if it does not get there"
@@ -138,7 +144,7 @@ extension Cluster {
             + "\(command: "kubectl delete node \(podNode.name)")"
     }
 
-    /// Revisions that have pods, and no Ready one.
+    /// Finds the StatefulSet revisions that have pods, none of which is Ready. Returns one pod of each such revision.
     fileprivate func brokenRevisions(of workloads: [WorkloadID: StatefulSetRevisions]) -> [WorkloadID: [String: PodID]]
     {
         var broken: [WorkloadID: [String: PodID]] = [:]
@@ -185,16 +191,16 @@ extension EvictionRisk {
 }
 
 extension Volume {
-    /// A folder of one machine, and nothing says to the scheduler of which. One for many nodes is the same folder on all, such as a mounted
-    /// share.
+    /// True for a local volume without node affinity. False for a `ReadWriteMany` volume, which is assumed to be the
+    /// same folder on every node, such as a mounted share.
     fileprivate var isUnpinnedLocal: Bool { isLocal && nodeAffinity.isEmpty && !isForManyNodes }
 
-    /// The persistent volume of its claim.
+    /// The name of the bound PersistentVolume. Nil if the claim is not bound.
     fileprivate var boundName: String? { if case .bound(let name) = binding { name } else { nil } }
 }
 
 extension Pod {
-    /// What stands there for the first of its claims that has an entry.
+    /// Looks up the pod's claims in `volumes`, and returns the first volume name that is found.
     fileprivate func firstClaimedVolume(in volumes: [ClaimID: String]) -> String? {
         claims.lazy.compactMap { volumes[ClaimID(namespace: id.namespace, name: $0)] }.first
     }

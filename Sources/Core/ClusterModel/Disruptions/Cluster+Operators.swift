@@ -1,16 +1,16 @@
-/// Why an operator does not lift its budget.
+/// The reason why a Kubernetes operator keeps blocking evictions with the PDB that it manages.
 package enum OperatorPDBBlockReason: Hashable, Sendable {
-    /// This pod is not healthy.
+    /// The operator waits for this pod, which is not healthy.
     case pod(PodID)
-    /// The operator itself is not at work.
+    /// The operator's own controller has no healthy pod.
     case component(UnavailableComponent)
 }
 
 extension Cluster {
-    /// What keeps a budget's operator from allowing an eviction: it is not at work, no healthy pod can take over what the other one
-    /// does, or the operator repairs its data first. Nil if the operator allows evictions.
+    /// Returns why the Kubernetes operator that manages the PDB allows no eviction. The operator may be down, may have
+    /// no healthy pod to fail over to, or may be repairing data. Nil if the operator allows evictions.
     ///
-    /// - Parameter absent: the cluster's programs that are not at work.
+    /// - Parameter absent: The controllers and operators that have no healthy pod.
     package func operatorBlocker(
         of budget: DisruptionBudget,
         without absent: [UnavailableComponent]
@@ -31,7 +31,7 @@ extension Cluster {
         return others(manager.requiredHealthyPods).first { !$0.isHealthy }.map { .pod($0.id) }
     }
 
-    /// They stand together, as pods are sorted by namespace first.
+    /// Finds the pods of a namespace by binary search. Pods are sorted by namespace first.
     private func pods(in namespace: String) -> ArraySlice<Pod> {
         func first(where isBehind: (String) -> Bool) -> Int {
             var (low, high) = (0, pods.count)

@@ -1,4 +1,4 @@
-/// A budget's name in its namespace: `NAMESPACE/NAME`.
+/// The namespace and name of a PDB: `NAMESPACE/NAME`.
 package typealias BudgetID = PodID
 
 /// A whole number, or a percentage of some total.
@@ -13,13 +13,13 @@ package enum CountOrPercent: Hashable, Sendable, CustomStringConvertible {
         self = isPercent ? .percent(value) : .count(value)
     }
 
-    /// The number meant, of `total`; percentages round up, for `minAvailable` and `maxUnavailable` alike, as the
-    /// disruption controller does (`GetScaledValueFromIntOrPercent(…, roundUp: true)`).
+    /// Resolves the value against `total`. Percentages round up, for `minAvailable` and `maxUnavailable` alike, as in
+    /// the disruption controller (`GetScaledValueFromIntOrPercent`).
     package func roundedUp(of total: Int) -> Int {
         switch self {
         case .count(let count): count
         case .percent(let percent):
-            // Rounding happens last, and a hostile percentage must not overflow.
+            // Round last, and use 128 bits so that a huge percentage cannot overflow.
             Int(clamping: (Int128(total) * Int128(percent) + 99) / 100)
         }
     }
@@ -32,7 +32,7 @@ package enum CountOrPercent: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// A PodDisruptionBudget: how many pods of a selection may be down by eviction at once.
+/// A PodDisruptionBudget (PDB): limits how many of the selected pods may be down because of evictions.
 package struct DisruptionBudget: Hashable, Sendable {
     package enum Rule: Hashable, Sendable, CustomStringConvertible {
         case minAvailable(CountOrPercent)
@@ -45,8 +45,8 @@ package struct DisruptionBudget: Hashable, Sendable {
             }
         }
 
-        /// Whether it is a share of what the pods' controllers want, and not of the pods that are there: only a whole
-        /// `minAvailable` asks no controller (`getExpectedPodCount` in `pkg/controller/disruption/disruption.go`).
+        /// True if the PDB's rule depends on the replica counts of the pods' controllers. False only for an integer
+        /// `minAvailable` (`getExpectedPodCount` in `pkg/controller/disruption/disruption.go`).
         package var usesControllerScale: Bool { if case .minAvailable(.count) = self { false } else { true } }
 
         /// How many of `expected` pods must stay healthy.
@@ -58,21 +58,21 @@ package struct DisruptionBudget: Hashable, Sendable {
         }
     }
 
-    /// What happens to pods that are running but not ready.
+    /// The PDB's `unhealthyPodEvictionPolicy`, for pods that are running but not Ready.
     package enum UnhealthyPodEviction: String, Hashable, Sendable {
-        /// They may go only while the budget is met.
+        /// Unhealthy pods may be evicted only while the PDB is satisfied.
         case ifHealthyBudget = "IfHealthyBudget"
-        /// They may always go.
+        /// Unhealthy pods may always be evicted.
         case alwaysAllow = "AlwaysAllow"
     }
 
-    /// What the disruption controller last wrote.
+    /// The PDB's status, as last written by the disruption controller.
     package struct Status: Hashable, Sendable {
         package var disruptionsAllowed: Int
         package var currentHealthy: Int
         package var desiredHealthy: Int
         package var expectedPods: Int
-        /// The controller has seen the budget as it stands, and could count its pods.
+        /// True if the disruption controller has seen the current spec and could count the pods.
         package var isCurrent: Bool
 
         package init(
@@ -90,23 +90,28 @@ package struct DisruptionBudget: Hashable, Sendable {
         }
     }
 
-    /// An operator whose own the budget is: where its rule lets nothing go, it lifts it, or moves the work, by itself once a
-    /// node is cordoned.
+    /// The Kubernetes operator that manages a PDB, for example CloudNativePG. Such a PDB may allow no eviction at
+    /// first. When the node is cordoned, the operator moves the workload or relaxes the PDB.
     package struct ManagingOperator: Hashable, Sendable {
         package var name: String
-        /// What it does, as a sentence about it.
+        /// A sentence for the user that describes how the Kubernetes operator reacts to a cordon.
         package var actionText: LocalizableMessage
-        /// Selects all pods that the work can move among; with one alone it has nowhere to go. Nil where that is no matter.
+        /// Selects the pods that can take over from each other in a failover. If only one pod matches, no failover is
+        /// possible. Nil if the operator needs no failover target.
         package var peers: LabelSelector?
-        /// Selects pods that must all be healthy, on other nodes, before it lets another node go. Nil where that is no matter.
+        /// Selects pods on other nodes that must all be healthy before the operator allows a drain. Nil if there is no
+        /// such condition.
         package var requiredHealthyPods: LabelSelector?
-        /// What helps where the work has nowhere to go: it writes back whatever somebody changes in the budget itself.
+        /// Advice for when no pod can take over. Editing the PDB does not help, because the operator reverts the
+        /// change.
         package var fix: LocalizableMessage?
-        /// It lets all pods of a node go together where the budget counts them one by one.
+        /// True if the operator lets all pods of a node be evicted together, even if the PDB's numbers would allow
+        /// fewer.
         package var releasesWholeNodes: Bool
-        /// When it lifts the budget, whatever becomes of nodes: somebody has to wait for that. Nil where a cordon is enough.
+        /// The condition that the user must wait for before the operator relaxes the PDB. Nil if a cordon is enough.
         package var condition: LocalizableMessage?
-        /// It moves the work while that goes on, so nobody misses it, and both nodes write to its volumes for a moment.
+        /// True if the operator migrates the workload live, without downtime. The old and the new node both write to
+        /// the workload's volumes for a moment.
         package var migratesLive: Bool
 
         package init(
@@ -137,7 +142,7 @@ package struct DisruptionBudget: Hashable, Sendable {
     package var unhealthyPodEviction: UnhealthyPodEviction
     package var status: Status?
     package var managingOperator: ManagingOperator?
-    /// What manages it, and takes changes of it back.
+    /// The controller that owns the PDB and reverts changes to it.
     package var owner: OwnerReference?
 
     package init(

@@ -1,26 +1,26 @@
-/// Something about a pod that decides where or whether its successor runs, and that no rule here can judge.
+/// A reason why the replacement of an evicted pod may not start, or may run elsewhere than the planner predicts.
 package enum EvictionRisk: Hashable, Sendable {
-    /// Uses a field of the pod's spec that nobody here knows (`containers.novel`).
+    /// The pod spec uses a field that Evenkeel does not know, such as `containers.novel`.
     case unknownField(String)
-    /// Its successor stays Pending until somebody takes this scheduling gate away.
+    /// The replacement pod stays Pending until this scheduling gate is removed.
     case gate(String)
-    /// Claims devices that cannot be counted, and why.
+    /// The pod claims devices that cannot be counted. The value is the reason.
     case devices(String)
-    /// Another scheduler than the cluster's own places it, by rules of its own.
+    /// The pod uses a custom scheduler, whose rules are unknown.
     case scheduler(String)
-    /// When one pod of this group stops, all of them do.
+    /// The pod belongs to this pod group. When one pod of the group stops, all of them stop.
     case group(PodID)
-    /// Its controller makes it again by another revision of its template.
+    /// The controller recreates the pod from another revision of its template.
     case revision(WorkloadID)
-    /// Its orchestrator would do harm if it were moved now.
+    /// Evicting the pod now would do harm. The user can accept the risk with a waiver, which allows the eviction.
     case forbidden(why: LocalizableMessage, fix: LocalizableMessage)
-    /// No run can move it now, and no waiver changes that.
+    /// The pod cannot be moved now, even if the user accepts the risk.
     case immovable(why: LocalizableMessage, fix: LocalizableMessage)
 
-    /// GKE gives it to the pods of a cluster whose nodes are to be well used.
+    /// The scheduler name that GKE sets with the autoscaling profile `optimize-utilization`.
     package static let gkeScheduler = "gke.io/optimize-utilization-scheduler"
 
-    /// No place for such a pod can be called proven.
+    /// True if the planner cannot guarantee that a pod with this risk will run again after its eviction.
     package var preventsProof: Bool {
         switch self {
         case .unknownField, .gate, .devices, .forbidden, .immovable: true

@@ -1,6 +1,6 @@
 extension Cluster {
-    /// By node: who else is at work there, by what stands on the nodes, on the pods that service them, and on the workloads
-    /// that lock them. It costs a look at all pods.
+    /// The maintenance that other controllers or users do on nodes, by node name. Detected from Node objects, from
+    /// upgrade pods, and from node locks that tools such as kured store on their DaemonSet. Scans all pods.
     package var externalMaintenance: [String: ExternalMaintenance] {
         var found: [String: ExternalMaintenance] = [:]
         for workload in workloads.values {
@@ -19,7 +19,8 @@ extension Cluster {
         let isLocked = workloads.values.contains { !$0.lockedNodes.isEmpty }
         for node in nodes {
             guard let work = node.externalMaintenance, work.isCertain || found[node.name] == nil else { continue }
-            // Its mark is there before it gets its lock, which tells whose turn it is.
+            // kured marks a node while it still waits for its reboot lock. So ignore the mark while another node holds
+            // the lock: kured works only on that other node.
             if isLocked, work.agent == ExternalMaintenance.lockingAgent, found[node.name] == nil { continue }
             if found[node.name]?.takesPrecedence(work) != true { found[node.name] = work }
         }
@@ -28,9 +29,10 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// The same cluster, where nodes that a run or a colleague has cordoned by Evenkeel are in their hands.
+    /// Returns a copy of the cluster in which nodes cordoned by other Evenkeel runs or users count as under external
+    /// maintenance.
     ///
-    /// - Parameter run: whose cordons are left as they are.
+    /// - Parameter run: The run whose cordoned nodes stay unchanged.
     package func markingCordonsAsExternal(except run: String?) -> Cluster {
         var other = self
         for var node in nodes where node.unschedulable && node.cordonOwner != nil && node.cordonOwner != run {
@@ -46,10 +48,11 @@ extension Cluster {
 }
 
 extension Pod {
-    /// By the label that Rancher's system-upgrade-controller writes on the pods that upgrade a node.
+    /// True if the pod has the label that Rancher's system-upgrade-controller sets on its upgrade pods.
     fileprivate var upgradesItsNode: Bool { labels["upgrade.cattle.io/plan"] != nil }
 
-    /// Says something of the node it stands on: its part in the control plane, or who else has it in work.
+    /// True if the pod reveals something about its node: that it is a control-plane node, or that another tool or user
+    /// is maintaining it.
     var describesItsNode: Bool {
         isMirror || owner?.kind == "Node" || components != nil || upgradesItsNode || hold != nil
     }

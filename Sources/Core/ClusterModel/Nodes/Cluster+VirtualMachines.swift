@@ -1,20 +1,21 @@
-/// Virtual machines of KubeVirt, and what becomes of them when their pods are evicted.
+/// KubeVirt virtual machines, and what happens to them when their pods are evicted.
 extension Cluster {
-    /// Until its 1.6, KubeVirt gave a budget to each machine that it migrates, or that must not stop. One that is left over of a
-    /// machine that has gone says nothing of the others.
+    /// True if KubeVirt creates a PDB for each VM that must not be stopped, as it did until version 1.6. A leftover PDB
+    /// of a deleted VM is ignored.
     var guardsMachinesByBudgets: Bool { hasMachineBudgets ?? !guardedMachines.isEmpty }
 
-    /// Machines that KubeVirt stops and starts again on another node, as far as budgets tell; none where budgets were left out.
+    /// The pods of the VMs that KubeVirt restarts on eviction, instead of live-migrating them. They are recognized by
+    /// having no PDB. Empty if this KubeVirt installation does not create PDBs for VMs.
     package var restartingMachines: Set<PodID> {
         if budgets.isEmpty || !guardsMachinesByBudgets { return [] }
         return Set(virtualMachinePods.map(\.id)).subtracting(guardedMachines)
     }
 
-    /// Machines that run, and have a budget of their own.
+    /// The pods of running KubeVirt VMs that have their own PDB.
     private var guardedMachines: Set<PodID> {
         let guards = budgets.filter { $0.managingOperator?.migratesLive == true }
         if guards.isEmpty { return [] }
-        // Thousands of them may share a namespace.
+        // Index the PDBs by VM for speed: one namespace may have thousands.
         let guardsByMachine = Dictionary(grouping: guards) { $0.selector?.matchLabels[Self.machineLabel] }
         let guarded = virtualMachinePods.filter { pod in
             let own = pod.labels[Self.machineLabel].flatMap { guardsByMachine[$0] } ?? []
@@ -23,15 +24,16 @@ extension Cluster {
         return Set(guarded.map(\.id))
     }
 
-    /// Pods in which KubeVirt runs a machine.
+    /// Pods in which KubeVirt runs a VM.
     private var virtualMachinePods: [Pod] {
         podIndices(whereTemplate: \.isVirtualMachine).map { pods[$0] }.filter { !$0.isFinished }
     }
 
-    /// Says which machine a pod runs.
+    /// The label that identifies the virtual machine of a pod.
     private static let machineLabel = "kubevirt.io/created-by"
 
-    /// By pod of a machine that KubeVirt may refuse to evict: the disk that only one node can use. With budgets, these tell.
+    /// The KubeVirt VM pods that have a disk without `ReadWriteMany`, each with the claim of that disk. Such a VM
+    /// cannot be live-migrated, so KubeVirt may refuse the eviction. Empty if KubeVirt protects VMs with PDBs instead.
     var disksOfUnmigratableMachines: [PodID: ClaimID] {
         if guardsMachinesByBudgets { return [:] }
         var disks: [PodID: ClaimID] = [:]

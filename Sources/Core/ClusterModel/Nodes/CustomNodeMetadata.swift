@@ -1,12 +1,13 @@
-/// What people have given a node: its labels, taints and annotations without those that tell of the machine itself.
+/// The labels, taints and annotations that users have set on a node, without those that describe the machine itself.
 ///
-/// A machine that takes the node's place gets them too.
+/// They are copied to a replacement node.
 package struct CustomNodeMetadata: Hashable, Sendable, Codable {
     package var labels: Labels
     package var taints: [Taint]
     package var annotations: Labels
 
-    /// - Parameter names: the node's own name, host name and addresses; what says no more than these is the machine's.
+    /// - Parameter names: The node's name, host name and addresses. A label or annotation with one of these values is
+    ///   specific to this machine, and is dropped.
     package init(labels: Labels, taints: [Taint], annotations: Labels = [:], of names: Set<String>) {
         func isGiven(_ entry: Labels.Element, _ keys: SystemNodeKeys) -> Bool {
             !keys.contains(entry.key) && !ExternalMaintenance.isMarkerKey(entry.key) && !names.contains(entry.value)
@@ -18,19 +19,20 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
         self.annotations = annotations.filter { isGiven($0, .annotations) }
     }
 
-    /// Whether a label tells what a machine is, so that nobody can give it to another one.
+    /// Whether a label describes the machine itself, so that it cannot be copied to another node.
     package static func isMachineSpecific(label key: String) -> Bool {
         SystemNodeKeys.labels.contains(key) || SystemNodeKeys.topology.contains(key)
     }
 
-    /// The same without labels of these keys.
+    /// A copy without the labels that have these keys.
     package func without(labels keys: Set<String>) -> CustomNodeMetadata {
         var other = self
         other.labels = labels.filter { !keys.contains($0.key) }
         return other
     }
 
-    /// What of them a node lacks, or has otherwise. Where a machine stands is its own business if anybody has said it.
+    /// The labels, taints and annotations that `node` lacks, or has with another value. Zone and region labels are
+    /// included only if the node has none.
     package func missing(on node: Node, annotations present: Labels = [:]) -> CustomNodeMetadata {
         var missing = self
         missing.labels = labels.filter { key, value in
@@ -43,7 +45,7 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
 
     package var isEmpty: Bool { labels.isEmpty && taints.isEmpty && annotations.isEmpty }
 
-    /// One line for each, as `label pool=gpu`.
+    /// One line for each entry, such as `label pool=gpu`.
     package var lines: [String] {
         func pair(_ entry: (key: String, value: String)) -> String {
             entry.value.isEmpty ? entry.key : "\(entry.key)=\(entry.value)"
@@ -55,15 +57,16 @@ package struct CustomNodeMetadata: Hashable, Sendable, Codable {
 }
 
 extension Node {
-    /// What says no more than which machine it is.
+    /// The name, host name and addresses that identify the machine.
     package var names: Set<String> {
         addresses.union([name, labels["kubernetes.io/hostname"], address].compactMap { $0 })
     }
 
-    /// Annotations are no part of the picture.
+    /// The labels and taints that users have set on the node. Annotations are not included, because a snapshot does not
+    /// contain them.
     package var customMetadata: CustomNodeMetadata { CustomNodeMetadata(labels: labels, taints: taints, of: names) }
 
-    /// The node as it is once it has these, too.
+    /// A copy of the node with these labels and taints added.
     package func adding(_ metadata: CustomNodeMetadata) -> Node {
         let missing = metadata.missing(on: self)
         var node = self
@@ -75,7 +78,8 @@ extension Node {
 }
 
 extension Cluster {
-    /// Pods of a node that its taints drive off at once, past every budget; what comes back right there is left out.
+    /// The evictable pods on the node that do not tolerate its `NoExecute` taints. Kubernetes deletes them at once,
+    /// ignoring PDBs.
     package func podsEvictedByTaints(from node: String) -> [Pod] {
         let taints = self.node(node)?.taints.filter { $0.effect == .noExecute } ?? []
         if taints.isEmpty { return [] }
@@ -85,14 +89,16 @@ extension Cluster {
         }
     }
 
-    /// What another machine gets that takes the place of `node`.
+    /// The metadata to copy from `node` to its replacement.
     ///
-    /// A volume would follow a label of its own to a machine that cannot reach it.
+    /// Storage topology labels are omitted. With them, the scheduler could place pods on the new node although it
+    /// cannot reach their volumes.
     package func metadataToCopy(of node: Node) -> CustomNodeMetadata {
         node.customMetadata.without(labels: storageKeys)
     }
 
-    /// The cluster once `heir` has taken the place of `node`; as it is where one of them is not there.
+    /// The cluster after the metadata of `node` was copied to its replacement node. Unchanged if either node is
+    /// missing.
     package func copyingMetadata(from node: String, to replacementNode: String) -> Cluster {
         guard let old = self.node(node), let new = self.node(replacementNode) else { return self }
         let next = new.adding(metadataToCopy(of: old))
@@ -102,7 +108,8 @@ extension Cluster {
         return cluster
     }
 
-    /// The DaemonSet pods that `node` has and `heir` does not. They start on `heir` when it gets the labels and taints.
+    /// The DaemonSet pods that will start on the replacement node once it has the labels and taints of `node`. Only
+    /// DaemonSets that now run on `node` are considered.
     private func daemons(followingFrom node: String, to replacementNode: Node) -> [Pod] {
         var known = Set(pods(on: replacementNode.name).filter { $0.isDaemon && !$0.isFinished }.compactMap(\.workload))
         var followers: [Pod] = []
@@ -118,7 +125,8 @@ extension Cluster {
 }
 
 extension Pod {
-    /// The pod that its DaemonSet makes for another node. The controller names the node in the pod's affinity.
+    /// The pod that this pod's DaemonSet would create on another node. The DaemonSet controller puts that node's name
+    /// into the pod's node affinity.
     fileprivate func daemon(on node: String) -> Pod {
         var pod = self
         pod.id.name = "\(id.name)-\(node)"

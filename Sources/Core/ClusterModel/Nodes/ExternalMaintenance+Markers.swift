@@ -1,16 +1,16 @@
 extension ExternalMaintenance {
-    /// What others write on a node, and when it means that they are at work there.
+    /// A label, annotation, taint or condition by which another tool shows that it works on a node.
     struct NodeMarker {
         enum Kind: String {
             case label, annotation, taint, condition
         }
 
         var kind: Kind
-        /// How the key begins.
+        /// The prefix of the key of the label, annotation, taint or condition.
         var key: String
         var agent: String
         var state: State
-        /// Values that mean nothing.
+        /// Values that mean that the tool is idle.
         var idleValues: Set<String>
 
         init(_ kind: Kind, _ key: String, by agent: String, _ state: State = .working, idleValues: Set<String> = []) {
@@ -26,12 +26,13 @@ extension ExternalMaintenance {
         }
     }
 
-    /// By the first byte of their keys: the places of signs. Thousands of nodes have dozens of labels each, and hardly any sign.
+    /// Indices into `markers`, by the first byte of the key. This is for speed: thousands of nodes have dozens of
+    /// labels each.
     private static let markersByFirstByte = Dictionary(grouping: markers.indices) { markers[$0].key.utf8.first ?? 0 }
 
-    /// The first sign on a node, those before the others that leave no doubt.
+    /// Detects external maintenance from a node's metadata. The first matching entry of `markers` wins.
     ///
-    /// - Parameter conditions: the reasons of those that are True, by type.
+    /// - Parameter conditions: The reasons of the conditions that are True, by type.
     package init?(labels: Labels, annotations: Labels, taints: [Taint], conditions: [String: String] = [:]) {
         var first: (sign: Int, key: String, value: String)?
         func look(at key: String, _ value: String, _ place: NodeMarker.Kind) {
@@ -55,7 +56,7 @@ extension ExternalMaintenance {
         self.init(by: "the machine-config operator", marker: "annotation \(sign)")
     }
 
-    /// The machine-config operator writes what it wants of a node, and the node what it has.
+    /// Returns the machine-config operator's `desired…` annotation if the node has not applied it yet.
     private static func unfinishedConfiguration(_ annotations: Labels) -> String? {
         for (wanted, present) in configurations {
             guard let desired = annotations[wanted], let state = annotations[present] else { continue }
@@ -72,15 +73,15 @@ extension ExternalMaintenance {
 // MARK: What signs are made of
 
 extension ExternalMaintenance {
-    /// Whether a sign is a label, taint, annotation or condition that begins so.
+    /// Whether another tool uses this label, taint, annotation or condition key to show that it works on a node.
     static func isMarkerKey(_ key: String) -> Bool { hasMarker(key) { _ in true } }
 
-    /// Whether an annotation of a node may be a sign, or a part of one.
+    /// Whether this node annotation is needed to detect external maintenance.
     package static func reads(annotation key: String) -> Bool {
         hasMarker(key) { $0 == .annotation } || configurations.contains { $0.0 == key || $0.1 == key }
     }
 
-    /// Whether a condition of a node may be a sign.
+    /// Whether this node condition is needed to detect external maintenance.
     package static func reads(condition type: String) -> Bool { hasMarker(type) { $0 == .condition } }
 
     private static func hasMarker(_ key: String, at isWanted: (NodeMarker.Kind) -> Bool) -> Bool {
@@ -89,6 +90,6 @@ extension ExternalMaintenance {
         }
     }
 
-    /// Values by which others say that they are not at work, or have failed.
+    /// All label and annotation values by which other tools show that they are idle or have failed.
     package static let knownValues: Set<String> = markers.reduce(into: failureValues) { $0.formUnion($1.idleValues) }
 }

@@ -1,13 +1,16 @@
 extension ExternalMaintenance {
-    /// What operators, autoscalers and clouds write on nodes, by their sources and manuals.
+    /// The labels, annotations, taints and conditions by which operators, autoscalers and clouds show that they work on
+    /// a node. Taken from their source code and manuals.
     ///
-    /// The first one on a node counts, so those that leave a doubt come last.
+    /// The first match wins, so entries that only show a possible deletion come last.
     static let markers: [NodeMarker] = updates + drivers + repairs + deletions + possibleDeletions
 
-    /// Who marks a node first, and waits for a lock before it begins.
+    /// The name of kured, which needs special handling. It annotates a node first, and only then waits for its
+    /// cluster-wide reboot lock.
     static let lockingAgent = "kured"
 
-    /// Systems and their settings are updated, and nodes come back.
+    /// The node markers (labels, annotations and the like) that show an OS or configuration update. The node returns to
+    /// service afterwards.
     private static let updates: [NodeMarker] = [
         NodeMarker(
             .annotation,
@@ -28,7 +31,8 @@ extension ExternalMaintenance {
             by: "the Container Linux update operator",
             idleValues: ["false", ""]
         ),
-        // A node that only waits for its turn has `waiting-for-approval`.
+        // Deckhouse sets this annotation once a node's update is approved. A node that still waits has
+        // `waiting-for-approval` instead.
         NodeMarker(.annotation, "update.node.deckhouse.io/approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/disruption-approved", by: "Deckhouse"),
         NodeMarker(.annotation, "update.node.deckhouse.io/drain", by: "Deckhouse"),
@@ -39,7 +43,7 @@ extension ExternalMaintenance {
             idleValues: [""]
         ),
         NodeMarker(.annotation, "harvesterhci.io/drain-requested", by: "Harvester's maintenance mode"),
-        // `talosctl upgrade` and `talosctl reboot` cordon the node, and give it back afterwards.
+        // `talosctl upgrade` and `talosctl reboot` cordon the node, and uncordon it afterwards.
         NodeMarker(.annotation, "talos.dev/cordoned", by: "Talos", idleValues: ["false", ""]),
         NodeMarker(.annotation, "skyhook.nvidia.com/cordon_", by: "Skyhook"),
         NodeMarker(
@@ -57,7 +61,7 @@ extension ExternalMaintenance {
         ),
     ]
 
-    /// Drivers are loaded again, for which pods have to leave.
+    /// The node markers (labels, annotations and the like) that show a driver reload, which evicts pods.
     private static let drivers: [NodeMarker] = [
         NodeMarker(
             .annotation,
@@ -65,7 +69,7 @@ extension ExternalMaintenance {
             by: "the SR-IOV network operator",
             idleValues: ["Idle", ""]
         ),
-        // Its name in earlier releases.
+        // The name that earlier releases of the SR-IOV network operator used for their state annotation.
         NodeMarker(
             .annotation,
             "sriovnetwork.openshift.io/state",
@@ -84,9 +88,9 @@ extension ExternalMaintenance {
 
     private static let upToDate: Set<String> = ["upgrade-done", "upgrade-required", "unknown", ""]
 
-    /// Somebody looks after the machine.
+    /// The node markers (labels, annotations and the like) that show a machine repair or general maintenance.
     private static let repairs: [NodeMarker] = [
-        // What Kubernetes 1.37 and later have for it (KEP-5683).
+        // The standard conditions of Kubernetes 1.37 and later (KEP-5683).
         NodeMarker(.condition, "MaintenanceInProgress", by: "somebody"),
         NodeMarker(.condition, "DrainInProgress", by: "somebody"),
         NodeMarker(.condition, "Drained", by: "somebody"),
@@ -98,15 +102,16 @@ extension ExternalMaintenance {
         NodeMarker(.taint, "remediator.kubernetes.azure.com/unschedulable", by: "AKS"),
         NodeMarker(.taint, "remediator.aks.microsoft.com/unschedulable", by: "AKS"),
         NodeMarker(.label, "cloud.google.com/active-node-maintenance", by: "Google Cloud"),
-        // Before an event that only reboots the machine.
+        // This label is set before an AWS event that reboots the machine, but does not terminate it.
         NodeMarker(.label, "aws-node-termination-handler/action", by: "the AWS node termination handler"),
     ]
 
     private static let deletions: [NodeMarker] = [
-        // Gardener's machine-controller-manager, on a node whose machine it is about to delete.
+        // Gardener's machine-controller-manager sets this condition on a node whose machine it is about to delete.
         NodeMarker(.condition, "Terminating", by: "the machine-controller-manager", .deleting),
         NodeMarker(.taint, "ToBeDeletedByClusterAutoscaler", by: "the cluster autoscaler", .deleting),
-        // `disruption` up to Karpenter 0.37, then `disrupted`.
+        // This prefix matches both of Karpenter's taints: `karpenter.sh/disruption` up to version 0.37, and
+        // `karpenter.sh/disrupted` later.
         NodeMarker(.taint, "karpenter.sh/disrupt", by: "Karpenter", .deleting),
         NodeMarker(.taint, "autoscaling.cast.ai/draining", by: "CAST AI", .deleting),
         NodeMarker(.label, "autoscaling.cast.ai/draining", by: "CAST AI", .deleting),
@@ -123,7 +128,7 @@ extension ExternalMaintenance {
         NodeMarker(.taint, "kops.k8s.io/scheduled-for-update", by: "kops", .deleting),
     ]
 
-    /// Nodes whose turn comes later, or never.
+    /// The node markers (labels, taints and the like) that show that a node may be deleted later, or may stay.
     private static let possibleDeletions: [NodeMarker] = [
         NodeMarker(.taint, "DeletionCandidateOfClusterAutoscaler", by: "the cluster autoscaler", .maybeDeleting),
         NodeMarker(.taint, "node.cluster.x-k8s.io/outdated-revision", by: "Cluster API", .maybeDeleting),

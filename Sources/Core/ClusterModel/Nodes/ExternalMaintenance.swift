@@ -1,23 +1,25 @@
-/// Somebody else who is at work on a node, or about to delete it.
+/// Work on a node by another controller or user, such as an update or a deletion. Also covers a hold: a user's request
+/// (`evenkeel.io/hold`) to keep the node in service.
 package struct ExternalMaintenance: Hashable, Sendable {
     package enum State: Hashable, Sendable {
-        /// The node leaves service and comes back.
+        /// The node is out of service and will return.
         case working
         case deleting
         /// The node may be deleted, or may stay.
         case maybeDeleting
-        /// A run of ours or a colleague has cordoned it, and says so.
+        /// Another Evenkeel run or user has cordoned the node.
         case cordoned
-        /// Somebody wants the node to stay in service for some time.
+        /// A user has set the annotation `evenkeel.io/hold`, which asks to keep the node in service.
         case holding
     }
 
-    /// As `the machine-config operator`.
+    /// The tool or user that does the work, such as `the machine-config operator`.
     package var agent: String
-    /// What tells it, as `machineconfiguration.openshift.io/state=Working`.
+    /// The label, annotation or other sign that shows the work, such as
+    /// `machineconfiguration.openshift.io/state=Working`.
     package var marker: String
     package var state: State
-    /// When it ends by itself; nil where nobody says.
+    /// The time when the work on the node, or the user's `evenkeel.io/hold` annotation, expires. Nil if unknown.
     package var until: Instant?
 
     package init(by agent: String, marker: String, state: State = .working) {
@@ -26,26 +28,32 @@ package struct ExternalMaintenance: Hashable, Sendable {
         self.state = state
     }
 
-    /// It has come to a stop, and somebody has to help.
+    /// True if the other tool has failed and needs manual help.
     package var hasFailed: Bool { Self.failureValues.contains { marker.hasSuffix("=\($0)") } }
 
     static let failureValues: Set<String> = [
         "Degraded", "Unreconcilable", "upgrade-failed", "drain-failed", "remediation-failed",
     ]
 
-    /// Whether others must leave the node alone until it is over.
+    /// False if the node only might be deleted. If true, a run must not touch the node until the external maintenance
+    /// ends.
     package var isCertain: Bool { state != .maybeDeleting }
 
-    /// Whether the node cannot be counted on to serve. A hold keeps it in service.
+    /// True if the external maintenance makes the node unavailable. False for an `evenkeel.io/hold` annotation, which
+    /// keeps the node in service.
     package var takesNodeOut: Bool { isCertain && state != .holding }
 
-    /// - Parameter moment: nil for one that nobody knows: then nothing is over.
+    /// Whether the end time in `until` has passed.
+    ///
+    /// - Parameter moment: The current time. If it is nil, the result is false.
     package func isOver(at moment: Instant?) -> Bool {
         guard let until, let moment else { return false }
         return until <= moment
     }
 
-    /// Whether the other one is a hold that must not hide this one, which takes the node out or holds it for longer.
+    /// Decides which of two entries for one node is kept, if `other` comes from an `evenkeel.io/hold` annotation. True
+    /// if this entry wins: it makes the node unavailable, or it is a hold that lasts longer. False if `other` is not a
+    /// hold.
     func takesPrecedence(_ other: ExternalMaintenance) -> Bool {
         guard other.state == .holding else { return false }
         guard state == .holding else { return takesNodeOut }

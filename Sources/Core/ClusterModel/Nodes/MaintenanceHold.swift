@@ -1,10 +1,12 @@
-/// Somebody's wish that a node stays in service until a moment, as an annotation on the node or on one of its pods.
+/// A user's request that a node stays in service until some time. Set as the annotation `evenkeel.io/hold` on the node
+/// or on one of its pods.
 package enum MaintenanceHold {
     package static let annotation = "evenkeel.io/hold"
 
-    /// Reads `2026-12-24T06:00Z month-end run, Kim`: until when, and why.
+    /// Parses the value of an `evenkeel.io/hold` annotation: an end time and a reason, as in `2026-12-24T06:00Z
+    /// month-end run, Kim`.
     ///
-    /// A text that begins with no date holds the node until the annotation is removed.
+    /// Without a date, the node must stay in service until the annotation is removed.
     package static func parse(_ text: String, marker: String) -> ExternalMaintenance {
         let first = text.prefix { $0 != " " }
         let until = Instant(deadline: String(first))
@@ -16,15 +18,16 @@ package enum MaintenanceHold {
 }
 
 extension Pod {
-    /// The wish that its annotation states for its node; nil where there is none, or the pod has ended.
+    /// The request to keep the pod's node in service, from the pod's `evenkeel.io/hold` annotation. Nil if there is no
+    /// such annotation, or if the pod has finished.
     package var maintenanceHold: ExternalMaintenance? {
         isFinished ? nil : hold.map { MaintenanceHold.parse($0, marker: "\(MaintenanceHold.annotation) on pod \(id)") }
     }
 }
 
 extension Instant {
-    /// The end of a day written as `2026-12-24`, or a moment in RFC 3339, its seconds left out or not; nil for days that no
-    /// calendar has.
+    /// Parses a date such as `2026-12-24` as the end of that day, or an RFC 3339 time with optional seconds. Nil for
+    /// invalid dates.
     package init?(deadline text: String) {
         let isDay = !text.contains("T")
         let hasSeconds = text.count { $0 == ":" } != 1

@@ -1,6 +1,6 @@
 /// A machine of the cluster, as its API reports it.
 package struct Node: Hashable, Sendable {
-    /// Always one. Behind one reference, as a pod's facts are: planners copy nodes by the hundred thousand.
+    /// Copy-on-write storage with exactly one element. Planning copies nodes very often, so a copy must be cheap.
     private var storage: [NodeStorage]
 
     package var name: String {
@@ -11,7 +11,7 @@ package struct Node: Hashable, Sendable {
         get { storage[0].uid }
         _modify { yield &storage[0].uid }
     }
-    /// Empty in a snapshot that did not carry it.
+    /// The Node object's `resourceVersion`. Empty if the snapshot does not contain it.
     package var resourceVersion: String {
         get { storage[0].resourceVersion }
         _modify { yield &storage[0].resourceVersion }
@@ -24,13 +24,13 @@ package struct Node: Hashable, Sendable {
         get { storage[0].taints }
         _modify { yield &storage[0].taints }
     }
-    /// Cordoned: the scheduler places nothing new here.
+    /// True if the node is cordoned.
     package var unschedulable: Bool {
         get { storage[0].unschedulable }
         _modify { yield &storage[0].unschedulable }
     }
-    /// The run that cordoned the node, from our annotation; nil for anybody else's cordon, even where the annotation of an
-    /// earlier one is left.
+    /// The run or user that cordoned the node, from the annotation `evenkeel.io/cordoned-by`. Nil if the node was
+    /// cordoned without Evenkeel, even if an old annotation is left.
     package var cordonOwner: String? {
         get { storage[0].cordonOwner }
         _modify { yield &storage[0].cordonOwner }
@@ -39,12 +39,12 @@ package struct Node: Hashable, Sendable {
         get { storage[0].ready }
         _modify { yield &storage[0].ready }
     }
-    /// The message of the Ready condition while the node is not Ready. It does not make two nodes unequal.
+    /// The message of the Ready condition while the node is not Ready. Ignored by `==`.
     package var notReadyMessage: String? {
         get { storage[0].notReadyMessage.value }
         _modify { yield &storage[0].notReadyMessage.value }
     }
-    /// When the Ready condition got its present status, while the node is not Ready. It does not make two nodes unequal.
+    /// The last transition of the Ready condition while the node is not Ready. Ignored by `==`.
     package var notReadySince: Instant? {
         get { storage[0].notReadySince.value }
         _modify { yield &storage[0].notReadySince.value }
@@ -61,60 +61,60 @@ package struct Node: Hashable, Sendable {
         get { storage[0].bootID }
         _modify { yield &storage[0].bootID }
     }
-    /// The machine's `/etc/machine-id`, as its kubelet reports it; empty where the source does not say.
+    /// The machine's `/etc/machine-id`, as its kubelet reports it. Empty if unknown.
     package var machineID: String {
         get { storage[0].machineID }
         _modify { yield &storage[0].machineID }
     }
-    /// When the kubelet last reported that the machine is Ready or not, by the machine's clock; nil where the source does
-    /// not say. Two nodes that differ in it alone are equal: it changes every few minutes and means no news.
+    /// The kubelet's last heartbeat, by the machine's clock. Nil if unknown. Ignored by `==`, because it changes every
+    /// few minutes.
     package var heartbeat: Instant? {
         get { storage[0].heartbeat.value }
         _modify { yield &storage[0].heartbeat.value }
     }
-    /// The first InternalIP, or whatever address there is.
+    /// The node's first InternalIP. If there is none, another address of the node.
     package var address: String? {
         get { storage[0].address }
         _modify { yield &storage[0].address }
     }
-    /// All of its addresses and host names.
+    /// All addresses and host names of the node.
     package var addresses: Set<String> {
         get { storage[0].addresses }
         _modify { yield &storage[0].addresses }
     }
-    /// As `containerd://1.7.24`; empty where the source does not say.
+    /// For example `containerd://1.7.24`. Empty if unknown.
     package var containerRuntime: String {
         get { storage[0].containerRuntime }
         _modify { yield &storage[0].containerRuntime }
     }
-    /// As `Ubuntu 24.04.1 LTS`; empty where the source does not say.
+    /// For example `Ubuntu 24.04.1 LTS`. Empty if unknown.
     package var systemImage: String {
         get { storage[0].systemImage }
         _modify { yield &storage[0].systemImage }
     }
-    /// As `6.8.0-48-generic`; empty where the source does not say.
+    /// For example `6.8.0-48-generic`. Empty if unknown.
     package var kernelVersion: String {
         get { storage[0].kernelVersion }
         _modify { yield &storage[0].kernelVersion }
     }
-    /// The release of Linux that it runs.
+    /// The parsed `kernelVersion`.
     package var kernel: Version? { Version(kernelVersion) }
-    /// Who else is at work on it, by what is written on the node itself.
+    /// Maintenance by another controller or user, as far as the Node object shows it.
     package var externalMaintenance: ExternalMaintenance? {
         get { storage[0].externalMaintenance }
         _modify { yield &storage[0].externalMaintenance }
     }
-    /// A run has asked autoscalers to leave it alone.
+    /// True if a run has told autoscalers not to remove this node.
     package var isKeptFromScaleDown: Bool {
         get { storage[0].isKeptFromScaleDown }
         _modify { yield &storage[0].isKeptFromScaleDown }
     }
-    /// It shows signs of its maintenance that are ours.
+    /// True if the node has maintenance conditions that Evenkeel has set.
     package var hasMaintenanceConditions: Bool {
         get { storage[0].hasMaintenanceConditions }
         _modify { yield &storage[0].hasMaintenanceConditions }
     }
-    /// Why its member of etcd does not count, as far as the node's own conditions tell.
+    /// Why the node's etcd member does not count toward the quorum, according to the node's conditions.
     package var voteProblem: EtcdVoteProblem? {
         get { storage[0].voteProblem }
         _modify { yield &storage[0].voteProblem }
@@ -124,17 +124,18 @@ package struct Node: Hashable, Sendable {
         get { storage[0].attachedVolumes }
         _modify { yield &storage[0].attachedVolumes }
     }
-    /// Features that its kubelet declares; pods that need one go nowhere else.
+    /// The features that the kubelet declares. A pod that needs a feature runs only on nodes that declare it.
     package var features: Set<String> {
         get { storage[0].features }
         _modify { yield &storage[0].features }
     }
-    /// Extended resources that are limits on its pods and no devices: nothing on the machine has to make them ready.
+    /// The names of extended resources that only limit a count, and do not stand for devices. They are available
+    /// without a device plugin.
     package var limits: Set<String> {
         get { storage[0].limits }
         _modify { yield &storage[0].limits }
     }
-    /// Images that some pod uses, that nobody pulls, and that it has not.
+    /// Images that this node does not have, and that some pod uses with `imagePullPolicy: Never`.
     package var missingImages: Set<String> {
         get { storage[0].missingImages }
         _modify { yield &storage[0].missingImages }
@@ -172,22 +173,23 @@ package struct Node: Hashable, Sendable {
         ]
     }
 
-    /// The annotation that names the run a cordon belongs to.
+    /// The annotation that names the run or user that has cordoned the node.
     package static let cordonOwnerAnnotation = "evenkeel.io/cordoned-by"
 
-    /// Whether this owner of a cordon is a run; the others are people, as USER@HOST.
+    /// Whether a value of the `evenkeel.io/cordoned-by` annotation names a run. Any other value names a user, as
+    /// `USER@HOST`.
     package static func isRun(_ owner: String) -> Bool { owner.hasPrefix("run-") }
 
-    /// The annotation that says so.
+    /// The annotation that records `isKeptFromScaleDown`.
     package static let scaleDownAnnotation = "evenkeel.io/kept-from-scale-down"
 
-    /// The failure domain the machine stands in.
+    /// The node's zone, from its topology label.
     package var zone: String? {
         labels["topology.kubernetes.io/zone"] ?? labels["failure-domain.beta.kubernetes.io/zone"]
     }
 }
 
-/// What is known of one machine; see `Node`.
+/// The stored properties of a `Node`.
 private struct NodeStorage: Hashable, Sendable {
     var name: String
     var uid: String
@@ -219,7 +221,7 @@ private struct NodeStorage: Hashable, Sendable {
     var missingImages: Set<String> = []
 }
 
-/// A value that never makes the things that hold it unequal.
+/// A wrapper that excludes its value from `==` and hashing.
 private struct ExcludedFromEquatable<Value: Sendable>: Hashable, Sendable {
     var value: Value
 
@@ -229,15 +231,15 @@ private struct ExcludedFromEquatable<Value: Sendable>: Hashable, Sendable {
 }
 
 extension Node {
-    /// No machine that could be serviced: a cloud runs each of its pods by itself, and the node is gone with the pod.
+    /// True for Fargate and virtual-kubelet nodes. They have no machine to maintain.
     package var isVirtual: Bool {
         labels["eks.amazonaws.com/compute-type"] == "fargate" || labels["type"] == "virtual-kubelet"
     }
 
-    /// The cluster was told that its machine is off.
+    /// True if the node has the out-of-service taint, which declares that its machine is powered off.
     package var isOutOfService: Bool { taints.contains { $0.key == Taint.outOfServiceKey } }
 
-    /// Its operating system is Windows, in the words of Kubernetes, Docker Swarm or ECS.
+    /// True if the labels of Kubernetes, Docker Swarm or ECS show that the node runs Windows.
     package var isWindows: Bool {
         let name = system ?? labels["node.platform.os"] ?? labels["attribute:ecs.os-type"]
         return name?.lowercased() == "windows"

@@ -1,23 +1,23 @@
-/// What labels and taints say that a node does for the cluster itself.
+/// The control-plane roles that a node's labels and taints declare.
 struct NodeRoles: OptionSet {
     let rawValue: Int
 
-    /// Serves the API.
+    /// The node runs an API server.
     static let apiServer = NodeRoles(rawValue: 1)
-    /// Has a member of etcd.
+    /// The node runs an etcd member.
     static let etcdMember = NodeRoles(rawValue: 2)
-    /// Serves the API, and has a member of etcd unless others are said to.
+    /// The node runs an API server. It also runs etcd, unless other nodes are marked as etcd nodes.
     static let controlPlane = NodeRoles(rawValue: 5)
 
     fileprivate static let microK8s = "node.kubernetes.io/microk8s-controlplane"
 
-    /// From what kubeadm, k3s, RKE, kops, OpenShift, MicroK8s and Typhoon write.
+    /// The role keys that kubeadm, k3s, RKE, kops, OpenShift, MicroK8s and Typhoon set.
     fileprivate static let keys: [String: NodeRoles] = [
         "node-role.kubernetes.io/control-plane": .controlPlane,
         "node-role.kubernetes.io/controlplane": .controlPlane,
         "node-role.kubernetes.io/master": .controlPlane,
         "node-role.kubernetes.io/etcd": .etcdMember,
-        // OpenShift's third vote beside two control-plane nodes.
+        // OpenShift's third etcd member in a cluster with two control-plane nodes.
         "node-role.kubernetes.io/arbiter": .etcdMember,
         "node-role.kubernetes.io/api-server": .apiServer,
         "kops.k8s.io/kops-controller-pki": .controlPlane,
@@ -25,7 +25,7 @@ struct NodeRoles: OptionSet {
         "node.kubernetes.io/controller": .controlPlane,
     ]
 
-    /// Values of the label that came before those above.
+    /// The values of the legacy label `kubernetes.io/role`.
     fileprivate static let values: [String: NodeRoles] = [
         "master": .controlPlane, "control-plane": .controlPlane, "api-server": .apiServer,
     ]
@@ -34,7 +34,7 @@ struct NodeRoles: OptionSet {
 }
 
 extension Node {
-    /// It is of the control plane of MicroK8s.
+    /// True for a control-plane node of MicroK8s.
     package var isMicroK8sControlPlane: Bool { labels[NodeRoles.microK8s] != nil }
 
     var declaredRoles: NodeRoles {

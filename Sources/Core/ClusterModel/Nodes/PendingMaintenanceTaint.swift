@@ -1,7 +1,9 @@
-/// What tells the scheduler that a node is still to be serviced, so that it prefers others.
+/// The `PreferNoSchedule` taint that a run puts on nodes that still await maintenance. It makes the scheduler prefer
+/// other nodes, so that evicted pods need not move twice.
 package enum PendingMaintenanceTaint {
     package static let taint = Taint(key: "evenkeel.io/to-be-serviced", effect: .preferNoSchedule)
 
-    /// The annotation that names the run which put the taint there; a taint without it is somebody else's.
+    /// The annotation that names the run which put the `PreferNoSchedule` taint on the node. Without this annotation,
+    /// the taint was not set by a run.
     package static let ownerAnnotation = "evenkeel.io/steered-by"
 }

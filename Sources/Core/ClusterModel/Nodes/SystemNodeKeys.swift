@@ -1,12 +1,12 @@
-/// Keys that a machine's kubelet, its cloud, or controllers write on a Node.
+/// Label, taint and annotation keys that the kubelet, a cloud or a controller sets on a Node.
 ///
-/// From the well-known labels, annotations and taints of Kubernetes, and from what kubeadm, K3s, RKE2, the usual network and
-/// storage drivers, node-feature-discovery and the GPU operator write.
+/// Sources: the well-known keys of Kubernetes, kubeadm, K3s, RKE2, common CNI and CSI drivers, node-feature-discovery
+/// and the GPU operator.
 struct SystemNodeKeys {
     private let prefixes: [String]
-    /// Of these domains, and of those below them, all keys.
+    /// All keys in these domains and their subdomains match.
     private var domains: [String] = []
-    /// Words that a domain may have between its dots.
+    /// A key matches if one of the dot-separated parts of its domain is in this set.
     private var domainParts: Set<Substring> = []
 
     func contains(_ key: String) -> Bool {
@@ -17,7 +17,7 @@ struct SystemNodeKeys {
             || !domainParts.isDisjoint(with: domain.split(separator: "."))
     }
 
-    /// Clouds, and what makes machines, updates them, or finds out what they can do.
+    /// The domains of clouds, and of tools that provision, update or inspect machines.
     static let providerDomains = [
         "alibabacloud.com", "amazonaws.com", "azure.com", "cloud.google.com", "container.googleapis.com",
         "digitalocean.com", "eksctl.io", "gardener.cloud", "gke.io", "hetzner.cloud", "ibm-cloud.kubernetes.io",
@@ -27,7 +27,7 @@ struct SystemNodeKeys {
         "node.openshift.io", "rke.cattle.io", "sriovnetwork.openshift.io", "talos.dev", "weave.works",
     ]
 
-    /// Where a machine stands: a cloud says it, or the people who have put it there.
+    /// The keys for zone and region. Either a cloud or an administrator sets them.
     static let topology = SystemNodeKeys(prefixes: [
         "topology.kubernetes.io/", "failure-domain.beta.kubernetes.io/",
     ])
@@ -41,7 +41,7 @@ struct SystemNodeKeys {
             "node.kubernetes.io/microk8s-", "node.kubernetes.io/controller", "kops.k8s.io/", "agentpool",
             "nvidia.com/cuda.", "nvidia.com/gfd.", "nvidia.com/gpu.", "nvidia.com/mig.capable",
             "plan.upgrade.cattle.io/", "k3s.io/", "rke2.io/", "evenkeel.io/",
-            // What a constraint of Docker Swarm calls a host by.
+            // The attributes by which Docker Swarm constraints identify a host.
             "node.id", "node.hostname", "node.role", "node.platform.", "engine.labels.",
         ],
         domains: providerDomains,

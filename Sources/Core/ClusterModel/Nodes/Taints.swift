@@ -1,4 +1,4 @@
-/// What keeps pods away from a node, or drives them off.
+/// A node taint, which keeps away or evicts pods that do not tolerate it.
 package struct Taint: Hashable, Sendable, Codable {
     package enum Effect: String, Hashable, Sendable, Codable {
         case noSchedule = "NoSchedule"
@@ -19,11 +19,11 @@ package struct Taint: Hashable, Sendable, Codable {
     /// The taint that a controller adds to a cordoned node some time after the cordon.
     package static let unschedulableKey = "node.kubernetes.io/unschedulable"
 
-    /// The taint that says that a node's machine is off. Nothing but a person or a tool takes it away again.
+    /// The taint that declares a machine powered off. Kubernetes never removes it: a user or a tool must.
     package static let outOfServiceKey = "node.kubernetes.io/out-of-service"
 }
 
-/// What lets a pod run on a tainted node.
+/// A toleration, which lets a pod run on a tainted node.
 package struct Toleration: Hashable, Sendable {
     /// Nil tolerates every key (only with `exists`).
     package var key: String?
@@ -31,12 +31,12 @@ package struct Toleration: Hashable, Sendable {
     package var value: String
     /// Nil tolerates every effect.
     package var effect: Taint.Effect?
-    /// Where not nil, the taint's value must be a number that is smaller or larger than `value`.
+    /// If set, the taint's value must be a number that is smaller or larger than `value`.
     package var comparison: Comparison?
-    /// False where it holds for some seconds only (`tolerationSeconds`): then the pod is evicted.
+    /// False if the toleration has `tolerationSeconds`, after which the pod is evicted.
     package var isPermanent: Bool
 
-    /// How a taint's value must stand to a toleration's.
+    /// The numeric operator that compares the taint's value with the toleration's value.
     package enum Comparison: String, Hashable, Sendable {
         case less = "Lt"
         case greater = "Gt"
@@ -60,7 +60,8 @@ package struct Toleration: Hashable, Sendable {
 
     package func tolerates(_ taint: Taint) -> Bool {
         if let effect, effect != taint.effect { return false }
-        // The scheduler would place the pod there, and it would be killed again and again.
+        // Treat a `NoExecute` taint as not tolerated if the toleration has `tolerationSeconds`. The scheduler would
+        // place the pod on the tainted node, and the pod would be evicted again and again.
         if !isPermanent, taint.effect == .noExecute { return false }
         guard let key else { return exists }
         return key == taint.key && (exists || accepts(taint.value))

@@ -1,5 +1,5 @@
-/// Keys of labels, taints and annotations that Kubernetes and widespread tools define. Rules here go by them, and they tell
-/// nothing of the site that uses them.
+/// Label, taint and annotation keys that Kubernetes and common tools define. An anonymized snapshot keeps them:
+/// Evenkeel's checks depend on them, and they reveal nothing about the user.
 package enum WellKnownKeys {
     package static func contains(_ key: String) -> Bool {
         guard let slash = key.firstIndex(of: "/") else { return unprefixedKeys.contains(key) || isDefinedHere(key) }
@@ -10,7 +10,7 @@ package enum WellKnownKeys {
         return domains.contains { domain == $0 || domain.hasSuffix(".\($0)") } || isDefinedHere(key)
     }
 
-    /// Keys without a domain by which rules go, or that controllers of Kubernetes write.
+    /// Keys without a domain that Evenkeel's rules use, or that Kubernetes controllers set.
     private static let unprefixedKeys: Set<String> = [
         "app", "k8s-app", "role", "spilo-role", "critical-operation", "redis-role", "redisfailovers-role",
         "vault-active", "openbao-active", "pod-template-hash", "controller-revision-hash", "pod-template-generation",
@@ -25,7 +25,7 @@ package enum WellKnownKeys {
             "libopenstorage.org",
         ]
 
-    /// Domains that Kubernetes and others define, while people choose the name that follows, and what stands before: as in
+    /// Well-known domains in which users choose the name and the subdomain, as in
     /// `example.com.node-restriction.kubernetes.io/fips`.
     package static let userNamedDomains: Set<String> = [
         "node-role.kubernetes.io", "node-restriction.kubernetes.io", "plan.upgrade.cattle.io",

@@ -1,6 +1,6 @@
 extension Cluster {
-    /// What a node has for pods, devices and room for new volumes included. What its kubelet offers itself goes before what a
-    /// driver does.
+    /// The node's allocatable resources, plus its devices and its storage capacity for new volumes. If both the kubelet
+    /// and a driver report a count for a device, the kubelet's count is used.
     package func totalAllocatable(of node: Node) -> Resources {
         var allocatable = node.allocatable
         if let devices = devices.capacity[node.name] {
@@ -10,7 +10,7 @@ extension Cluster {
         return allocatable
     }
 
-    /// What a pod asks for, likewise.
+    /// The pod's requests, plus its claimed devices and the storage for its new volumes.
     package func totalRequests(of pod: Pod) -> Resources {
         var requests = pod.requests
         if !devices.claims.isEmpty, let claimed = devices.claims[pod.id] {

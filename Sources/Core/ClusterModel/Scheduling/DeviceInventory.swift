@@ -1,12 +1,13 @@
-/// Devices that drivers hand out by claims, counted by kind; a kind is whatever the same claims accept.
+/// Devices of Dynamic Resource Allocation (DRA), counted by kind. Two devices are of the same kind if they can satisfy
+/// the same ResourceClaims.
 package struct DeviceInventory: Hashable, Sendable {
-    /// By node and kind: how many there are.
+    /// The number of devices, by node and kind.
     package var capacity: [String: [String: Int64]]
-    /// By pod and kind: how many it claims.
+    /// The number of claimed devices, by pod and kind.
     package var claims: [PodID: [String: Int64]]
-    /// Pods whose claims cannot be counted, and why.
+    /// Pods for which Evenkeel cannot count the claimed devices, each with the reason.
     package var uncounted: [PodID: String]
-    /// The source tells what drivers offer.
+    /// True if the snapshot shows which devices the drivers offer.
     package var areKnown: Bool
 
     package init(

@@ -1,4 +1,4 @@
-/// A port of the node's own that a pod binds.
+/// A `hostPort`: a port on the node that a pod binds.
 package struct HostPort: Hashable, Sendable {
     package var port: Int
     /// `TCP`, `UDP` or `SCTP`.

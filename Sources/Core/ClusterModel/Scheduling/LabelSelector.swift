@@ -17,7 +17,7 @@ package struct LabelSelector: Hashable, Sendable {
         matchLabels.allSatisfy { labels[$0.key] == $0.value } && matchExpressions.allSatisfy { $0.matches(labels) }
     }
 
-    /// One condition on one label.
+    /// A condition on a single label.
     package struct Requirement: Hashable, Sendable {
         package enum Operator: String, Hashable, Sendable {
             case `in` = "In"
@@ -40,8 +40,8 @@ package struct LabelSelector: Hashable, Sendable {
 
         package func matches(_ labels: Labels) -> Bool { matches(value: labels[key]) }
 
-        /// Judges the label's value, nil where the object has no such label. `Gt` and `Lt` compare integers, as node
-        /// affinity does.
+        /// Tests a label's value, which is nil if the object lacks the label. `Gt` and `Lt` compare integers, as in
+        /// node affinity.
         package func matches(value: String?) -> Bool {
             switch `operator` {
             case .in: value.map(values.contains) ?? false
@@ -72,7 +72,7 @@ extension LabelSelector {
         }
     }
 
-    /// Splits at the commas that stand outside of parentheses.
+    /// Splits the text at commas outside of parentheses.
     private static func requirements(in text: String) -> [Substring] {
         var parts: [Substring] = []
         var start = text.startIndex

@@ -1,4 +1,4 @@
-/// One alternative of a node selector; all of its requirements must hold, and a term without any matches nothing.
+/// A term of a node selector. All its requirements must hold. A term without requirements matches nothing.
 package struct NodeSelectorTerm: Hashable, Sendable {
     package var matchExpressions: [LabelSelector.Requirement]
     /// Requirements on `metadata.name`.

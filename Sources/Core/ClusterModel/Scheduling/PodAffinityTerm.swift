@@ -1,15 +1,17 @@
-/// A required pod affinity or anti-affinity: other pods that must, or must not, stand in the same topology domain.
+/// A term of required pod affinity or anti-affinity. Selects pods that must, or must not, run in the same topology
+/// domain.
 ///
-/// `matchLabelKeys` and `mismatchLabelKeys` need no field: the API server writes them into the selector when it admits
-/// the pod, and the reader does the same for a template.
+/// `matchLabelKeys` and `mismatchLabelKeys` need no property here. For pods, the API server merges them into the
+/// selector. For pod templates, Evenkeel merges them while decoding.
 package struct PodAffinityTerm: Hashable, Sendable {
     /// Nil selects no pod.
     package var selector: LabelSelector?
-    /// Whose pods are meant; the reader puts the pod's own namespace here where the object names none.
+    /// The namespaces of the selected pods. If the pod spec names none, Evenkeel inserts the pod's own namespace while
+    /// decoding.
     package var namespaces: [String]
-    /// Namespaces that are meant besides, by their labels; nil adds none, an empty one adds all.
+    /// Selects more namespaces by label. Nil adds none, and an empty selector adds all.
     package var namespaceSelector: LabelSelector?
-    /// The node label whose value names the domain.
+    /// The node label whose value identifies the topology domain, such as a zone.
     package var topologyKey: String
 
     package init(
@@ -31,9 +33,10 @@ package struct PodAffinityTerm: Hashable, Sendable {
         return selects(namespace: pod.id.namespace, labelled: labels[pod.id.namespace])
     }
 
-    /// Whether a namespace is meant by its labels.
+    /// Whether `namespaceSelector` selects the namespace.
     ///
-    /// - Parameter labels: nil where the source does not hold the namespace. The label with its name is there all the same.
+    /// - Parameter labels: The namespace's labels. Nil if the snapshot lacks the namespace; then only the label
+    ///   `kubernetes.io/metadata.name` is matched.
     package func selects(namespace name: String, labelled labels: Labels?) -> Bool {
         namespaceSelector?.matches(labels ?? ["kubernetes.io/metadata.name": name]) ?? false
     }

@@ -1,10 +1,11 @@
-/// What a pod asks of a node itself, whatever stands there: by its selector, affinity, tolerations, volumes, images, the features
-/// that it uses, and the labels over which it is spread.
+/// The requirements that a pod has of a node, regardless of other pods: selector, affinity, tolerations, volumes,
+/// images, features and topology keys.
 ///
-/// Pods that ask for the same share one answer.
+/// Pods with equal requirements can share a cached result.
 package struct PodNodeRequirements: Hashable, Sendable {
     package var nodeSelector: Labels
-    /// One of the terms must match; empty means no such rule.
+    /// The required node affinity: a node must match at least one of these `nodeSelectorTerms`. Empty means no node
+    /// affinity.
     package var nodeAffinity: [NodeSelectorTerm]
     /// Nil if taints do not apply to the pod.
     package var tolerations: [Toleration]?
@@ -12,7 +13,8 @@ package struct PodNodeRequirements: Hashable, Sendable {
     package var topologyKeys: [String]
     package var features: [String]
     package var images = ImageRequirements()
-    /// From where its volumes can be reached, each without what tells it apart; those that are not tied to any place are left out.
+    /// The node affinity and topology of the pod's volumes, without names or other details. Volumes that every node can
+    /// reach are omitted.
     package var volumes: [Volume] = []
 
     package init(of pod: Pod) {
@@ -29,7 +31,7 @@ package struct PodNodeRequirements: Hashable, Sendable {
         self.volumes = volumes.compactMap(\.nodeConstraints)
     }
 
-    /// What a topology spread asks of the nodes that it counts.
+    /// The requirements that a node must meet to be included when the skew of a topology spread constraint is computed.
     package init(of spread: TopologySpread, in pod: Pod) {
         self.init(of: pod)
         topologyKeys = Set(topologyKeys).sorted()
@@ -38,10 +40,10 @@ package struct PodNodeRequirements: Hashable, Sendable {
         features = []
     }
 
-    /// The first thing that the node lacks; nil where it can take such a pod.
+    /// The first requirement that the node does not meet. Nil if it meets all.
     ///
-    /// - Parameter isBack: whether the node is to be looked at as it is after its maintenance, when taints that tell of its state
-    ///   are gone.
+    /// - Parameter isBack: If true, judges the node as it will be after maintenance. Taints for its current state, such
+    ///   as `node.kubernetes.io/not-ready`, are then ignored.
     package func mismatch(with node: Node, isBack: Bool = false) -> PodNodeMismatch? {
         for (key, value) in nodeSelector where node.labels[key] != value {
             return .nodeSelector(key: key, value: value)
@@ -58,32 +60,32 @@ package struct PodNodeRequirements: Hashable, Sendable {
         return volumes.allSatisfy { $0.allows(node) } ? nil : .volume
     }
 
-    /// Whether the scheduler may put such a pod there, room and other pods aside.
+    /// Whether the node meets all requirements. Does not check capacity or other pods.
     package func areMet(by node: Node) -> Bool { if case nil = mismatch(with: node) { true } else { false } }
 }
 
-/// Why a node can take a pod on no account.
+/// Why a node can never run a pod, even with free capacity.
 package enum PodNodeMismatch: Hashable, Sendable {
     case nodeSelector(key: String, value: String)
     case nodeAffinity
-    /// It lacks a label over which the pod is spread.
+    /// The node lacks the topology key of one of the pod's spread constraints.
     case topologyKey(String)
     case taint(Taint)
-    /// It does not declare a feature that the pod uses.
+    /// The pod needs a feature that the node's kubelet does not declare.
     case features
-    /// The scheduler would put the pod there, and it would never start without these.
+    /// The scheduler would accept the node, but the pod's images would not start on it.
     case images(ImageRequirements)
-    /// A volume cannot be reached from there.
+    /// The node cannot reach one of the pod's volumes.
     case volume
 }
 
 extension Taint {
-    /// Goes by itself when the node is back.
+    /// True for taints that reflect the node's state. Kubernetes removes them when the node is healthy again.
     package var reflectsNodeState: Bool { key.hasPrefix("node.kubernetes.io/") }
 }
 
 extension Volume {
-    /// What ties it to some of the nodes, without what tells it from other volumes; nil where nothing does.
+    /// A copy with only the volume's node affinity and topology. Nil if it has neither.
     fileprivate var nodeConstraints: Volume? {
         if nodeAffinity.isEmpty, topology.isEmpty { return nil }
         return Volume(

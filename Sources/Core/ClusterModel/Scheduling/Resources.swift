@@ -1,4 +1,4 @@
-/// Amounts of what a node offers or a pod requests.
+/// Amounts of resources, such as a node's allocatable or a pod's requests.
 package struct Resources: Hashable, Sendable {
     /// Thousandths of a core.
     package var cpu: Int64
@@ -6,7 +6,7 @@ package struct Resources: Hashable, Sendable {
     package var memory: Int64
     /// Bytes.
     package var ephemeralStorage: Int64
-    /// How many pods.
+    /// The number of pods.
     package var pods: Int64
     /// Extended resources (`nvidia.com/gpu`) and huge pages, in their own units.
     package var extended: [String: Int64]
@@ -27,7 +27,7 @@ package struct Resources: Hashable, Sendable {
         self.extended = extended
     }
 
-    /// Sums stop at the largest number: absurd amounts must not end the program.
+    /// Adds with saturation, so that huge amounts cannot crash the program.
     package static func + (left: Resources, right: Resources) -> Resources {
         var sum = left
         sum += right
@@ -62,10 +62,11 @@ package struct Resources: Hashable, Sendable {
         return result
     }
 
-    /// Whether every amount *requested* is there. What is not requested does not count, not even where it is overdrawn.
+    /// Whether these resources are enough for `request`. A resource that `request` does not ask for is ignored, even if
+    /// its available amount is negative.
     package func covers(_ request: Resources) -> Bool { firstShortage(of: request) == nil }
 
-    /// The first resource that is missing for `request`, with what is wanted and what there is.
+    /// The first resource that is insufficient for `request`, with the requested and the free amount.
     package func firstShortage(of request: Resources) -> Shortage? {
         if request.cpu > 0, request.cpu > cpu { return Shortage(resource: "cpu", requested: request.cpu, free: cpu) }
         if request.memory > 0, request.memory > memory {
@@ -85,14 +86,14 @@ package struct Resources: Hashable, Sendable {
         return nil
     }
 
-    /// A resource of which there is too little.
+    /// An insufficient resource.
     package struct Shortage: Hashable, Sendable {
         package var resource: String
         package var requested: Int64
         package var free: Int64
     }
 
-    /// - Parameter change: leaves an amount as it is by 0.
+    /// - Parameter change: Combines two amounts. It must return the first amount if the second is 0.
     @inline(__always)
     private mutating func change(by other: Resources, _ change: (Int64, Int64) -> Int64) {
         cpu = change(cpu, other.cpu)

@@ -1,17 +1,19 @@
-/// A topology spread constraint that forbids (`whenUnsatisfiable: DoNotSchedule`); softer ones are not kept.
+/// A topology spread constraint with `whenUnsatisfiable: DoNotSchedule`. Soft constraints are not stored.
 package struct TopologySpread: Hashable, Sendable {
-    /// Whether nodes that a pod could not use count as domains.
+    /// Whether nodes on which the pod cannot run are included when the skew is computed (`nodeAffinityPolicy`,
+    /// `nodeTaintsPolicy`).
     package enum NodeInclusionPolicy: String, Hashable, Sendable {
         case honor = "Honor"
         case ignore = "Ignore"
     }
 
-    /// By how many matching pods a domain may exceed the emptiest one.
+    /// The maximum difference in matching pods between a topology domain and the domain with the fewest.
     package var maxSkew: Int
     package var topologyKey: String
-    /// Nil selects no pod; the reader has added the pod's own values of `matchLabelKeys`.
+    /// Selects the pods to count. Nil selects no pod. Evenkeel has already merged the pod's values for `matchLabelKeys`
+    /// into it.
     package var selector: LabelSelector?
-    /// With fewer domains than this, the emptiest one counts as having no pods.
+    /// If fewer topology domains than this exist, the skew is computed as if the emptiest domain had 0 pods.
     package var minDomains: Int?
     package var nodeAffinityPolicy: NodeInclusionPolicy
     package var nodeTaintsPolicy: NodeInclusionPolicy

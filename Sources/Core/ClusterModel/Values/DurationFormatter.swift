@@ -1,6 +1,6 @@
-/// Durations for people: `0 s`, `40 ms`, `0.4 s`, `32 s`, `1 min 32 s`, `2 h 5 min`, `3 d 4 h`.
+/// Formats durations for display: `0 s`, `40 ms`, `0.4 s`, `32 s`, `1 min 32 s`, `2 h 5 min`, `3 d 4 h`.
 package enum DurationFormatter {
-    /// The two leading units, rounded; only nothing is shown as `0 s`.
+    /// Formats the duration with its two largest units, rounded. Only a duration under half a millisecond gives `0 s`.
     package static func text(_ duration: Duration) -> String {
         let milliseconds = (duration / .milliseconds(1)).rounded()
         if milliseconds < 0 { return "-" + text(.zero - duration) }

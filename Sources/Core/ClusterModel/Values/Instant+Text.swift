@@ -1,5 +1,5 @@
 extension Instant {
-    /// Reads RFC 3339 in UTC from the year 1 to 9999, with any number of decimals: `2026-11-25T06:25:56Z`; digits past milliseconds are cut.
+    /// Parses RFC 3339 in UTC, such as `2026-11-25T06:25:56Z`, for the years 1 to 9999. Truncates to milliseconds.
     package init?(text: some StringProtocol) {
         guard text.hasSuffix("Z") else { return nil }
         let halves = text.dropLast().split(separator: "T", omittingEmptySubsequences: false)
@@ -16,7 +16,7 @@ extension Instant {
         self = self + .milliseconds(thousandths)
     }
 
-    /// A moment of UTC by its year, month and day, and its hour, minute and second.
+    /// Creates a UTC time from (year, month, day) and (hour, minute, second).
     package init(date: (Int64, Int64, Int64), time: (Int64, Int64, Int64)) {
         let seconds = Self.days(toYear: date.0, month: date.1, day: date.2) * 86_400
         self.init(milliseconds: (seconds + time.0 * 3600 + time.1 * 60 + time.2) * 1000)

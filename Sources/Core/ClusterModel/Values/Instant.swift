@@ -1,6 +1,6 @@
-/// A moment on the wall clock, in milliseconds since 1970-01-01T00:00:00Z.
+/// A wall-clock time, in milliseconds since 1970-01-01T00:00:00Z.
 ///
-/// Journals and reports speak of it; how it is read comes in through a port.
+/// Journals and reports use it. The current time comes from a `WallClock`.
 package struct Instant: Hashable, Sendable, Comparable, Codable {
     package var milliseconds: Int64
 
@@ -23,12 +23,12 @@ package struct Instant: Hashable, Sendable, Comparable, Codable {
         Instant(milliseconds: instant.milliseconds + duration.milliseconds)
     }
 
-    /// How long after `earlier` this is.
+    /// The time that has passed since `earlier`.
     package func since(_ earlier: Instant) -> Duration { .milliseconds(milliseconds - earlier.milliseconds) }
 }
 
 extension Duration {
-    /// Whole milliseconds, cut.
+    /// The duration in whole milliseconds, truncated.
     package var milliseconds: Int64 {
         components.seconds * 1000 + components.attoseconds / 1_000_000_000_000_000
     }
@@ -49,7 +49,8 @@ extension Instant: CustomStringConvertible {
         return "\(date)T\(clock).\(padded(time % 1000, 3))Z"
     }
 
-    /// Days since the epoch to a proleptic Gregorian date: eras of 400 years, the year starting in March.
+    /// Converts days since 1970 to (year, month, day) in the proleptic Gregorian calendar. The algorithm uses cycles of
+    /// 400 years, and years that start in March.
     private static func civil(fromDays days: Int64) -> (Int64, Int64, Int64) {
         let shifted = days + 719_468
         let era = shifted.floored(by: 146_097)

@@ -1,18 +1,18 @@
-/// A text whose names and numbers stand apart from its words: screens see what two of them have in common, and pages can say it in
-/// another language.
+/// A text for the user that keeps its arguments separate from its fixed words. This allows grouping and translating
+/// messages.
 ///
-/// `"\(pod) has no controller"` makes one whose `id` is `… has no controller`.
+/// For example, `"\(pod) has no controller"` has the `id` `… has no controller`.
 package struct LocalizableMessage: Sendable {
-    /// What stands in a gap between the words.
+    /// An interpolated argument.
     package indirect enum InterpolatedArgument: Sendable {
         /// A name or a number.
         case name(String)
         case message(LocalizableMessage)
-        /// What to type.
+        /// A command for the user to type.
         case command(LocalizableMessage)
     }
 
-    /// What stands before, between and behind the parts: one more than there are of these.
+    /// The fixed text before, between and after the arguments. Has one element more than `parts`.
     package private(set) var literals: [String]
     package private(set) var parts: [InterpolatedArgument]
 
@@ -20,22 +20,22 @@ package struct LocalizableMessage: Sendable {
         (self.literals, self.parts) = (literals, parts)
     }
 
-    /// A finished text, such as a row of a table has it.
+    /// Creates a message from a plain text without arguments.
     package init(_ text: String) { self.init(literals: [text]) }
 
-    /// The English words with `…` for each part, by which a translation is found.
+    /// The translation key: the English text with `…` in place of each argument.
     package var id: String { literals.joined(separator: "…") }
 
     package var isEmpty: Bool { parts.isEmpty && literals.allSatisfy(\.isEmpty) }
 }
 
 extension LocalizableMessage: CustomStringConvertible {
-    /// In English.
+    /// The English text.
     package var description: String {
         zip(parts, literals.dropFirst()).reduce(literals[0]) { $0 + "\($1.0)" + $1.1 }
     }
 
-    /// What to type, where it ends with that.
+    /// The command at the end of the message. Nil if the message does not end with one.
     package var command: String? {
         guard literals.last == "", case .command(let command) = parts.last else { return nil }
         return "\(command)"
@@ -51,7 +51,7 @@ extension LocalizableMessage.InterpolatedArgument: CustomStringConvertible {
     }
 }
 
-/// Two are the same if they read the same.
+/// Two messages are equal if their English texts are equal.
 extension LocalizableMessage: Hashable {
     package static func == (one: LocalizableMessage, other: LocalizableMessage) -> Bool {
         one.description == other.description
@@ -74,10 +74,10 @@ extension LocalizableMessage: ExpressibleByStringInterpolation {
         package mutating func appendInterpolation(_ name: some CustomStringConvertible) { append(.name("\(name)")) }
         package mutating func appendInterpolation(_ message: LocalizableMessage) { append(.message(message)) }
 
-        /// What to type. It ends its sentence.
+        /// Appends a command for the user to type. The command must be the end of the sentence.
         package mutating func appendInterpolation(command: LocalizableMessage) { append(.command(command)) }
 
-        /// `1 pod`, `2 pods`.
+        /// Appends a count and its noun: `1 pod`, `2 pods`.
         package mutating func appendInterpolation(_ count: Int, _ noun: String) {
             let one = LocalizableMessage("1 \(noun)")
             append(
@@ -110,12 +110,12 @@ extension LocalizableMessage {
         one.parts += other.parts
     }
 
-    /// With other words, and the same names and numbers.
+    /// Transforms the fixed text, and keeps the arguments.
     package func mapLiterals(_ change: (String) -> String) -> LocalizableMessage {
         mapParts(change, { $0 })
     }
 
-    /// With `substitute` in place of a name, wherever it stands by itself.
+    /// Replaces each argument that equals `name` with `substitute`.
     package func replacing(_ name: String, with substitute: String) -> LocalizableMessage {
         mapParts({ $0 }, { $0 == name ? substitute : $0 })
     }
@@ -131,7 +131,7 @@ extension LocalizableMessage {
         return LocalizableMessage(literals: literals.map(change), parts: parts)
     }
 
-    /// Whether the name stands in it by itself.
+    /// Whether an argument of the message equals `name`.
     package func mentions(_ name: String) -> Bool {
         parts.contains { part in
             switch part {

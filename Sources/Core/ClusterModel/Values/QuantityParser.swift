@@ -1,7 +1,7 @@
-/// Kubernetes quantities ("250m", "1.5Gi", "2e3"), read exactly as integers.
+/// Parses Kubernetes quantities ("250m", "1.5Gi", "2e3") exactly into integers.
 ///
-/// Source: the grammar in Kubernetes' `apimachinery/pkg/api/resource/quantity.go` documentation. A fraction of the wanted
-/// unit is rounded up, as the scheduler does; what 64 bits do not hold counts as the largest number they do.
+/// The grammar is from `apimachinery/pkg/api/resource/quantity.go`. Fractions round up, as in the scheduler. Values
+/// beyond 64 bits are clamped.
 package enum QuantityParser {
     /// The value in thousandths (millicores for CPU), or nil where the text is no quantity.
     package static func milli(_ text: some StringProtocol) -> Int64? { scaled(text, byThousands: 1) }
@@ -19,16 +19,16 @@ package enum QuantityParser {
     }
 }
 
-/// The digits of a quantity: up to 19 that count, times a power of ten.
+/// The number part of a quantity: up to 19 significant digits, times a power of ten.
 private struct QuantityNumber {
     private var digits: UInt64 = 0
     private var exponent = 0
-    /// Digits that were dropped were not all zeros.
+    /// True if the number had too many digits, and a nonzero digit was dropped.
     private var hasRest = false
 
     private static let limit: UInt64 = 1_000_000_000_000_000_000
 
-    /// Takes the digits away from `text`.
+    /// Parses the number and removes it from the start of `text`.
     init?(_ text: inout ArraySlice<UInt8>) {
         var seenPoint = false
         var seenDigit = false
@@ -53,7 +53,7 @@ private struct QuantityNumber {
         if !seenDigit { return nil }
     }
 
-    /// Zeros are added only once something follows them.
+    /// Appends a nonzero digit and the zeros before it. Trailing zeros go into the exponent instead.
     private mutating func add(_ digit: UInt8, after zeros: Int) {
         for next in repeatElement(UInt8(0), count: digits == 0 ? 0 : zeros) + [digit] {
             if digits < Self.limit {
@@ -65,7 +65,7 @@ private struct QuantityNumber {
         }
     }
 
-    /// The size rounded up, the largest number where it is larger.
+    /// Multiplies by the suffix and by a power of ten. Rounds up, and clamps to `Int64.max`.
     func times(_ unit: QuantitySuffix, ten: Int) -> Int64 {
         if digits == 0 { return 0 }
         let power = exponent + unit.ten + ten
@@ -93,7 +93,7 @@ private struct QuantityNumber {
     }
 }
 
-/// What follows the digits: a decimal or binary unit, or an exponent.
+/// The suffix of a quantity: a decimal or binary unit, or an exponent.
 private struct QuantitySuffix {
     var ten = 0
     var two = 0
@@ -115,7 +115,7 @@ private struct QuantitySuffix {
         }
     }
 
-    /// Beyond a thousand, one exponent is like another.
+    /// Parses an exponent such as `e3`. Huge exponents are clamped, because they all give the same result.
     private static func exponent(_ text: ArraySlice<UInt8>) -> Int? {
         guard text.first == UInt8(ascii: "e") || text.first == UInt8(ascii: "E") else { return nil }
         var digits = text.dropFirst()

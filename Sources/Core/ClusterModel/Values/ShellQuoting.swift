@@ -1,6 +1,6 @@
-/// Words of commands that messages give people to copy. Some of them come from the cluster, where others may write.
+/// Quotes arguments of commands that users copy from messages. Arguments from the cluster are untrusted.
 package enum ShellQuoting {
-    /// As it is where a shell reads it so; else in single quotes.
+    /// Returns the word unchanged if it is safe in a shell, and in single quotes otherwise.
     package static func quoted(_ word: String) -> String {
         let plain = word.unicodeScalars.allSatisfy { scalar in
             ("a"..."z").contains(scalar) || ("A"..."Z").contains(scalar) || ("0"..."9").contains(scalar)

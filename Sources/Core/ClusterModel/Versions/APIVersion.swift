@@ -12,11 +12,11 @@ package struct APIVersion: Hashable, Sendable, CustomStringConvertible {
     package var description: String { "\(version) \(kind)" }
 }
 
-/// A deprecated API that somebody has used since the server started.
+/// A deprecated API that a client has requested since the API server started.
 package struct DeprecatedAPI: Hashable, Sendable {
-    /// As `policy/v1beta1 poddisruptionbudgets`.
+    /// For example `policy/v1beta1 poddisruptionbudgets`.
     package var name: String
-    /// The minor release that serves it no more, as `1.25`; empty where none is set.
+    /// The minor release that removes the API, such as `1.25`. Empty if no removal is planned.
     package var removedIn: String
 
     package init(name: String, removedIn: String) {

@@ -1,6 +1,6 @@
-/// A check that was not made, because Evenkeel could not read what it needs. Plans and `doctor` report it alike.
+/// A check that was skipped because Evenkeel could not read the data for it. Both plans and `doctor` report it.
 package struct CheckSkippedForMissingData: Hashable, Sendable {
-    /// Which check, and why.
+    /// Names the check and the reason.
     package var message: LocalizableMessage
     package var fix: LocalizableMessage
 
@@ -11,7 +11,7 @@ package struct CheckSkippedForMissingData: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// The checks that need a list which the user may not read.
+    /// The checks that were skipped because the user may not list some kind of object.
     package var missedChecks: [CheckSkippedForMissingData] {
         let refused = notes.compactMap { note -> String? in
             if case .notPermitted(let kind) = note { kind } else { nil }
@@ -48,7 +48,7 @@ extension Cluster {
 }
 
 extension PreUpgradeClusterFacts {
-    /// The checks that need a part which the API did not give.
+    /// The checks that were skipped because an API request failed.
     package var missedChecks: [CheckSkippedForMissingData] {
         SeparatelyFetchedData.allCases.compactMap { part in
             guard let reason = unreadParts[part] else { return nil }

@@ -1,4 +1,5 @@
-/// A distribution of Kubernetes whose kubelets always name it in their version, by what that begins with after the number.
+/// A Kubernetes distribution that can be recognized from the kubelet version. The raw value is the start of the version
+/// suffix.
 package enum KubernetesDistribution: String, Hashable, Sendable, CaseIterable {
     case k3s = "+k3s"
     case rke2 = "+rke2"
@@ -14,18 +15,21 @@ package enum KubernetesDistribution: String, Hashable, Sendable, CaseIterable {
 }
 
 extension Version {
-    /// Nil for Kubernetes itself, and for vendors that do not always say so.
+    /// The distribution that the version's suffix shows. Nil for upstream Kubernetes, and for vendors that do not
+    /// always add a suffix.
     package var distribution: KubernetesDistribution? {
         KubernetesDistribution.allCases.first { suffix.hasPrefix($0.rawValue) }
     }
 
-    /// Its workers may be only one minor older than its controllers: <https://docs.k0sproject.io/stable/version-skew-policy/>.
+    /// True for k0s, whose workers may be only one minor older than the controllers:
+    /// <https://docs.k0sproject.io/stable/version-skew-policy/>.
     package var isK0s: Bool { distribution == .k0s }
 
-    /// Whether `target` is a release of another distribution. A target that names none is one of any.
+    /// Whether `target` is a release of another distribution. A target without a suffix fits any distribution.
     package func cannotBecome(_ target: Version) -> Bool { target.distribution.map { $0 != distribution } ?? false }
 
-    /// What a kubelet says that was at `earlier` and is brought to this version, which may leave the distribution out.
+    /// The version that a kubelet reports after an upgrade from `earlier` to this version. Keeps the old distribution
+    /// suffix if this version has none.
     package func keepingDistribution(_ earlier: Version?) -> Version {
         guard suffix.isEmpty, let distribution = earlier?.distribution else { return self }
         return Version(major: major, minor: minor, patch: patch, suffix: distribution.rawValue)
@@ -33,10 +37,10 @@ extension Version {
 }
 
 extension Node {
-    /// Told by its system, as its kubelet does not name the distribution.
+    /// Detects Talos from the OS image, because its kubelet version has no suffix.
     package var isTalos: Bool { systemImage.hasPrefix("Talos") }
 
-    /// Where its kubelet finds the static pods of the control plane; nil where no such folder can be changed by hand.
+    /// The folder with the static pod manifests of the control plane. Nil if the user cannot edit such a folder.
     package var staticPodFolder: String? {
         if isTalos { return nil }
         let isOfRKE2 = kubeletVersion?.distribution == .rke2

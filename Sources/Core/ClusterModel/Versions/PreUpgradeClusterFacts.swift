@@ -1,34 +1,37 @@
-/// What a cluster shows of itself that matters only when its version changes.
+/// Facts about a cluster that only the checks before an upgrade need.
 package struct PreUpgradeClusterFacts: Hashable, Sendable {
-    /// What the API is asked for beside its lists. The raw values stand in snapshots.
+    /// The kinds of upgrade check data that need an extra API request. The raw values are stored in snapshots.
     package enum SeparatelyFetchedData: String, Hashable, Sendable, CaseIterable {
         case requestedAPIs, configuration
     }
 
-    /// Those against which some release has something.
+    /// The component arguments that some Kubernetes release removes or restricts.
     package var arguments: [ComponentArgument] = []
-    /// Nodes whose kubelet's own arguments were read over SSH.
+    /// The nodes whose kubelet arguments were read over SSH.
     package var inspectedNodes: Set<String> = []
-    /// Programs beside Kubernetes whose makers state with which versions of it they work, once for each release of them.
+    /// The add-ons whose maintainers publish the supported Kubernetes versions, with one entry for each running
+    /// release.
     package var addOns: [RunningAddOn] = []
-    /// What objects have in them that some release does not honour, by the words of the table of releases, each with the objects.
+    /// The features that some Kubernetes release no longer supports, each with the objects that use it. The keys are
+    /// feature names from Evenkeel's table of Kubernetes releases.
     package var uses: [String: Set<String>] = [:]
-    /// Versions of the API that some release does not serve, each with the objects that were written in it.
+    /// API versions that some release removes, with the objects that were written in that version.
     package var writtenAPIs: [APIVersion: Set<String>] = [:]
-    /// As far as the API server was asked for them.
+    /// The deprecated APIs that clients have used. Empty unless Evenkeel has fetched this list from the API server.
     package var deprecatedAPIs: [DeprecatedAPI] = []
-    /// The cluster bears marks of kubeadm.
+    /// True if the cluster shows signs of kubeadm.
     package var isKubeadm = false
-    /// Minors through which a plan has taken nodes since the cluster was read.
+    /// The minor versions that each node has been upgraded to so far, by node name. The planner fills this in while it
+    /// simulates an upgrade through several versions.
     package var passedMinors: [String: Set<Int>] = [:]
-    /// The parts that could not be read, each with the reason.
+    /// The kinds of data that could not be read from the API, each with the reason.
     package var unreadParts: [SeparatelyFetchedData: String] = [:]
-    /// Nodes that were asked over SSH for their kubelet's arguments in vain, each with the reason.
+    /// The nodes whose kubelet arguments could not be read over SSH, each with the reason.
     package var unreadNodes: [String: String] = [:]
 
     package init() {}
 
-    /// Takes over what another part of the same source shows.
+    /// Adds the data from another part of the same snapshot.
     package mutating func merge(_ other: PreUpgradeClusterFacts) {
         arguments += other.arguments
         inspectedNodes.formUnion(other.inspectedNodes)
@@ -43,19 +46,19 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     }
 }
 
-/// A program that runs in the cluster and is no part of Kubernetes.
+/// A third-party add-on that runs in the cluster.
 package struct RunningAddOn: Hashable, Sendable, CustomStringConvertible {
-    /// As its makers call it.
+    /// The add-on's official name.
     package var name: String
-    /// Nil where the tag of its image is no version.
+    /// The add-on's version. Nil if its image tag is not a version.
     package var release: Version?
-    /// The distribution whose own copy of the image it runs, as `rke2`.
+    /// The distribution that ships this copy of the image, such as `rke2`.
     package var shippedBy: String?
 
     package init(name: String, release: Version?, shippedBy: String? = nil) {
         (self.name, self.release, self.shippedBy) = (name, release, shippedBy)
     }
 
-    /// As `Cilium 1.19.1`.
+    /// For example `Cilium 1.19.1`.
     package var description: String { release.map { "\(name) \("\($0)".dropFirst())" } ?? name }
 }

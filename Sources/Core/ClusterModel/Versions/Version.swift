@@ -4,7 +4,7 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
     package var minor: Int
     /// Nil where only a minor is named (`1.36`).
     package var patch: Int?
-    /// What follows the number, with its sign, as `+rke2r1`, `-eks-036c24b` or `-rc.1`; empty for most.
+    /// The text after the number, such as `+rke2r1`, `-eks-036c24b` or `-rc.1`. Usually empty.
     package var suffix: String
 
     package init(major: Int, minor: Int, patch: Int? = nil, suffix: String = "") {
@@ -14,7 +14,7 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
         self.suffix = suffix
     }
 
-    /// Reads a version as it is written anywhere, with or without the `v`.
+    /// Parses a version, with or without a leading `v`.
     package init?(_ text: some StringProtocol) {
         let plain = text.hasPrefix("v") ? text.dropFirst() : text[...]
         let core = plain.prefix { $0 != "+" && $0 != "-" }
@@ -32,7 +32,8 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
         (patch.map { "v\(major).\(minor).\($0)" } ?? "v\(major).\(minor)") + suffix
     }
 
-    /// Releases of one vendor order by their number; what else vendors add (mostly a hash) makes nothing newer or older.
+    /// Orders by version number, then by pre-release, then by the release number of the same vendor. Other suffixes are
+    /// ignored.
     package static func < (left: Version, right: Version) -> Bool {
         let (one, other) = ((left.major, left.minor, left.patch ?? 0), (right.major, right.minor, right.patch ?? 0))
         if one != other { return one < other }
@@ -41,43 +42,44 @@ package struct Version: Hashable, Sendable, Comparable, CustomStringConvertible 
         return before.vendor == after.vendor && before.number < after.number
     }
 
-    /// Whether a component of this version is what `target` asks for; a target without a patch, or without a vendor's part,
-    /// takes any.
+    /// Whether this version matches `target`. Parts that `target` omits are ignored: the target `1.36` matches any
+    /// patch number and any suffix.
     package func satisfies(_ target: Version) -> Bool {
         guard major == target.major, minor == target.minor, target.patch == nil || patch == target.patch else {
             return false
         }
         if target.patch != nil, preRelease != target.preRelease { return false }
-        // The kubelets of k0s leave out the number of the release: `+k0s` for `+k0s.1`.
+        // A k0s kubelet omits the release number: it reports `+k0s` for `+k0s.1`.
         return target.suffix.isEmpty || suffix == target.suffix
             || !suffix.isEmpty && target.suffix.hasPrefix("\(suffix).")
     }
 
-    /// Whether a component of this version needs nothing to be what `target` asks for: it is that, or a later patch of it.
+    /// True if this is `target`, or a later patch of it.
     package func reaches(_ target: Version) -> Bool {
         satisfies(target)
             || (major, minor) == (target.major, target.minor) && target < self && !cannotBecome(target)
     }
 
-    /// Whether it comes before `target` for certain: where one of them names only a minor, the patch tells nothing.
+    /// Whether this version is certainly older than `target`. If either has no patch number, only the minors are
+    /// compared.
     func isBehind(_ target: Version) -> Bool {
         patch == nil || target.patch == nil ? target.hasLaterMinor(than: self) : self < target
     }
 
-    /// How many minors `self` lies ahead of `other`; nil over a change of the major.
+    /// How many minors this version is ahead of `other`. Nil if the major versions differ.
     package func minorsAhead(of other: Version) -> Int? {
         major == other.major ? minor - other.minor : nil
     }
 
-    /// Whether its minor comes after that of `other`.
     package func hasLaterMinor(than other: Version) -> Bool { (major, minor) > (other.major, other.minor) }
 }
 
 extension Version {
-    /// Vendors that count their releases of one Kubernetes version.
+    /// The suffixes of vendors that publish several numbered builds of one Kubernetes version, as in `+k3s1` and
+    /// `+k3s2`.
     private static let numberedVendorSuffixes = ["+k3s", "+rke2r", "+k0s.", "+vmware.", "-gke.", "-aliyun.", "-tke."]
 
-    /// Of a version that comes before its release, as `-rc.1`: its stage and number, in their order. Nil for releases.
+    /// The stage and number of a pre-release such as `-rc.1`. Nil for a final release.
     private var preRelease: PreRelease? {
         for (stage, name) in ["-alpha.", "-beta.", "-rc."].enumerated() where suffix.hasPrefix(name) {
             return PreRelease(

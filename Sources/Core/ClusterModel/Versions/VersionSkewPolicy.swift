@@ -1,29 +1,31 @@
-/// How the makers of a distribution want its nodes to be taken to another minor.
+/// A distribution's rules for upgrading nodes to another minor version.
 package struct VersionSkewPolicy: Hashable, Sendable {
     package var name: String
-    /// A worker may go over several minors in one step.
+    /// True if a worker may skip minor versions.
     package var workersMaySkipMinors: Bool
-    /// How many minors a kubelet may be older than an API server meanwhile.
+    /// How many minors a kubelet may be behind an API server during the upgrade.
     fileprivate var lag = MaxSkew.ofKubernetes
     fileprivate var detection: DistributionDetectionRule?
 
     fileprivate enum MaxSkew: Hashable {
-        /// Three from kubelets of 1.25 on, two before, as <https://kubernetes.io/releases/version-skew-policy/> has it.
+        /// The upstream limit: a kubelet may be three minor versions behind the API server, or two if it is older than
+        /// 1.25. See <https://kubernetes.io/releases/version-skew-policy/>.
         case ofKubernetes
-        /// kubeadm looks at the kubelets before it upgrades a control plane (kubernetes/kubernetes#120825).
+        /// The limit on kubelet version skew that kubeadm checks before it upgrades a control plane
+        /// (kubernetes/kubernetes#120825).
         case ofKubeadm
         case at(Int)
     }
 
-    /// By what a node shows its distribution.
+    /// How the distribution is recognized from a node.
     fileprivate enum DistributionDetectionRule: Hashable {
-        /// What follows the number in its kubelet's version.
+        /// The distribution is recognized by this suffix of the kubelet version.
         case suffix(String)
         case label(String)
         case system(String)
     }
 
-    /// How many minors a kubelet may be older than an API server of that minor.
+    /// How many minor versions a kubelet may be behind an API server whose minor version is `minor`.
     package func allowedLag(ofServer minor: Int) -> Int {
         let usual = minor >= 28 ? 3 : 2
         return switch lag {
@@ -33,13 +35,13 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         }
     }
 
-    /// How far a plan lets workers fall behind a control plane that goes on.
+    /// How many minors a plan lets workers fall behind the control plane.
     package func plannedLag(ofServer minor: Int) -> Int { workersMaySkipMinors ? allowedLag(ofServer: minor) : 1 }
 
-    /// For an unknown distribution: what Kubernetes itself allows.
+    /// The rules of upstream Kubernetes, used for unknown distributions.
     package static let standard = VersionSkewPolicy(name: "Kubernetes", workersMaySkipMinors: true)
 
-    /// A node may use kubeadm one minor newer than the one before:
+    /// With kubeadm, a node must be upgraded one minor version at a time:
     /// <https://kubernetes.io/docs/setup/production-environment/tools/kubeadm/create-cluster-kubeadm/#kubeadm-s-skew-against-kubeadm>.
     private static let kubeadm = VersionSkewPolicy(name: "kubeadm", workersMaySkipMinors: false, lag: .ofKubeadm)
 
@@ -52,7 +54,7 @@ package struct VersionSkewPolicy: Hashable, Sendable {
         VersionSkewPolicy(name: "k0s", workersMaySkipMinors: false, lag: .at(1), detection: .suffix("+k0s")),
         // <https://github.com/siderolabs/go-kubernetes/blob/main/kubernetes/upgrade/path.go>
         VersionSkewPolicy(name: "Talos", workersMaySkipMinors: false, lag: .at(1), detection: .system("Talos")),
-        // Workers may leave out the odd minors: openshift/openshift-docs, control-plane-only-update.adoc.
+        // Workers may skip the odd minors: openshift/openshift-docs, control-plane-only-update.adoc.
         VersionSkewPolicy(
             name: "OpenShift",
             workersMaySkipMinors: true,
@@ -86,7 +88,8 @@ package struct VersionSkewPolicy: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// As its nodes show it; the strictest where they are of several distributions.
+    /// The version skew policy of the cluster's distribution, as detected from the nodes. If several distributions are
+    /// detected, the strictest policy applies.
     package var skewPolicy: VersionSkewPolicy {
         let known = Set(nodes.compactMap(VersionSkewPolicy.find))
         return known.min { ($0.workersMaySkipMinors ? 1 : 0, $0.name) < ($1.workersMaySkipMinors ? 1 : 0, $1.name) }

@@ -1,56 +1,59 @@
-/// A claim's name in its namespace: `NAMESPACE/NAME`.
+/// The namespace and name of a PersistentVolumeClaim: `NAMESPACE/NAME`.
 package typealias ClaimID = PodID
 
-/// What a persistent volume claim is bound to, as far as it decides where its pods may run.
+/// A PersistentVolumeClaim and its volume, with the fields that decide where its pods may run.
 package struct Volume: Hashable, Sendable {
     package enum Binding: Hashable, Sendable {
-        /// To this persistent volume.
+        /// The claim is bound to this PersistentVolume.
         case bound(volume: String)
-        /// Not yet, and bound wherever its first pod is placed (`WaitForFirstConsumer`).
+        /// The claim will be bound when its first pod is scheduled (`WaitForFirstConsumer`).
         case waitsForPod
-        /// Not, and no pod that wants it can be scheduled.
+        /// The claim is not bound, so pods that use it cannot be scheduled.
         case unbound
     }
 
-    /// The storage keeps the node in service on which it lies.
+    /// The location of the data of a volume that has only one storage replica. The storage system blocks the drain of
+    /// the node with that replica.
     package enum SingleReplicaLocation: Hashable, Sendable {
-        /// On some node of the cluster.
+        /// The volume's only replica may be on any node of the cluster.
         case anywhere
-        /// On the node where its pod runs, and the pod can run nowhere else.
+        /// The volume's only replica is on the pod's node, and the pod can run nowhere else.
         case onPodNode
     }
 
-    /// What somebody has deleted, though a pod still uses it.
+    /// An object that is being deleted while a pod still uses it.
     package enum PendingDeletion: Hashable, Sendable {
-        /// The claim: it goes when no pod uses it any more, and mostly takes its data along.
+        /// The PersistentVolumeClaim is being deleted. It disappears when its last pod is gone, usually together with
+        /// its data.
         case claim
-        /// The persistent volume: once the pod has left, no node attaches it again.
+        /// The PersistentVolume is being deleted. After the pod leaves, no node attaches it again.
         case volume
     }
 
     package var claim: ClaimID
     package var binding: Binding
-    /// The volume's required node affinity: one of the terms must match; empty means no such rule.
+    /// The volume's required node affinity. At least one term must match. Empty means no constraint.
     package var nodeAffinity: [NodeSelectorTerm]
     /// The volume's own zone and region labels: a node's label must have one of the values.
     package var topology: [String: Set<String>]
-    /// Attaches to one node at a time (`ReadWriteOnce`, `ReadWriteOncePod`): its pods share a node.
+    /// True if the volume attaches to one node at a time (`ReadWriteOnce`, `ReadWriteOncePod`). Its pods must share a
+    /// node.
     package var attachesToOneNode: Bool
     /// Used by one pod at a time (`ReadWriteOncePod`).
     package var isForOnePod: Bool
-    /// Its data lies on one machine (`local`, `hostPath`).
+    /// True if the data is on one machine (`local`, `hostPath`).
     package var isLocal: Bool
-    /// The driver that attaches it to nodes; nil where none does, or nobody says which.
+    /// The driver that attaches the volume. Nil if there is none, or if it is unknown.
     package var driver: String?
-    /// Where the only copy of its data lies; nil where there are several, or nobody says.
+    /// The location of the volume's only replica. Nil if it has several, or if this is unknown.
     package var onlyReplica: SingleReplicaLocation?
-    /// How many copies of its data Longhorn was told to keep, each on a node of its own; nil for other volumes.
+    /// The configured number of Longhorn replicas, each on a different node. Nil for other volumes.
     package var replicas: Int?
-    /// Several nodes may write to it at a time, as far as its claim says (`ReadWriteMany`).
+    /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
     package var deletion: PendingDeletion?
-    /// If it is still to be made: the room that it needs then of its node, by what ``room(of:for:)`` calls it. Empty where nobody
-    /// reports what there is.
+    /// The storage capacity in bytes that the volume needs on its node, if the volume is not provisioned yet. The keys
+    /// come from `capacityKey(of:for:)`. Empty if the driver reports no capacity.
     package var requiredCapacity: [String: Int64] = [:]
 
     package init(
@@ -75,7 +78,7 @@ package struct Volume: Hashable, Sendable {
 
     /// Whether a pod with this claim may run on `node`, as the scheduler's volume plugins judge it.
     ///
-    /// A zone label binds only nodes that carry zone or region labels at all.
+    /// The volume's zone labels do not exclude a node that has no zone or region labels at all.
     package func allows(_ node: Node) -> Bool {
         if binding == .unbound { return false }
         if !nodeAffinity.isEmpty, !nodeAffinity.contains(where: { $0.matches(node) }) { return false }
@@ -87,20 +90,22 @@ package struct Volume: Hashable, Sendable {
             }
     }
 
-    /// What a driver's room for new volumes of a StorageClass is called among the resources of a node; in bytes.
+    /// The name under which Evenkeel tracks a CSI driver's capacity for new volumes of a StorageClass, as if it were an
+    /// extended resource. The unit is bytes.
     package static func capacityKey(of driver: String, for storageClass: String) -> String {
         "\(capacityKeyPrefix)\(driver) (class \(storageClass))"
     }
 
     package static let capacityKeyPrefix = "storage of "
 
-    /// A volume's old label is met by a node's new one (`volume_zone.go`).
+    /// Maps beta topology labels to current ones. A node's current label satisfies a volume's beta label
+    /// (`volume_zone.go`).
     private static let currentLabels = [
         "failure-domain.beta.kubernetes.io/zone": "topology.kubernetes.io/zone",
         "failure-domain.beta.kubernetes.io/region": "topology.kubernetes.io/region",
     ]
 
-    /// The labels by which a volume is tied to a place.
+    /// The labels that tie a volume to a zone or region.
     package static let topologyLabels = [
         "topology.kubernetes.io/zone", "topology.kubernetes.io/region",
         "failure-domain.beta.kubernetes.io/zone", "failure-domain.beta.kubernetes.io/region",

@@ -1,31 +1,35 @@
-/// A service whose pods no drain moves: each goes down with its own node, and comes back with it.
+/// A service whose pods a drain does not evict, such as a DaemonSet. Each pod is down while its node is down.
 package struct NodeBoundService: Hashable, Sendable {
-    /// `DaemonSet ingress/nginx`, the name that static pods share, or `Longhorn's storage`.
+    /// The display name: for example `DaemonSet ingress/nginx`, the common name of a set of static pods, or `Longhorn's
+    /// storage`.
     package var name: String
     package var nodes: Set<String>
-    /// How many of these nodes may be out at once; at least one.
+    /// How many of the service's nodes may be out of service at once; at least one.
     package var maxUnavailable: Int
-    /// One of its pods.
+    /// An example pod of the service.
     package var pod: Pod
 
-    /// Nil for static pods, which belong to their nodes.
+    /// The workload of the pods. Nil for static pods.
     package var workload: WorkloadID? { pod.isMirror ? nil : pod.workload }
 }
 
 extension Cluster {
-    /// DaemonSets and static pods on some nodes only, such as an ingress or a load balancer; and ``longhorn``.
+    /// The services that run as DaemonSets or static pods on several nodes, but not on all, such as an ingress
+    /// controller. Includes ``longhorn``.
     ///
-    /// Those on more than half of the nodes are helpers of the nodes themselves, unless they are a way into the cluster. So are
-    /// DaemonSets that no client reaches through their nodes, unless a budget covers them.
+    /// Pods on more than half of the nodes count as node agents and are left out, unless they receive external traffic.
+    /// A DaemonSet that serves no clients is also left out, unless a PDB covers it.
     package var nodeBoundServices: [NodeBoundService] { allNodeBoundServices.filter { $0.nodes.count > 1 } }
 
-    /// The same on one node alone: people miss them as long as its machine is down.
+    /// The services whose pods a drain does not evict (DaemonSets or static pods), and that run on a single node. Such
+    /// a service is unavailable while its node is down.
     package var singleNodeServices: [NodeBoundService] {
         let singleNode = allNodeBoundServices.filter {
             $0.nodes.count == 1 && ($0.pod.isMirror || receivesExternalTraffic($0.pod))
         }
         guard singleNode.contains(where: \.pod.isMirror) else { return singleNode }
-        // Of a control plane of one node all is said by that. On the only worker, a static pod is mostly its way to the API.
+        // Skip static pods on control-plane nodes, because the control plane is checked separately. If the cluster has
+        // only one worker, skip its static pods too: they are usually just the worker's proxy to the API server.
         let controlPlane = controlPlane
         let workers = Set(nodes.map(\.name).filter { !controlPlane.contains($0) })
         return singleNode.filter { !$0.pod.isMirror || $0.nodes.isStrictSubset(of: workers) }
@@ -59,21 +63,24 @@ extension Cluster {
         }
     }
 
-    /// Whether a service on these nodes is more than a helper of each node.
+    /// Whether a DaemonSet or static pod on these nodes is a service for clients, and not just a node agent such as a
+    /// log collector.
     private func isMoreThanNodeAgent(_ nodeNames: Set<String>, with pod: Pod) -> Bool {
         nodeNames.count * 2 <= nodes.count
             || receivesExternalTraffic(pod) && nodeNames.count < nodes.count { !$0.isVirtual }
     }
 
-    /// People come into the cluster through such a DaemonSet. Helpers of the nodes, such as exporters of metrics, bind high
-    /// ports.
+    /// Whether the pod belongs to a DaemonSet that receives external traffic, through a Service or a host port below
+    /// 1024. Higher host ports are ignored, because node agents such as metrics exporters use them.
     private func receivesExternalTraffic(_ pod: Pod) -> Bool {
         guard pod.isDaemon else { return false }
         return pod.hostPorts.contains { $0.port < 1024 } || pod.workload.map(exposedDaemonSets.contains) == true
     }
 
-    /// How many of these pods may be down at once; nil means any number. Their budget decides, although a drain never evicts them.
-    /// Without a budget, more than half of them stay up: they may share the work, or need a majority.
+    /// How many pods of this DaemonSet or static pod set may be down at once. Nil means no limit.
+    ///
+    /// If the pods have a PDB, the PDB gives the number, although a drain never evicts them. Without a PDB, more than
+    /// half of the pods must stay up if they serve clients: they may share the load, or need a quorum.
     private func maxUnavailable(of members: [Int]) -> Int? {
         let first = pods[members[0]]
         let count = ReplicaCount(desired: members.count, healthy: members.count { pods[$0].isHealthy })
@@ -88,14 +95,15 @@ extension Cluster {
 }
 
 extension Pod {
-    /// It is in the network of nodes that somebody has chosen for it, as keepalived is, which states no port. Helpers are on
-    /// all nodes of their system.
+    /// True if the pod uses the host network, and has a node selector for more than OS and architecture. Such a pod
+    /// probably serves clients even without a declared port, as keepalived does. Node agents select only by OS or
+    /// architecture.
     fileprivate var usesHostNetworkOnSelectedNodes: Bool {
         isInHostNetwork
             && nodeSelector.keys.contains { !$0.hasSuffix("kubernetes.io/os") && !$0.hasSuffix("kubernetes.io/arch") }
     }
 
-    /// Of a static pod: the same on all nodes; nil for one that is on no node.
+    /// The name of a static pod without its node suffix. Nil if the pod has no node or no such suffix.
     fileprivate var staticName: String? {
         guard let node else { return nil }
         let end = "-\(node)"

@@ -1,12 +1,15 @@
-/// Workloads that serve together are one to the policy's default budget: else each could lose a pod, and so all of them would be
-/// down at once.
+/// Evenkeel applies a default disruption limit to workloads without a PDB. Workloads that together form one service
+/// share a single limit. With one limit each, all could be down at once: for example three StatefulSets with one pod
+/// each.
 extension Cluster {
-    /// In whose name the default budget counts the pods of a workload.
+    /// The workload under whose name Evenkeel tracks the default disruption limit, which applies to workloads without a
+    /// PDB. If several workloads share one limit, this is the first of them. Otherwise it is the workload itself.
     package func defaultBudgetOwner(of workload: WorkloadID) -> WorkloadID {
         serviceGroups.isEmpty ? workload : serviceGroups[workload]?.first ?? workload
     }
 
-    /// What the default budget counts there, for people: `StatefulSet shop/keeper-0 and 2 others`.
+    /// The display name of the disruption limit that Evenkeel applies to the workload if it has no PDB. Several
+    /// workloads may share the limit, as in `StatefulSet shop/keeper-0 and 2 others`.
     package func defaultBudgetName(of workload: WorkloadID) -> String {
         guard let members = serviceGroups[workload], let first = members.first else { return "\(workload)" }
         return "\(first) and \((members.count - 1).counted("other"))"
@@ -14,9 +17,10 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// The groups of a LeaderWorkerSet, and how many of them are whole; nil for other workloads.
+    /// Counts the desired and the fully healthy pod groups of a LeaderWorkerSet. Nil for other workloads.
     ///
-    /// The default budget counts groups there: when one pod is evicted, its whole group restarts.
+    /// Evenkeel's disruption limit for workloads without a PDB counts these groups instead of pods, because evicting
+    /// one pod restarts its whole group.
     package func groups(ledBy leaders: WorkloadID) -> ReplicaCount? {
         guard groupLeaders.contains(leaders) else { return nil }
         let members = Set(serviceGroups[leaders] ?? [])
@@ -28,7 +32,8 @@ extension Cluster {
         return groups(ledBy: leaders, healthyPods)
     }
 
-    /// The workers of a group have a StatefulSet with the name of its leader.
+    /// Counts the pod groups of a LeaderWorkerSet, using the numbers in `healthyPods`. The workers of each group form a
+    /// StatefulSet that is named after the group's leader pod.
     fileprivate func groups(ledBy leaders: WorkloadID, _ healthyPods: [WorkloadID: Int]) -> ReplicaCount? {
         guard groupLeaders.contains(leaders), let wanted = workloads[leaders]?.replicas else { return nil }
         let whole = (0..<wanted).count { number in
@@ -42,7 +47,8 @@ extension Cluster {
 }
 
 extension LiveCluster {
-    /// The pods that the default budget counts together with this workload's, or the groups of them.
+    /// The replica counts for the disruption limit that Evenkeel applies to workloads without a PDB. If several
+    /// workloads share the limit, their replicas are added up.
     package func defaultBudgetReplicas(of workload: WorkloadID) -> ReplicaCount {
         if let groups = snapshot.groups(ledBy: snapshot.defaultBudgetOwner(of: workload), healthyPods) { return groups }
         if let members = snapshot.serviceGroups[workload] {

@@ -1,7 +1,8 @@
 extension Cluster {
-    /// Workloads of which pods are missing, a sentence each, in the order of their names.
+    /// One message for each workload that has too few Ready pods, sorted by name.
     ///
-    /// The pods are counted one by one: a controller that can make none has been seen to call all of them available.
+    /// The pods are counted directly, without the workload's status. A controller that cannot create pods may still
+    /// report all replicas as available.
     package var incompleteWorkloads: [String] {
         var healthy: [WorkloadID: Int] = [:]
         for index in pods.indices where pods[index].isHealthy {
@@ -15,7 +16,8 @@ extension Cluster {
         }
     }
 
-    /// The same cluster, in which each workload that the source does not hold wants the pods that it has.
+    /// A copy of the cluster that adds each workload whose pods are in the snapshot, but whose own object is not. The
+    /// replica count of such a workload is its current number of pods.
     package var countingUnreadWorkloads: Cluster {
         var counts: [WorkloadID: Int] = [:]
         for row in templateRanges {

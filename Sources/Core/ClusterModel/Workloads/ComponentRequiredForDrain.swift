@@ -1,15 +1,16 @@
-/// A program of the cluster on whose work a drain counts, a row for each: the scheduler, controllers, the drivers of volumes, and
-/// operators that lift their budgets.
+/// A component that a drain depends on: a scheduler, a controller, a CSI controller, or an operator that relaxes its
+/// PDBs.
 package struct ComponentRequiredForDrain: Hashable, Sendable {
-    /// What its workload or its static pods are called, mostly; a chart puts the name of its release first.
+    /// The usual names of the component's workload or static pods. A Helm chart may prefix its release name.
     private var names: [String]
-    /// The operator whose budgets it lifts; see ``DisruptionBudget/Keeper``.
+    /// If this component is a Kubernetes operator that relaxes its PDBs for a drain: the operator's name. See
+    /// `DisruptionBudget.ManagingOperator`.
     private var operatorName: String?
-    /// Kinds of controllers that make their pods by it.
+    /// The kinds of controllers whose pods this component creates.
     private var kinds: Set<String>
-    /// How the name of the driver ends whose volumes it attaches.
+    /// The name suffix of the CSI driver whose volumes this component attaches.
     private var driver: String?
-    /// It places the pods that have this `schedulerName`; empty for the scheduler of all others.
+    /// The `schedulerName` that this component serves. Empty for the default scheduler.
     private var schedulerName: String?
 
     private init(
@@ -57,13 +58,14 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         Self("csi-rbdplugin-provisioner", driver: "rbd.csi.ceph.com"),
     ]
 
-    /// The names of these programs, of their drivers and of networks, by their first word.
+    /// The names of all known components, CSI drivers and network plugins, grouped by the first word of the name.
     private static let publicNames = Dictionary(
         grouping: all.flatMap { $0.names + ($0.driver.map { [$0] } ?? []) } + networkPlugins,
         by: \.firstWord
     )
 
-    /// The name of such a program with which the text begins: it says nothing about whose cluster this is.
+    /// If the text begins with the name of a well-known component, returns that name. An anonymized snapshot can keep
+    /// such a name, because it reveals nothing about who runs the cluster.
     package static func publicName(atStartOf text: Substring) -> Substring? {
         let names = publicNames[text.firstWord]?.filter { name in
             text.hasPrefix(name) && text.dropFirst(name.count).first?.isLetter != true
@@ -76,10 +78,12 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         uniquingKeysWith: { first, _ in first }
     )
 
-    /// How their names end: few other workloads have such a last word.
+    /// The last word of each component name. Used to rule out other workloads quickly, because few of their names end
+    /// with one of these words.
     private static let lastWords = Set(byName.keys.map { String($0[...].lastWord) })
 
-    /// - Parameter schedulers: those that only some pods ask for; each is mostly called as they call it.
+    /// - Parameter schedulers: The custom `schedulerName` values in use. A scheduler's workload usually has the same
+    ///   name.
     fileprivate init?(_ workload: String, _ schedulers: Set<String>) {
         if let known = Self(workload: workload) {
             self = known
@@ -91,7 +95,7 @@ package struct ComponentRequiredForDrain: Hashable, Sendable {
         self.init(found, schedulerName: found)
     }
 
-    /// The program of a workload; an installer may put a release or a namespace first, and a version last.
+    /// Recognizes a component by its workload name. Ignores a release or namespace prefix, and a version suffix.
     private init?(workload: String) {
         let end = workload.range(ofVersion: "-v")
         var rest = end.map { workload[..<$0] } ?? workload[...]
@@ -125,28 +129,28 @@ extension StringProtocol {
 }
 
 extension Substring {
-    /// What stands behind the last dash.
+    /// The text after the last dash.
     fileprivate var lastWord: Substring {
         utf8.lastIndex(of: UInt8(ascii: "-")).map { self[utf8.index(after: $0)...] } ?? self
     }
 }
 
 extension String {
-    /// Where a last part begins that is a version, as in `operator-v0.45.0`.
+    /// The start of a trailing version, as in `operator-v0.45.0`. Nil if there is none.
     fileprivate func range(ofVersion beginning: String) -> String.Index? {
         guard let dash = utf8.lastIndex(of: UInt8(ascii: "-")), self[dash...].hasPrefix(beginning) else { return nil }
         return self[dash...].dropFirst(beginning.count).first?.isNumber == true ? dash : nil
     }
 }
 
-/// A helper program of which no pod is at work.
+/// A component that drains depend on, such as a scheduler or a CSI controller, and that has no healthy pod.
 package struct UnavailableComponent: Hashable, Sendable {
     let component: ComponentRequiredForDrain
-    /// As `Deployment cnpg-system/cnpg-controller-manager has 0 replicas`.
+    /// For example `Deployment cnpg-system/cnpg-controller-manager has 0 replicas`.
     package let reason: LocalizableMessage
     package let fix: LocalizableMessage
 
-    /// Why the pod, once evicted, would not run again; nil where it does not need this program.
+    /// Why the pod would not run again after its eviction. Nil if it does not need this component.
     func risk(for pod: Pod, with volumes: [Volume]) -> EvictionRisk? {
         let loss: LocalizableMessage
         if component.isScheduler {
@@ -164,12 +168,13 @@ package struct UnavailableComponent: Hashable, Sendable {
 }
 
 extension Cluster {
-    /// Helper programs that the source shows, and of which no pod is healthy.
+    /// The components that drains depend on, such as schedulers and CSI controllers, that are in the snapshot and have
+    /// no healthy pod.
     package var unavailableComponents: [UnavailableComponent] {
         cachedUnavailableComponents ?? findUnavailableComponents()
     }
 
-    /// Whether a pod of the operator is there, at work or not.
+    /// Whether the cluster has a pod of this Kubernetes operator, healthy or not.
     package func hasPod(of keeper: DisruptionBudget.ManagingOperator) -> Bool {
         templateRanges.contains { row in
             let first = pods[row.lowerBound]
@@ -215,8 +220,8 @@ extension Cluster {
 }
 
 extension Cluster {
-    /// Pods without which new ones do not start on their node, though the scheduler puts them there: the network's and those of
-    /// drivers of volumes. Only those that are not healthy on a Ready node, in order of node.
+    /// The unhealthy CNI and CSI pods on Ready nodes, sorted by node. The scheduler still uses these nodes, but new
+    /// pods cannot start there.
     package var unhealthyNodeAgents: [Pod] {
         let agents = podIndices { $0.isDaemon && $0.workload.map(ComponentRequiredForDrain.isNodeAgent) ?? false }
         return agents.map { pods[$0] }.filter { pod in
@@ -230,7 +235,7 @@ extension ComponentRequiredForDrain {
         networkPlugins.contains { workload.name.hasPrefix($0) } || workload.name.split(separator: "-").contains("csi")
     }
 
-    /// How the names of their DaemonSets begin.
+    /// The name prefixes of the DaemonSets of network plugins.
     private static let networkPlugins = [
         "antrea-agent", "aws-node", "azure-cns", "calico-node", "canal", "cilium", "kindnet", "kube-flannel",
         "kube-ovn-cni",
@@ -239,13 +244,13 @@ extension ComponentRequiredForDrain {
 }
 
 extension Pod {
-    /// The scheduler that it asks for; nil for the one that every cluster has.
+    /// The pod's custom scheduler. Nil for the default scheduler.
     fileprivate var schedulerName: String? {
         for case .scheduler(let name) in evictionRisks { return name }
         return nil
     }
 
-    /// What its manifest calls it: the kubelet puts the node's name behind that.
+    /// The name in the static pod's manifest, without the node suffix that the kubelet adds.
     fileprivate var staticPodName: String {
         let end = node.map { "-\($0)" } ?? ""
         return id.name.hasSuffix(end) ? String(id.name.dropLast(end.count)) : id.name

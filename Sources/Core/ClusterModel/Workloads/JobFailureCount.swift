@@ -1,4 +1,4 @@
-/// How many pods of a Job may fail before it ends for good, and have failed: evicted pods count too.
+/// The number of failed pods of a Job, and the `backoffLimit` at which the Job fails. Evicted pods count as failed.
 package struct JobFailureCount: Hashable, Sendable {
     /// The Job's `backoffLimit`.
     package var limit: Int
@@ -9,6 +9,6 @@ package struct JobFailureCount: Hashable, Sendable {
         self.count = count
     }
 
-    /// How many more it bears.
+    /// How many more pods may fail before the Job fails.
     package var remaining: Int { max(0, limit - count) }
 }

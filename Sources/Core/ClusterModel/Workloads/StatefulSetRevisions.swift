@@ -1,6 +1,7 @@
-/// By which revision a StatefulSet makes its pods (`newVersionedStatefulSetPod` of its controller).
+/// Decides from which revision a StatefulSet creates each pod (`newVersionedStatefulSetPod` in its controller).
 package struct StatefulSetRevisions: Hashable, Sendable {
-    /// Pods of lower ordinals are made by the current revision; nil where every pod is made by the newest one.
+    /// The StatefulSet's rolling update partition: pods with a lower ordinal keep the current revision. Nil if all pods
+    /// get the newest revision.
     package var partition: Int?
     package var current = ""
     package var newest = ""
@@ -9,10 +10,10 @@ package struct StatefulSetRevisions: Hashable, Sendable {
 
     package init() {}
 
-    /// The label that tells a pod's revision.
+    /// The label that holds a pod's revision.
     package static let label = "controller-revision-hash"
 
-    /// The revision in which the pod comes back; empty if the StatefulSet does not say it.
+    /// The revision of the pod's replacement. Empty if unknown.
     package func revision(for pod: Pod) -> String {
         guard let partition, let ordinal = pod.id.name.split(separator: "-").last.flatMap({ Int($0) }) else {
             return newest
@@ -20,7 +21,7 @@ package struct StatefulSetRevisions: Hashable, Sendable {
         return ordinal < start + partition ? current : newest
     }
 
-    /// The same where it is another one than the pod's own.
+    /// The revision of the pod's replacement if it differs from the pod's own. Nil otherwise.
     package func changedRevision(of pod: Pod) -> String? {
         let next = revision(for: pod)
         guard !next.isEmpty, let own = pod.labels[Self.label], !own.isEmpty else { return nil }
@@ -29,6 +30,6 @@ package struct StatefulSetRevisions: Hashable, Sendable {
 
     package func isNewest(_ revision: String) -> Bool { revision == newest }
 
-    /// Some of its pods may be of another revision than they come back in.
+    /// True if some pods may be recreated from another revision.
     package var mayChangePods: Bool { !newest.isEmpty && newest != current }
 }

@@ -1,4 +1,4 @@
-/// What owns pods at the top: a Deployment, StatefulSet, DaemonSet, Job, …
+/// Identifies a top-level owner of pods, such as a Deployment, StatefulSet, DaemonSet or Job.
 package struct WorkloadID: Hashable, Sendable, Comparable, CustomStringConvertible {
     package var kind: String
     package var namespace: String
@@ -21,7 +21,7 @@ package struct WorkloadID: Hashable, Sendable, Comparable, CustomStringConvertib
 
     /// A service of Docker Swarm with a number of replicas.
     package static let serviceKind = "Service"
-    /// One that runs on each host that takes tasks.
+    /// A Docker Swarm service that runs one task on each host.
     package static let globalServiceKind = "GlobalService"
 
     package static func < (left: WorkloadID, right: WorkloadID) -> Bool {
@@ -29,33 +29,34 @@ package struct WorkloadID: Hashable, Sendable, Comparable, CustomStringConvertib
     }
 }
 
-/// A controller of pods and how many it is to keep.
+/// A controller of pods, with its desired replica count.
 package struct Workload: Hashable, Sendable {
     package var id: WorkloadID
-    /// Pods wanted; nil where the kind has no such number (a DaemonSet, a Job).
+    /// The desired number of pods. Nil for kinds without a replica count, such as a DaemonSet or a Job.
     package var replicas: Int?
     /// Seconds a pod must be ready before it counts as available.
     package var minReadySeconds: Int
-    /// Nodes that its pods have locked for work of theirs, as a reboot manager does.
+    /// The nodes that this workload has locked in order to maintain them, as kured does before a reboot.
     package var lockedNodes: [String] = []
-    /// A pod that is to leave stays until another one is healthy in its place: the workload misses none while it moves.
+    /// True if a pod is stopped only after its replacement is healthy, so the workload loses no capacity.
     package var startsFirst = false
-    /// An update ends its old pods before it starts new ones (`Recreate`). Mostly, two of them must not run at once.
+    /// True for the update strategy `Recreate`. This usually means that two pods must not run at once.
     package var usesRecreateStrategy = false
-    /// Why its controller cannot make pods at present; nil where it can, as far as anybody says.
+    /// Why the controller cannot create pods now. Nil if it reports no failure.
     package var failure: String?
-    /// It makes a pod only once those with lower numbers are Ready (`podManagementPolicy: OrderedReady`).
+    /// True if a pod is created only after all lower ordinals are Ready (`podManagementPolicy: OrderedReady`).
     package var isOrdered = false
-    /// What manages it, as an operator's own object does, and takes changes of it back.
+    /// The owner that manages the workload and reverts changes to it, such as an operator's custom resource.
     package var owner: OwnerReference?
-    /// What its pods would have; known only of one that is to have none at present.
+    /// The labels of the pod template. Set only for a workload that is scaled to zero.
     package var scaledToZeroLabels: Labels?
-    /// Of a StatefulSet whose pods may come back in another revision.
+    /// Set only for a StatefulSet whose pods may be recreated from another revision.
     package var revisions: StatefulSetRevisions?
-    /// Of a Job that takes an evicted pod for a failed one.
+    /// Set only for a Job that counts an evicted pod as failed.
     package var jobFailures: JobFailureCount?
 
-    /// Asks for that: on a Deployment, or as a label on a service of Docker Swarm.
+    /// The key with which users ask that a pod is stopped only after its replacement is healthy. It is an annotation on
+    /// a Deployment, or a label on a Swarm service.
     package static let moveAnnotation = "evenkeel.io/move"
     package static let startFirst = "start-first"
 
@@ -65,7 +66,8 @@ package struct Workload: Hashable, Sendable {
         self.minReadySeconds = minReadySeconds
     }
 
-    /// One that is not read itself, and wants what its parts want together.
+    /// Builds a workload from the objects that it owns, such as ReplicaSets, and sums their replicas. Used for
+    /// workloads whose own object Evenkeel does not read.
     package init(id: WorkloadID, parts: some Collection<Workload>) {
         let wanted = parts.reduce(0) { $0 + ($1.replicas ?? 0) }
         self.init(id: id, replicas: wanted, minReadySeconds: parts.map(\.minReadySeconds).max() ?? 0)

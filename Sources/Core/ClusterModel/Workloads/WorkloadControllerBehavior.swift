@@ -1,34 +1,37 @@
-/// What controllers do with their pods, a row for each kind.
+/// How each kind of controller treats its pods.
 ///
-/// A kind without a row is treated with care: its pods may need a majority of them, and it may not recreate an evicted one.
+/// For an unknown kind, Evenkeel assumes the worst: its pods may need a quorum, and an evicted pod might not be
+/// recreated.
 package struct WorkloadControllerBehavior: OptionSet, Sendable {
     package let rawValue: UInt16
 
     package init(rawValue: UInt16) { self.rawValue = rawValue }
 
-    /// Makes a new pod when one goes.
+    /// The controller recreates a deleted pod.
     static let recreates = Self(rawValue: 1)
-    /// Keeps a number of like pods.
+    /// The controller keeps a number of replicas.
     static let replicates = Self(rawValue: 2)
-    /// Any of its pods serves as well as another. Members of a StatefulSet may need a majority of them.
+    /// The pods are interchangeable. The pods of a StatefulSet are not, because they may need a quorum.
     static let hasInterchangeablePods = Self(rawValue: 4)
-    /// Says how many pods it wants; of others only the API server knows whether they do.
+    /// The controller is known to have a replica count that a PDB can use. For other kinds, only the API server knows
+    /// whether they have one.
     static let isCountable = Self(rawValue: 8)
-    /// `kubectl scale` changes that number.
+    /// `kubectl scale` changes the replica count.
     static let isScalable = Self(rawValue: 16)
-    /// Its next pod has the name of the old one, and is made only once that is gone.
+    /// The replacement pod has the old pod's name, so it is created only after the old pod is gone.
     static let reusesNames = Self(rawValue: 32)
-    /// Its next pod starts while the old one ends.
+    /// The replacement pod starts while the old pod terminates.
     static let replacesAtOnce = Self(rawValue: 64)
-    /// Keeps its pods by several ReplicaSets or ReplicationControllers while a new version comes. Only those are read.
+    /// The controller manages pods through ReplicaSets or ReplicationControllers, several during a rollout. Evenkeel
+    /// reads those objects, and not the controller's own object.
     static let rollsOut = Self(rawValue: 128)
     /// Runs one pod on each node.
     static let coversNodes = Self(rawValue: 256)
-    /// Makes its pod for one node, and again once that is back.
+    /// The controller creates its pod for one specific node, and again when that node returns.
     static let servesOneNode = Self(rawValue: 512)
-    /// Its work has an end.
+    /// The pods run to completion.
     static let runsToCompletion = Self(rawValue: 1024)
-    /// A virtual machine of KubeVirt, which goes on in another pod when this one is to be evicted.
+    /// A KubeVirt virtual machine, which migrates to another pod on eviction.
     static let isVirtualMachine = Self(rawValue: 2048)
 
     private static let members: Self = [.recreates, .replicates]
@@ -42,24 +45,26 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
         "Job": [.recreates, .runsToCompletion],
         // Static pods belong to their node.
         "Node": .servesOneNode,
-        // Argo and OpenShift.
+        // The controllers of Argo Rollouts and OpenShift.
         "Rollout": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
         "DeploymentConfig": [.replicates, .hasInterchangeablePods, .isScalable, .rollsOut],
-        // OpenKruise.
+        // The controllers of OpenKruise.
         "CloneSet": [.members, .isCountable, .isScalable],
-        // Strimzi and KubeBlocks.
+        // The controllers of Strimzi and KubeBlocks.
         "StrimziPodSet": [.members, .reusesNames],
         "InstanceSet": [.members, .reusesNames],
-        // Koperator, Couchbase and CloudNativePG. Nobody reads how many pods they want.
+        // The controllers of Koperator, Couchbase and CloudNativePG. Evenkeel does not read their replica counts.
         "KafkaCluster": .members,
         "CouchbaseCluster": .members,
         "Cluster": .members,
-        // The Operator Lifecycle Manager.
+        // A controller of the Operator Lifecycle Manager.
         "CatalogSource": .recreates,
-        // GitHub's runners: it waits for their next jobs, and runs none itself.
+        // The listener pod of GitHub Actions runners only waits for CI jobs and executes none, so evicting it
+        // interrupts no job.
         "AutoscalingListener": .recreates,
         "VirtualMachineInstance": [.recreates, .isVirtualMachine],
-        // Longhorn. The first serves a volume to several nodes, and is made again on any of them.
+        // The controllers of Longhorn. A ShareManager serves a volume to several nodes, and its pod can be recreated on
+        // any node.
         "ShareManager": .recreates,
         "InstanceManager": .servesOneNode,
         "BackingImageManager": .servesOneNode,
@@ -73,36 +78,36 @@ package struct WorkloadControllerBehavior: OptionSet, Sendable {
 extension OwnerReference {
     var traits: WorkloadControllerBehavior { .of(kind) }
 
-    /// Its controller makes a new pod when one goes.
+    /// True if the controller recreates a deleted pod.
     package var recreatesPods: Bool { traits.contains(.recreates) }
 
-    /// Its next pod has the name of the old one, and is made only once that is gone.
+    /// True if the replacement pod has the old pod's name, and so is created only after the old pod is gone.
     package var reusesNames: Bool { traits.contains(.reusesNames) }
 
-    /// Its next pod starts while the old one ends.
+    /// True if the replacement pod starts while the old pod terminates.
     package var replacesAtOnce: Bool { traits.contains(.replacesAtOnce) }
 
-    /// It says how many pods it wants, so that a budget can count them.
+    /// True if the controller has a replica count that a PDB can use.
     package var isCountable: Bool { traits.contains(.isCountable) }
 }
 
 extension WorkloadID {
     private var traits: WorkloadControllerBehavior { .of(kind) }
 
-    /// Its kind keeps a number of like pods.
+    /// True if this kind of workload keeps a number of replicas.
     package var keepsReplicas: Bool { traits.contains(.replicates) }
 
-    /// Its controller may run several replicas. So may one of an unknown kind, for example the members of a database.
+    /// True if the workload may have several replicas. Includes unknown kinds, which may be databases.
     package var mayKeepReplicas: Bool {
         traits.isDisjoint(with: [.coversNodes, .servesOneNode, .runsToCompletion, .isVirtualMachine])
     }
 
-    /// Any of its pods serves as well as another.
     package var hasInterchangeablePods: Bool { traits.contains(.hasInterchangeablePods) }
 
-    /// `kubectl scale` changes how many pods it has.
+    /// True if `kubectl scale` changes the workload's replica count.
     package var isScalable: Bool { traits.contains(.isScalable) }
 
-    /// It keeps its pods by several ReplicaSets or ReplicationControllers while a new version comes, and only those are read.
+    /// True if the workload manages pods through ReplicaSets or ReplicationControllers. Evenkeel reads those objects,
+    /// and not the workload's own object.
     package var rollsOut: Bool { traits.contains(.rollsOut) }
 }

@@ -1,6 +1,6 @@
-/// A node's explanation as a document for other programs (`evenkeel plan --explain NODE --output json`).
+/// The JSON form of a node's explanation (`evenkeel plan --explain NODE --output json`).
 ///
-/// An earlier wave that is forbidden has `rule` and `why`; one that is not has `cost`, where it was reckoned.
+/// A forbidden earlier wave has `rule` and `why`. A possible one has `cost`, if that was computed.
 package struct ExplanationFile: Hashable, Sendable, Encodable {
     struct AssignedWaveEntry: Hashable, Encodable {
         var wave: Int

@@ -1,10 +1,10 @@
 import ClusterModel
 
 extension LocalizableMessage {
-    /// Reads a sentence out of a plan file, which holds it in English: the names in it stand apart again, and so does the command at
-    /// its end.
+    /// Rebuilds a structured message from the plain English text in a plan file. Object names and a command at the end
+    /// become separate parts of the message again.
     ///
-    /// - Parameter names: those that the sentence may have, each as a word of its own.
+    /// - Parameter names: The object names that may occur in the text as whole words.
     init(stored text: String, naming names: [String]) {
         let starts = [": kubectl ", ": evenkeel ", ": sudo "].compactMap { text.firstRange(of: $0)?.lowerBound }
         guard let start = starts.min() else {
@@ -25,6 +25,6 @@ extension LocalizableMessage {
         }
     }
 
-    /// What may follow a name.
+    /// The punctuation that may follow a name.
     private static let ends: Set<Character> = [",", ":", ";", ")"]
 }

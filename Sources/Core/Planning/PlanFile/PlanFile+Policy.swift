@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// `policy`: counts and percentages as text, times in whole seconds; what has no key sets no limit.
+/// The `policy` key of a plan file. Counts and percentages are text, and times are whole seconds. A missing key means
+/// no limit.
 struct PolicyEntry: Hashable, Codable {
     struct PoolEntry: Hashable, Codable {
         var selector: SelectorEntry
@@ -16,9 +17,9 @@ struct PolicyEntry: Hashable, Codable {
         var rule: String
         var subject: String
         var reason: String
-        /// RFC 3339 in UTC.
+        /// When the waiver (the user's acceptance of a finding) expires, as an RFC 3339 time in UTC.
         var expires: String
-        /// Only a cordon of this owner is accepted.
+        /// If set, the waiver accepts a cordon on the node only if this user has set the cordon.
         var cordonOwner: String?
     }
 
@@ -28,13 +29,13 @@ struct PolicyEntry: Hashable, Codable {
     var oneZoneAtATime: Bool
     var defaultBudget: String?
     var canary: CanaryEntry?
-    /// Where it is missing, the pods of Jobs are evicted as others are.
+    /// How long a drain waits for Job pods to finish. If missing, Job pods are evicted like other pods.
     var jobWaitSeconds: Int64?
     /// The pods of Jobs are never evicted.
     var keepsJobs: Bool?
-    /// Where it is missing, nodes still to come are marked for the scheduler.
+    /// Whether nodes of later waves get a taint that makes the scheduler prefer other nodes. A missing key means true.
     var steering: Bool?
-    /// Where it is missing, no pod moves after the last wave.
+    /// If missing, pods are not rebalanced after the last wave.
     var rebalance: Bool?
     var waivers: [WaiverEntry]?
 
@@ -115,7 +116,7 @@ struct PolicyEntry: Hashable, Codable {
     }
 
     private func readSeconds(_ seconds: Int64, at path: String) throws(PlanFileError) -> Duration {
-        // A year: beyond it no moment can be told any more.
+        // Allow at most a year, so that time calculations stay in range.
         guard (0...31_536_000).contains(seconds) else {
             throw .value(at: path, found: "\(seconds)", expected: "a number of seconds from 0 to 31536000")
         }

@@ -1,25 +1,26 @@
 import ClusterModel
 
-/// `campaign`: `purpose` is `upgrade` (with `version`, perhaps `via`), `service` or `replace` (with `node`, perhaps `with`).
+/// The plan request, as stored under the JSON key `campaign` of a plan file. `purpose` is `upgrade` (with `version` and
+/// optional `via`), `service`, or `replace` (with `node` and optional `with`).
 struct PlanRequestEntry: Hashable, Codable {
     var purpose: String
     var version: String?
-    /// The patch of each minor on the way that has been named.
+    /// The patch releases for intermediate minors.
     var via: [String]?
-    /// Workers go over minors though the distribution does not support it.
+    /// If true, workers skip minors although their distribution does not support this.
     var skipsMinors: Bool?
     var selector: SelectorEntry
     var nodes: [String]?
-    /// Of a replacement: the node that leaves, and the one that takes its place.
+    /// The node to replace. `with` names its replacement.
     var node: String?
     var with: String?
     var deleteNode: Bool?
-    /// Of a drain by hand: the node is uncordoned some day.
+    /// True for a manual drain, after which the user uncordons the node.
     var awaitsUncordon: Bool?
     var skippedNodes: [String]?
     var step: TrialPhaseEntry?
 
-    /// `step`: a part of an upgrade with a way back: `trial`, `back` or `confirm`.
+    /// The `step` key: the phase of an upgrade that can be rolled back. The phase is `trial`, `back` or `confirm`.
     struct TrialPhaseEntry: Hashable, Codable {
         var kind: String
         var from: String

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A label selector, as Kubernetes writes one.
+/// A label selector in a plan file, in the same format as in Kubernetes.
 struct SelectorEntry: Hashable, Codable {
     struct RequirementEntry: Hashable, Codable {
         var key: String

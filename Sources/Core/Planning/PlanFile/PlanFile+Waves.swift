@@ -1,7 +1,7 @@
 import ClusterModel
 import KubernetesReleases
 
-/// `waves[]`.
+/// One element of `waves` in a plan file.
 struct WaveEntry: Hashable, Codable {
     struct MoveEntry: Hashable, Codable {
         var pod: String
@@ -38,7 +38,7 @@ struct WaveEntry: Hashable, Codable {
         reason = wave.reason
     }
 
-    /// Keys that the verifier can do without may be missing.
+    /// Decodes a wave. Keys that the plan verifier does not need may be missing.
     init(from decoder: any Decoder) throws {
         let container = try decoder.container(keyedBy: CodingKeys.self)
         number = try container.decode(Int.self, forKey: .number)
@@ -88,24 +88,24 @@ struct WaveEntry: Hashable, Codable {
     }
 }
 
-/// `findings[]`.
+/// One element of `findings` in a plan file.
 struct FindingEntry: Hashable, Codable {
     var rule: String
     var severity: String
     var node: String?
     var pod: String?
-    /// How many pods it is about, if it names the first of several.
+    /// The number of affected pods. Set only if there are several.
     var pods: Int?
     var budget: String?
-    /// What a waiver would name.
+    /// The name that the user must give in a waiver to accept this finding.
     var subject: String?
-    /// `KIND NAMESPACE/NAME`.
+    /// The affected workload, as `KIND NAMESPACE/NAME`.
     var workload: String?
     /// How long the workload is down.
     var outage: String?
-    /// A row of the table of releases.
+    /// The change in a Kubernetes release that the finding is about, from Evenkeel's built-in table.
     var fact: ReleaseChangeID?
-    /// The control-plane nodes that its node waits for.
+    /// The control-plane nodes that must be upgraded before the finding's node.
     var waitsFor: [String]?
     var message: String
     var fix: String

@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// A plan as a document for other programs (`evenkeel plan --output json`); keys that have no value are left out.
+/// The JSON form of a plan (`evenkeel plan --output json`). Keys without a value are omitted.
 ///
-/// `createdAt` is in milliseconds since 1970-01-01T00:00:00Z. Decoding throws `PlanFileError` for a document of another
-/// kind and `DecodingError` for one that lacks keys which nobody can work out; `plan()` checks the values.
+/// `createdAt` is in milliseconds since 1970-01-01T00:00:00Z. Decoding throws `PlanFileError` for another kind of
+/// document, and `DecodingError` for missing required keys. `plan()` validates the values.
 package struct PlanFile: Hashable, Sendable, Codable {
     static let apiVersion = "evenkeel/v1"
     static let kind = "Plan"
@@ -22,7 +22,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var estimate: TimeEstimate?
     private var totals: PlanTotals
 
-    /// - Parameter hasMoves: false leaves `moves` empty, for a writer that adds them itself.
+    /// - Parameter hasMoves: If false, `moves` stays empty, for a writer that adds the moves itself.
     package init(_ plan: Plan, hasMoves: Bool = true) {
         createdAt = plan.createdAt
         namesReplacedAt = plan.anonymizedAt
@@ -60,7 +60,8 @@ package struct PlanFile: Hashable, Sendable, Codable {
         guard apiVersion == Self.apiVersion, kind == Self.kind else {
             throw PlanFileError.kind(apiVersion: apiVersion, kind: kind)
         }
-        // Waivers are held against it.
+        // `createdAt` is required, because it decides whether a waiver (a finding that the user has accepted) had
+        // expired at planning time.
         createdAt = try container.decode(Instant.self, forKey: .createdAt)
         namesReplacedAt = try container.decodeIfPresent(Instant.self, forKey: .namesReplacedAt)
         nodeUIDs = try container.decodeIfPresent([String: String].self, forKey: .nodeUIDs)
@@ -69,7 +70,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         playbook = try container.decodeIfPresent(AttachedPlaybook.self, forKey: .playbook)
         waves = try container.decode([WaveEntry].self, forKey: .waves)
         findings = try container.decodeIfPresent([FindingEntry].self, forKey: .findings) ?? []
-        // In a plan that somebody has written these may be missing: they claim nothing.
+        // A handwritten plan may omit the keys for the lower bounds, the time estimate and the totals.
         bounds =
             try container.decodeIfPresent(PlanCostLowerBounds.self, forKey: .bounds)
             ?? PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
@@ -96,10 +97,9 @@ package struct PlanFile: Hashable, Sendable, Codable {
         try container.encode(totals, forKey: .totals)
     }
 
-    /// The plan that the file holds.
+    /// Converts the file into a plan. Whether the plan fits a cluster is checked by the verifier.
     ///
-    /// - Throws: the first value that cannot be, with its place in the file. Whether the plan is *right* for a cluster
-    ///   is the verifier's to say.
+    /// - Throws: An error for the first invalid value, with its path in the file.
     package func plan() throws(PlanFileError) -> Plan {
         for (key, seconds) in [("low", estimate?.low), ("high", estimate?.high)] {
             guard let seconds, !(0...1e12).contains(seconds) else { continue }

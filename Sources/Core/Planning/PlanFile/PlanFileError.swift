@@ -1,8 +1,8 @@
-/// Why a file is no plan.
+/// Why a file is not a valid plan.
 package enum PlanFileError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Some other document, or none of ours.
+    /// The file is another kind of document.
     case kind(apiVersion: String?, kind: String?)
-    /// A value at a place of the file that cannot be what it should be.
+    /// The value at this path in the file is invalid.
     case value(at: String, found: String, expected: String)
     case duplicateWave(Int)
 

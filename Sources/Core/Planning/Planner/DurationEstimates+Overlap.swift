@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension DurationEstimates {
-    /// What a run takes that starts each node as soon as a place is free, in groups of waves that may overlap.
+    /// Estimates the duration of a run in which waves overlap. Each node starts as soon as the limit on nodes out of
+    /// service allows it.
     func overlap(of plan: Plan, lasting times: [TimeEstimate], in cluster: Cluster) -> TimeEstimate {
         let steps = steps(of: plan)
         let slow = LongGracePeriods(in: cluster, drainLimit: drainTimeout)
@@ -25,8 +26,9 @@ extension DurationEstimates {
         return total
     }
 
-    /// The nodes of some waves on the places that the policy gives them, at best; at worst on those of the widest wave. It
-    /// never takes longer than the waves one after another.
+    /// Estimates the duration of a group of overlapping waves. In the best case, as many nodes are maintained in
+    /// parallel as the policy allows. In the worst case, only as many as the largest wave has. The result never exceeds
+    /// the time of running the waves one after another.
     private func overlappedTime(
         _ group: [(wave: Wave, time: TimeEstimate)],
         _ policy: MaintenancePolicy,
@@ -34,7 +36,8 @@ extension DurationEstimates {
         _ slow: LongGracePeriods
     ) -> TimeEstimate {
         let nodes = group.flatMap { wave, _ in
-            // A node that would only wait for the rounds of others leaves later.
+            // Divide the wave's eviction rounds evenly among its nodes. When waves overlap, a node does not wait
+            // cordoned for the evictions of other nodes: it starts later instead.
             var own = wave
             own.rounds = (wave.rounds + wave.nodes.count - 1) / max(1, wave.nodes.count)
             let drain = drain(of: own, policy: policy, in: cluster, slow: slow)
@@ -49,7 +52,7 @@ extension DurationEstimates {
         )
     }
 
-    /// How long the tasks take on that many places, the longest first, each on the place that is free first.
+    /// The total time of the tasks on this many parallel slots. The longest task starts first, on the first free slot.
     private static func makespan(of tasks: [Double], on slots: Int) -> Double {
         var ends = Array(repeating: 0.0, count: max(1, min(slots, tasks.count)))
         for task in tasks.sorted(by: >) {

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// How long a run takes, in seconds: as good, and as bad, as the steps it is reckoned from.
+/// A range for a duration, from best case to worst case, in seconds.
 package struct TimeEstimate: Hashable, Sendable, Codable {
     package var low: Double
     package var high: Double
@@ -21,23 +21,23 @@ package struct TimeEstimate: Hashable, Sendable, Codable {
     }
 }
 
-/// What the steps of a wave take: stated defaults, or what a history has measured.
+/// The expected durations of the steps of a wave: defaults, or times measured in earlier runs.
 package struct DurationEstimates: Hashable, Sendable {
-    /// One drain-and-recover round: pods end, and their replacements become ready.
+    /// The time of one round: pods are evicted, and their replacements become Ready.
     package var round: TimeEstimate
-    /// What the playbook does to a node, its reboot included.
+    /// The time of the playbook on one node, including the reboot.
     package var maintenance: TimeEstimate
-    /// From the uncordon until the workloads are as healthy as before.
+    /// The time from the uncordon until the workloads are as healthy as before the drain.
     package var recovery: TimeEstimate
-    /// How long all pods of a node may take to leave.
+    /// The timeout of a drain, in seconds.
     package var drainTimeout: Double
-    /// Measured times of single nodes' services, where there are any.
+    /// The measured maintenance times of individual nodes.
     package var maintenanceByNode: [String: TimeEstimate]
-    /// Whether nodes of the next waves start beside those that are out, as a run does at the eager pace.
+    /// True if a node may start before the previous wave is done, as with the policy setting `pace: eager`.
     package var overlapsWaves = false
 
-    /// - Parameter round: seconds, as all of them. The defaults: a round 30 s to 3 min, a service 2 to 10 min, a
-    ///   recovery 10 s to 2 min.
+    /// All times are in seconds. The defaults are 30 s to 3 min for a round of evictions, 2 to 10 min for maintenance,
+    /// and 10 s to 2 min for recovery.
     package init(
         round: TimeEstimate = TimeEstimate(low: 30, high: 180),
         maintenance: TimeEstimate = TimeEstimate(low: 120, high: 600),
@@ -52,16 +52,17 @@ package struct DurationEstimates: Hashable, Sendable {
         self.maintenanceByNode = maintenanceByNode
     }
 
-    /// As many rounds as the time for a drain lasts, each as slow as it may be.
+    /// How many rounds of evictions fit into the drain timeout, if each round takes its worst-case time.
     var maxRounds: Int { max(1, Int(min(drainTimeout / max(round.high, 1), 1000))) }
 
-    /// Waves come one after another, each as slow as its slowest node, or overlap; a canary is watched on top.
+    /// Estimates the duration of the whole run. A wave takes as long as its slowest node. A canary wave (a small first
+    /// wave) also adds the time for which it is observed.
     package func estimate(of plan: Plan, in cluster: Cluster) -> TimeEstimate {
         let times = waves(of: plan, policy: plan.policy, in: cluster)
         return overlapsWaves ? overlap(of: plan, lasting: times, in: cluster) : times.reduce(.zero) { $0 + $1 }
     }
 
-    /// What each wave takes, a canary without the time in which it is watched.
+    /// The duration of each wave, without the observation time that follows a canary wave (a small first wave).
     package func waves(of plan: Plan, in cluster: Cluster) -> [TimeEstimate] {
         var policy = plan.policy
         policy.canary = nil
@@ -74,7 +75,8 @@ package struct DurationEstimates: Hashable, Sendable {
         return plan.waves.map { steps.estimate(of: $0, policy: policy, in: cluster, slow: slow) }
     }
 
-    /// Nothing is served where a node leaves for good with no playbook.
+    /// The step durations that apply to this plan. If the plan removes a node and has no playbook, the maintenance time
+    /// is zero.
     func steps(of plan: Plan) -> DurationEstimates {
         var steps = self
         if plan.playbook == nil, !plan.request.returnsNodes {
@@ -102,7 +104,7 @@ package struct DurationEstimates: Hashable, Sendable {
 
     func maintenance(of node: String) -> TimeEstimate { maintenanceByNode[node] ?? maintenance }
 
-    /// From the first eviction until the wave's nodes are empty.
+    /// The time from the first eviction until the wave's nodes are empty.
     func drain(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster, slow: LongGracePeriods) -> TimeEstimate {
         var round = round
         round.high = max(round.high, wave.moves.lazy.compactMap { slow.byPod[$0.pod] }.max() ?? 0)
@@ -111,7 +113,7 @@ package struct DurationEstimates: Hashable, Sendable {
         return drains + jobs(of: wave, policy: policy, in: cluster)
     }
 
-    /// Jobs may end at once, or use up the whole time that they are given.
+    /// How long the drain waits for Job pods to finish: zero at best, and the policy's whole Job timeout at worst.
     private func jobs(of wave: Wave, policy: MaintenancePolicy, in cluster: Cluster) -> TimeEstimate {
         guard case .wait(let limit) = policy.jobs else { return .zero }
         let hasJobs = wave.moves.contains { cluster.pod($0.pod)?.isBatch == true }
@@ -119,20 +121,22 @@ package struct DurationEstimates: Hashable, Sendable {
     }
 }
 
-/// Pods that may take longer to end than the 30 seconds that are part of a round; in seconds.
+/// The termination times, in seconds, of pods with a grace period above 30 seconds. The estimate for a round of
+/// evictions already includes 30 seconds.
 struct LongGracePeriods {
     private(set) var byPod: [PodID: Double] = [:]
-    /// By node: the longest of those that are ending already.
+    /// For each node: the longest grace period among its pods that are already terminating.
     private(set) var terminatingByNode: [String: Double] = [:]
 
     init() {}
 
-    /// - Parameter drainLimit: no drain waits longer, whatever a pod asks for.
+    /// Each grace period is capped at the drain timeout.
     init(in cluster: Cluster, drainLimit: Double) {
         let restarting = cluster.restartingMachines
         for index in cluster.podIndices(whereTemplate: { $0.gracePeriod > 30 }) {
             let (id, time) = (cluster.pods[index].id, min(Double(cluster.pods[index].gracePeriod), drainLimit))
-            // A migration does not wait for the shutdown of the machine.
+            // Skip the pod of a virtual machine that is live-migrated. The VM does not shut down, so its grace period
+            // does not matter.
             if !cluster.pods[index].isVirtualMachine || restarting.contains(id) { byPod[id] = time }
             guard cluster.pods[index].terminating, let node = cluster.pods[index].node else { continue }
             terminatingByNode[node] = max(terminatingByNode[node] ?? 0, time)

@@ -1,11 +1,11 @@
 package import ClusterModel
 
-/// In which order the pods of a wave are evicted: what matters least tries the way.
+/// Sorts the evictions of a wave so that the least important pods go first.
 ///
-/// Where a wave goes otherwise than planned (an image that cannot be pulled, a node that the scheduler has filled), it is
-/// noticed on pods of low priority, and the run halts before what matters most has been touched.
+/// Problems, such as an image that cannot be pulled, then show on low-priority pods. The run halts before it touches
+/// the important ones.
 enum EvictionPrioritySorter {
-    /// Sorts numbers: a tuple of a move and its pod's place would copy a dozen names for each comparison.
+    /// Sorts indices for speed. Sorting the moves with their keys would copy many strings in each comparison.
     static func ordered(_ moves: [DraftWave.Move], of pods: [Pod]) -> [DraftWave.Move] {
         if moves.count < 2 { return moves }
         let keys = moves.map { EvictionSortKey(pods[$0.pod]) }
@@ -15,15 +15,16 @@ enum EvictionPrioritySorter {
     }
 }
 
-/// A pod's place in the order of evictions: by priority, best effort before burstable before guaranteed, then the largest
-/// first, which finds a place only as long as small ones have taken none. Then by name; of a StatefulSet the last first, as its
-/// controller does, since the first often leads.
+/// The sort key for evictions. The lowest priority goes first, then the lowest QoS class. Next the largest pod goes
+/// first, because it is the hardest to place. Remaining ties are sorted by name. StatefulSet pods go from the highest
+/// ordinal down, because pod 0 is often the primary.
 package struct EvictionSortKey: Comparable, Sendable {
-    /// What mostly decides.
+    /// The numeric part of the key, which decides most comparisons.
     struct Rank: Comparable {
         let priority: Int
         let quality: Int
-        /// In cores, where 4 GiB of memory count as one; 0 for pods of a StatefulSet, which have an order of their own.
+        /// The pod's requests in cores, with 4 GiB of memory counting as one core. 0 for StatefulSet pods, which are
+        /// sorted by ordinal instead.
         let size: Double
 
         static func < (left: Rank, right: Rank) -> Bool {
@@ -33,10 +34,10 @@ package struct EvictionSortKey: Comparable, Sendable {
     }
 
     let rank: Rank
-    /// Its names are looked at last: most places differ before, and are sorted by the hundred thousand.
+    /// The pod's names are compared last, because string comparisons are slow.
     private let pod: Pod
     private let isOrdered: Bool
-    /// 0 for pods that are not of a StatefulSet.
+    /// The pod's StatefulSet ordinal. 0 if the pod does not belong to a StatefulSet.
     private let ordinal: Int
 
     package init(_ pod: Pod) {
@@ -61,7 +62,8 @@ package struct EvictionSortKey: Comparable, Sendable {
         return left.ordinal == right.ordinal ? left.pod.precedes(right.pod) : left.ordinal > right.ordinal
     }
 
-    /// Of a StatefulSet's pods all the same.
+    /// The name by which pods are sorted: the StatefulSet's name for a StatefulSet pod, and otherwise the pod's own
+    /// name.
     private var group: PodID {
         isOrdered ? PodID(namespace: pod.id.namespace, name: pod.owner?.name ?? "") : pod.id
     }

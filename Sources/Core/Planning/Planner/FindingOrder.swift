@@ -1,13 +1,15 @@
 import ClusterModel
 
 extension Finding {
-    /// Whether both tell of the same thing, whatever their numbers; a warning of a pod is one wherever the pod stands.
+    /// Whether both findings report the same problem, even if the numbers in their messages differ. Two warnings about
+    /// the same pod are duplicates even if they name different nodes.
     func isDuplicate(of other: Finding) -> Bool {
         guard rule == other.rule, severity == other.severity, pod == other.pod, budget == other.budget else {
             return false
         }
         if Rule.machineRules.contains(rule) { return node == other.node && problem == other.problem }
-        // A node may have several arguments that one release does not take.
+        // For findings about a change in a Kubernetes release, also compare the messages. One node may have several
+        // arguments that the same release rejects, and each needs its own finding.
         if fact != nil || other.fact != nil { return (fact, node, message) == (other.fact, other.node, other.message) }
         if severity != .obstacle, pod != nil { return true }
         return node == other.node && (pod != nil || node != nil || budget != nil || message == other.message)
@@ -15,7 +17,7 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// By severity, rule, node, pod.
+    /// The findings sorted by severity, rule, node and pod.
     var inReadingOrder: [Finding] {
         let severities = Dictionary(uniqueKeysWithValues: zip(Finding.Severity.allCases, 0...))
         let rules = Dictionary(uniqueKeysWithValues: zip(Finding.Rule.allCases, 0...))

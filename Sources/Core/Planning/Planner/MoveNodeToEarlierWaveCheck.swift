@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A node moved into an earlier wave of a plan, on the cluster as it stands before that wave.
+/// Tests whether a node could be drained in an earlier wave of a plan.
 struct MoveNodeToEarlierWaveCheck {
     private let plan: Plan
     private let index: Int
@@ -10,7 +10,8 @@ struct MoveNodeToEarlierWaveCheck {
     private let controlPlane: ControlPlane
     private var wave: Wave { plan.waves[index] }
 
-    /// - Parameter own: the index of the wave that the plan has the node in.
+    /// `index` is the index of the earlier wave to test. `plannedWave` is the index of the wave that drains the node in
+    /// the plan.
     init(_ plan: Plan, at index: Int, adding name: String, from plannedWave: Int, in cluster: Cluster) {
         self.plan = plan
         self.index = index
@@ -22,7 +23,8 @@ struct MoveNodeToEarlierWaveCheck {
 
     func verdict(computesCost: Bool) -> NodeExplanation.Verdict {
         if let (rule, why) = quickRejection { return .forbidden(by: rule, why: why) }
-        // What the plan sends to the node in this wave needs another place too.
+        // Drop the moves whose target is the added node. That node is now drained in this wave, so those pods need new
+        // targets.
         let kept = wave.moves.filter { $0.to != name }
         if let violation = firstViolation(moves: kept, asksForMoves: false) { return forbidden(by: violation) }
         let displaced = wave.moves.filter { $0.to == name }
@@ -35,7 +37,7 @@ struct MoveNodeToEarlierWaveCheck {
         var moves = kept + found
         if rejection == nil, let violation = firstViolation(moves: moves) { rejection = forbidden(by: violation) }
         if let first = rejection {
-            // Perhaps the wave's other pods can make way.
+            // The wave fails with the existing pod targets. Try again with new targets for all pods of the wave.
             guard let fresh = replannedMoves(), firstViolation(moves: fresh) == nil else { return first }
             moves = fresh
         }
@@ -44,14 +46,15 @@ struct MoveNodeToEarlierWaveCheck {
 
     private var nodes: [String] { wave.nodes + [name] }
 
-    /// The stage of the campaign that the wave belongs to.
+    /// The plan request for this wave. In an upgrade over several minor versions, it covers only the version step that
+    /// the wave belongs to.
     private var request: PlanRequest {
         var campaign = plan.request
         if let version = wave.version { campaign.purpose = .upgrade(to: version) }
         return campaign
     }
 
-    /// What needs no look at the pods.
+    /// A reason why the node cannot join the earlier wave, if one can be found without checking pods.
     private var quickRejection: (NodeExplanation.BlockingRule, String)? {
         if let version = wave.version, let wanted = plannedWave.version, version != wanted {
             return (.version, "it takes its nodes to \(version), and \(name) goes to \(wanted)")
@@ -66,7 +69,8 @@ struct MoveNodeToEarlierWaveCheck {
         return nil
     }
 
-    /// Nodes of the control plane leave by themselves.
+    /// The reason why the node cannot join the earlier wave, if the wave would then mix a control-plane node with other
+    /// nodes.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
         switch (controlPlane.contains(name), member) {
@@ -77,9 +81,9 @@ struct MoveNodeToEarlierWaveCheck {
         }
     }
 
-    /// What the verifier holds against the wave with the node in it.
+    /// The first violation that the verifier finds in the wave with the node added.
     ///
-    /// - Parameter asksForMoves: whether pods of the node without a move are held against it.
+    /// - Parameter asksForMoves: Whether a pod without a move counts as a violation.
     private func firstViolation(moves: [PlannedMove], asksForMoves: Bool = true) -> PlanViolation? {
         var trial = plan
         trial.request = request
@@ -97,7 +101,7 @@ struct MoveNodeToEarlierWaveCheck {
         .forbidden(by: violation.blockingRule, why: violation.text)
     }
 
-    /// Places for all that the wave would evict, found anew.
+    /// Plans new moves for all pods of the enlarged wave. Nil if the nodes do not fit into one wave.
     private func replannedMoves() -> [PlannedMove]? {
         let fresh = planned(nodes, in: cluster)
         return fresh.waves.count == 1 && Set(fresh.nodes) == Set(nodes) ? fresh.waves.first?.moves : nil
@@ -113,7 +117,8 @@ struct MoveNodeToEarlierWaveCheck {
         return planner.plan()
     }
 
-    /// What the rest of this stage takes once the node has left here, against what the plan takes.
+    /// How much the plan would grow if the node were drained in the earlier wave. In an upgrade over several minor
+    /// versions, only the wave's own version step is compared.
     private func cost(with moves: [PlannedMove]) -> NodeExplanation.PlanCostIncrease {
         var state = ProjectedCluster(cluster, request: request)
         var together = wave

@@ -1,17 +1,17 @@
 package import ClusterModel
 
-/// Why a node is where it is in a plan.
+/// Explains why a node is in its wave of a plan, or why it is not planned.
 package struct NodeExplanation: Hashable, Sendable {
-    /// A wave in which the node leaves, and what speaks against the waves before it.
+    /// A wave that drains the node, and the reasons why the node is not in an earlier wave.
     package struct AssignedWave: Hashable, Sendable {
         package var wave: Int
         package var version: Version?
         package var reason: String
-        /// By wave, from the first one that the node could have been in.
+        /// One entry for each earlier wave in which the node could have been.
         package var earlier: [EarlierWave]
     }
 
-    /// An earlier wave.
+    /// An earlier wave, and whether the node could be drained in it.
     package struct EarlierWave: Hashable, Sendable {
         package var wave: Int
         package var verdict: Verdict
@@ -19,11 +19,11 @@ package struct NodeExplanation: Hashable, Sendable {
 
     package enum Verdict: Hashable, Sendable {
         case forbidden(by: BlockingRule, why: String)
-        /// The node could have left then; what the whole plan would take more, where that was reckoned.
+        /// The node could be drained in this wave. The value is the extra cost for the plan, if it was computed.
         case possible(PlanCostIncrease?)
     }
 
-    /// What kind of rule forbids an earlier wave.
+    /// The kind of rule that forbids an earlier wave.
     package enum BlockingRule: String, Hashable, Sendable, Codable {
         case version
         case canary
@@ -40,14 +40,14 @@ package struct NodeExplanation: Hashable, Sendable {
         package var waves: Int
         package var rounds: Int
         package var evictions: Int
-        /// Nodes that could not leave at all any more.
+        /// The number of nodes that could no longer be drained at all.
         package var nodesLeftOut: Int
     }
 
     package var node: String
     package var assignments: [AssignedWave]
-    /// What keeps the node out, or was found on it.
+    /// The findings about this node, including those that block its drain.
     package var findings: [Finding]
-    /// Why the campaign passes over it; nil for a node that it includes.
+    /// Why the request does not select the node. Nil if it does.
     package var skipReason: String?
 }

@@ -1,8 +1,10 @@
-/// Which nodes ask the scheduler to prefer others.
+/// Decides which nodes get the steering taint. This taint makes the scheduler prefer other nodes for evicted pods.
 package enum PendingMaintenanceTaintTargets {
-    /// Nodes whose waves come after the one at `index`, up to the same version: pods that move now would move again there.
+    /// The nodes to taint while the wave at `index` is drained: those of later waves with the same target version. A
+    /// pod that moved to such a node would have to move again.
     ///
-    /// The nodes of the present wave are cordoned in a moment; in the next hop of an upgrade every node has its turn anew.
+    /// The current wave is excluded, because its nodes are about to be cordoned. Waves for later versions are excluded,
+    /// because they drain every node again anyway.
     package static func nodes(of waves: [Wave], at index: Int) -> Set<String> {
         guard waves.indices.contains(index) else { return [] }
         let present = waves[index]

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Looks for places for one more node's pods beside moves that stay as they are; says what is missing where there is none.
+/// Finds target nodes for the pods of a node that is added to a wave. The wave's other pod moves stay unchanged. If a
+/// pod fits nowhere, explains what is missing.
 struct PlacementSearch {
     private let cluster: Cluster
     private let leaving: Set<String>
@@ -15,8 +16,8 @@ struct PlacementSearch {
         schedulableNodes = cluster.nodes.filter { $0.ready && !$0.unschedulable && !gone.contains($0.name) }
     }
 
-    /// The moves of the node's pods and of those that would have come there, as far as they go, and why there is no
-    /// further one.
+    /// Finds targets for the pods of `node`, and for the `displaced` pods that were planned to move onto `node`. Stops
+    /// at the first pod that does not fit, and returns the reason.
     func findMoves(
         for node: String,
         _ displaced: [PlannedMove],
@@ -70,7 +71,7 @@ struct PlacementSearch {
 
     private func requests(of pod: Pod) -> Resources { cluster.totalRequests(of: pod.replacement) }
 
-    /// The node that lacks the least, by the share of what the pod asks for.
+    /// Describes the shortage on the node that comes closest to fitting the pod.
     private func shortageText(of pod: Pod, on nodes: [Node], _ used: [String: Resources]) -> String {
         let short = nodes.compactMap { node in
             free(node, used).firstShortage(of: requests(of: pod)).map { (node: node.name, shortage: $0) }

@@ -1,10 +1,12 @@
 package import ClusterModel
 
-/// Says why a node leaves in its wave and not before, by asking the verifier about the plan with the node moved.
+/// Explains why a node is not in an earlier wave. To find out, it moves the node into each earlier wave and runs the
+/// plan verifier.
 package struct PlanExplainer: Sendable {
     private let plan: Plan
     private let cluster: Cluster
-    /// For how many waves it is reckoned what the node there would cost; each is a search of its own.
+    /// For at most this many earlier waves, the explainer computes how much the plan would grow with the node in that
+    /// wave. Each computation needs a new search.
     private let maxReplans = 12
 
     package init(_ plan: Plan, on cluster: Cluster) {

@@ -1,19 +1,22 @@
-/// Returns what the verifier has against a plan. Tests use a stricter one in place of a fault of the planner.
+/// A function that returns the violations of a plan. Tests pass a stricter one to simulate a planner bug.
 typealias PlanVerification = @Sendable (PlanVerifier, Plan) -> [PlanViolation]
 
-/// The result of proving a plan.
+/// The result of verifying a plan.
 package enum PlanVerificationResult: Sendable {
     case proven
-    /// The plan broke this claim. The last draft that passes the proof takes its place.
+    /// The original plan had the violation `broken`. It is replaced by a plan from a second search, which passes
+    /// verification.
     case replaced(by: Plan, broken: PlanViolation)
-    /// The plan broke this claim, and no draft with any node passes the proof.
+    /// The plan had this violation, and a second search found no valid plan that drains at least one node.
     case refused(PlanViolation)
 }
 
 extension Planner {
-    /// Proves the result of ``plan()``. If it fails, searches again and keeps only drafts that pass the proof.
+    /// Checks the result of ``plan()`` with the verifier. If the plan has a violation, searches again and keeps only
+    /// candidate plans that pass the verifier.
     ///
-    /// ``plan()`` itself proves nothing. So a sound plan costs one proof, and tests of the planner see its faults.
+    /// ``plan()`` itself does not call the verifier. So a correct plan is verified only once, and tests can see the
+    /// planner's bugs.
     package func prove(_ plan: Plan, by verifier: PlanVerifier) -> PlanVerificationResult {
         prove(plan, by: verifier) { $0.violations(of: $1) }
     }

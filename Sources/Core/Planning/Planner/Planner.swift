@@ -1,7 +1,7 @@
 package import ClusterModel
 
-/// Plans a whole campaign: an upgrade over several minors hop by hop, each on the cluster as the hops before leave it,
-/// anything else in one.
+/// Creates a complete plan for a request. An upgrade over several minor versions is split into hops, one for each
+/// version step. Each hop is planned on the cluster as the previous hop leaves it.
 package struct Planner: Sendable {
     private let cluster: Cluster
     private let ownCordons: [Waiver]
@@ -10,19 +10,21 @@ package struct Planner: Sendable {
     private let playbook: AttachedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
-    /// How many ways to search are tried at most, for each hop.
+    /// The maximum number of search strategies to try. In an upgrade over several minor versions, it applies to each
+    /// version step.
     package var effort = HopPlanner.defaultEffort
-    /// What the plan tells beside its waves.
+    /// How much information the plan contains besides its waves.
     package var detail = PlanDetail.everything
-    /// What the checks of the playbook have found, each about one node. An obstacle keeps its node in service.
+    /// The findings of the playbook's checks, each about one node. A node with a blocking finding is not drained.
     package var machineFindings: [Finding] = []
-    /// See ``Planner/draftProof``.
+    /// If set, the search keeps only candidate plans that pass this verification. See `HopPlanner.draftProof`.
     var draftProof: PlanVerification?
 
     /// - Parameters:
-    ///   - playbook: what a run does on each node; the plan carries it along.
-    ///   - createdAt: when the cluster was read.
-    ///   - run: whose cordons are no obstacle, as it lifts them itself; nil for a plan that no run has begun.
+    ///   - playbook: The steps to run on each node. They are stored in the plan.
+    ///   - createdAt: The time when the cluster was read.
+    ///   - run: The ID of the run that is in progress. Its cordons do not block the plan, because that run removes them
+    ///     itself. Nil if no run has started.
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
@@ -44,7 +46,8 @@ package struct Planner: Sendable {
         self.estimates = estimates
     }
 
-    /// Never fails: what cannot be planned is an obstacle among the plan's findings, and the rest is planned.
+    /// Creates the plan. Never fails: a node that cannot be planned gets a blocking finding, and the other nodes are
+    /// planned.
     package func plan() -> Plan {
         var plan = planWaves()
         if detail < .everything { return plan }
@@ -57,7 +60,8 @@ package struct Planner: Sendable {
         return plan
     }
 
-    /// Only the machines tell how their kubelets were started.
+    /// Creates findings for the nodes whose kubelet arguments were not checked. Evenkeel can read those arguments only
+    /// over SSH.
     private func uninspectedNodeFindings(of plan: Plan) -> [Finding] {
         guard let target = request.targetVersion else { return [] }
         let raised = Set(plan.nodes).subtracting(cluster.upgradeCheckData.inspectedNodes).filter { name in
@@ -74,7 +78,8 @@ package struct Planner: Sendable {
         ]
     }
 
-    /// A playbook installs a version, and a minor is none.
+    /// Warns about version steps of the upgrade that have no patch number, such as `1.36`. A playbook needs an exact
+    /// version.
     private func missingPatchFindings(of plan: Plan) -> [Finding] {
         guard playbook != nil, let target = request.targetVersion else { return [] }
         let minors = Set(plan.waves.compactMap(\.version)).filter { $0.patch == nil }
@@ -118,8 +123,8 @@ package struct Planner: Sendable {
         return planner
     }
 
-    /// A node either gets to the wanted version or stays where it is: those that could only go a part of the way are
-    /// left out, and the others planned again without them.
+    /// Plans all hops (the version steps of the upgrade). A node either reaches the target version or is not upgraded
+    /// at all. If a node could do only some of the hops, it is skipped and the other nodes are planned again.
     private func planHops(_ hops: [UpgradePath.VersionStep], to target: Version) -> Plan {
         var progress = planEachHop(hops, request)
         let findings = progress.findings
@@ -155,22 +160,25 @@ package struct Planner: Sendable {
     }
 }
 
-/// The hops that have been planned, and the cluster after them.
+/// The hops (version steps of the upgrade) that are already planned, and the simulated cluster after them.
 private struct VersionStepPlanningState {
     var state: ProjectedCluster
-    /// Its canary has the nodes that the hops so far have not watched yet.
+    /// The policy for the next version step of the upgrade. Its number of canary nodes is reduced by the canary nodes
+    /// that earlier steps have already upgraded.
     var policy: MaintenancePolicy
     var waves: [Wave] = []
     private var found: [Finding] = []
-    /// A waiver that one hop does without may be needed by another: told is what all hops tell.
+    /// The warnings about unused waivers (a waiver is the user's acceptance of a finding). A warning is kept only if
+    /// every version step reports it, because another step may need the waiver.
     private var unusedWaivers: Set<Finding>?
     var bounds = PlanCostLowerBounds(waves: 0, rounds: 0, evictions: 0)
-    /// The first hop that did not get all of its control plane through; what comes after it only looks for obstacles.
+    /// The first version step that could not upgrade the whole control plane. Later steps add no waves, and are only
+    /// checked for blocking findings.
     private var blockedHop: BlockedVersionStep?
 
     private struct BlockedVersionStep {
         var version: Version
-        /// The control-plane nodes that did not get there.
+        /// The control-plane nodes that could not be upgraded.
         var nodes: [String]
     }
 
@@ -184,7 +192,8 @@ private struct VersionStepPlanningState {
         if let blockedHop {
             holdBack(hop, for: blockedHop)
         } else {
-            // Hops that move nothing leave the pods where every other plan does too.
+            // The search's lower bounds are exact only for the original pod placement. So `isFirst` is true as long as
+            // no earlier version step has moved a pod.
             let bound = VersionStepCostLowerBounds(part, in: state.cluster, isFirst: waves.allSatisfy(\.moves.isEmpty))
             for var wave in part.waves {
                 wave.number = waves.count + 1
@@ -198,7 +207,8 @@ private struct VersionStepPlanningState {
             blockedHop = left.isEmpty ? nil : BlockedVersionStep(version: hop.version, nodes: left)
         }
         guard blockedHop != nil else { return }
-        // As if the hop had gone well, so that the later ones tell of their own obstacles only.
+        // This version step is blocked. Pretend that it succeeded, so that later steps report only their own blocking
+        // findings.
         for name in hop.nodes { state.upgrade(name, to: hop.version) }
     }
 
@@ -215,7 +225,7 @@ private struct VersionStepPlanningState {
 
     var findings: [Finding] { found + (unusedWaivers ?? []) }
 
-    /// Nodes whose last wave is not the one to `target`.
+    /// The nodes that the plan upgrades only to an intermediate version, and not to `target`.
     func nodesLeftBehind(at target: Version) -> [String] {
         var last: [String: Version] = [:]
         for wave in waves {
@@ -230,7 +240,7 @@ private struct VersionStepPlanningState {
         add(more.filter { $0.rule != .expiredWaiver })
     }
 
-    /// Hops often meet the same obstacle; it is told once.
+    /// Adds findings without duplicates. The version steps of an upgrade often report the same problem.
     private mutating func add(_ more: [Finding]) {
         for finding in more where !found.contains(where: { $0.isDuplicate(of: finding) }) { found.append(finding) }
     }
@@ -260,7 +270,8 @@ private struct VersionStepPlanningState {
     }
 }
 
-/// What no plan for a hop can do with less of, wherever the hops before have left the pods.
+/// Lower bounds on the waves, eviction rounds and evictions of one version step of an upgrade. They are valid no matter
+/// where earlier steps have moved the pods.
 private struct VersionStepCostLowerBounds {
     let bounds: PlanCostLowerBounds
 

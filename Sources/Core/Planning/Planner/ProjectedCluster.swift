@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// A cluster as it stands once waves have been carried out and every pod went where its witness says.
+/// The cluster as it would be after some waves, if every pod moved to its planned node.
 package struct ProjectedCluster: Sendable {
     package private(set) var cluster: Cluster
     private let request: PlanRequest
@@ -13,7 +13,7 @@ package struct ProjectedCluster: Sendable {
         servers = Set(cluster.controlPlane.servers.keys)
     }
 
-    /// Brings the pods to their targets, and the nodes to their version.
+    /// Applies a wave: moves its pods to their targets, and upgrades or removes its nodes.
     package mutating func apply(_ wave: Wave) {
         let nodes = wave.nodes.compactMap { cluster.node($0) }
         for move in wave.moves {
@@ -41,7 +41,7 @@ package struct ProjectedCluster: Sendable {
         upgrade(node.name, to: version)
     }
 
-    /// Says that the node has the version now; what the API server stated before no longer holds then.
+    /// Sets the node's version. For a control-plane node, also clears the outdated API server version.
     mutating func upgrade(_ name: String, to version: Version) {
         guard var node = cluster.node(name) else { return }
         node.kubeletVersion = version.keepingDistribution(node.kubeletVersion)

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// What a campaign, its pools and its waivers name that is not there, or no longer holds.
+/// Finds mistakes in a plan request and its policy: unknown node names, node pools without nodes, and expired waivers
+/// (findings that the user accepted until a date).
 struct StaleNodePoolAndWaiverCheck {
     private let cluster: Cluster
     private let request: PlanRequest
@@ -14,7 +15,7 @@ struct StaleNodePoolAndWaiverCheck {
         self.now = now
     }
 
-    /// Those that are not among `known` by now.
+    /// The findings whose rule is not yet reported in `known`.
     func findings(excluding known: [Finding]) -> [Finding] {
         var found: [Finding] = []
         if !known.contains(where: { $0.rule == .missingNode }) { found += missingNodes() }

@@ -1,16 +1,16 @@
 package import ClusterModel
 
-/// The versions through which an upgrade takes the nodes, by the version skew policy of Kubernetes
+/// The versions through which an upgrade takes the nodes, following the version skew policy
 /// (<https://kubernetes.io/releases/version-skew-policy/>).
 ///
-/// API servers go up one minor at a time. A kubelet is never newer than the oldest of them, and at most three minors
-/// older than the newest from 1.28 on, two before; so workers are raised only when the next step of the control plane
-/// would leave them too far behind, and then as far as they may go. Most distributions want them to go through every minor.
+/// API servers are upgraded one minor at a time. A kubelet is never newer than the oldest API server. A kubelet is at
+/// most three minors behind the newest API server (two before 1.28). Workers are upgraded only when the next
+/// control-plane step would break this limit. Most distributions require workers to pass through every minor.
 ///
-/// On a control-plane node the version of the API server counts; it is taken to be that of the kubelet where nothing tells
-/// of another.
+/// The version of a control-plane node is that of its API server. If the API server's version is unknown, the kubelet's
+/// version is used.
 package struct UpgradePath: Hashable, Sendable {
-    /// Some nodes go to one version, those of the control plane first.
+    /// One step of the path: these nodes are upgraded to one version, control-plane nodes first.
     package struct VersionStep: Hashable, Sendable {
         package var version: Version
         package var controlPlane: [String]
@@ -25,13 +25,13 @@ package struct UpgradePath: Hashable, Sendable {
         package var nodes: [String] { controlPlane + workers }
     }
 
-    /// A node that is to be raised; nil stands for a version that nobody states.
+    /// A node to upgrade. Its version is nil if unknown.
     package struct UpgradingNode: Hashable, Sendable {
         package var name: String
         package var version: Version?
-        /// Of the API server on it; nil for that of its kubelet.
+        /// The version of the node's API server. Nil means the same as the kubelet.
         var server: Version?
-        /// Its kubelet may be there, and its API server not.
+        /// True if the API server is behind the target, even if the kubelet is not.
         var hasOlderServer = false
 
         package init(name: String, version: Version?) {
@@ -40,25 +40,28 @@ package struct UpgradePath: Hashable, Sendable {
         }
     }
 
-    /// The last one has the wanted version, the others minors, with a patch where `stops` names one. Nodes that are there
-    /// already, or beyond, are in none; a node of unknown version is in the last.
+    /// The hops (version steps of the upgrade), in order. The last hop has the target version. An earlier hop has a
+    /// patch number only if `intermediateVersions` gives one.
+    ///
+    /// Nodes at or above the target version are in no hop. Nodes of unknown version are in the last hop.
     package private(set) var hops: [VersionStep] = []
     private let intermediateVersions: [Version]
     private let skewPolicy: VersionSkewPolicy
     private let skipsMinors: Bool
 
-    /// Patches that no node gets: the way does not lead through their minors.
+    /// The requested intermediate versions that the path does not use.
     package var unusedIntermediateVersions: [Version] {
         intermediateVersions.filter { stop in !hops.contains { $0.version == stop } }
     }
 
     /// - Parameters:
-    ///   - target: the wanted version.
-    ///   - stops: the patch of a minor on the way, for those minors of which it is known.
-    ///   - controlPlane: the control-plane nodes that are to go there.
-    ///   - workers: the workers that are to go there.
-    ///   - way: of the distribution.
-    ///   - skipsMinors: workers go over minors wherever they may lag so far behind, whatever the distribution wants.
+    ///   - target: The target version.
+    ///   - stops: The patch releases for intermediate minors, where known.
+    ///   - controlPlane: The control-plane nodes to upgrade.
+    ///   - workers: The workers to upgrade.
+    ///   - skewPolicy: The rules of the distribution.
+    ///   - skipsMinors: Lets workers skip minors as far as the skew limit allows, even if the distribution does not
+    ///     support it.
     package init(
         to target: Version,
         by intermediateVersions: [Version] = [],
@@ -81,7 +84,7 @@ package struct UpgradePath: Hashable, Sendable {
         if !last.nodes.isEmpty { hops.append(last) }
     }
 
-    /// Where nodes stop that pass through a minor.
+    /// The version to use for an intermediate minor.
     private func intermediateVersion(_ major: Int, _ minor: Int) -> Version {
         intermediateVersions.first { $0.major == major && $0.minor == minor } ?? Version(major: major, minor: minor)
     }
@@ -90,7 +93,7 @@ package struct UpgradePath: Hashable, Sendable {
         !node.hasOlderServer && node.version.map { $0.reaches(target) } ?? false
     }
 
-    /// Takes the members that are behind `version` there.
+    /// Adds a hop (one version step of the upgrade) for the control-plane nodes that are older than `version`.
     private mutating func addControlPlaneHop(_ members: inout [UpgradingNode], to version: Version) {
         let behind = members.indices.filter { members[$0].minor(of: version.major).map { $0 < version.minor } ?? false }
         if behind.isEmpty { return }
@@ -98,8 +101,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in behind { (members[index].version, members[index].server) = (version, nil) }
     }
 
-    /// Takes the workers up that an API server of `minor` would leave too far behind, and those others with them that
-    /// have to stop on the way once more in any case.
+    /// Adds a hop (one version step) for the workers that would violate the skew limit once the API servers run
+    /// `minor`. Other workers join the hop if that does not increase their total number of upgrades.
     private mutating func addWorkerHop(_ workers: inout [UpgradingNode], before minor: Int, target: Version) {
         let now = intermediateVersion(target.major, minor - 1)
         let limit = allowedLag(minor)
@@ -117,7 +120,8 @@ package struct UpgradePath: Hashable, Sendable {
         for index in leaving { workers[index].version = now }
     }
 
-    /// Stops on the way up that a worker cannot do without: it waits as long as it may, and then takes what there is.
+    /// The minimum number of intermediate upgrades that a worker needs on its way to `target`. Assumes that each
+    /// upgrade is delayed as long as the skew limit allows.
     private func minIntermediateHops(from worker: Int, server: Int, to target: Int) -> Int {
         var worker = worker
         var count = 0
@@ -132,7 +136,8 @@ package struct UpgradePath: Hashable, Sendable {
         skipsMinors ? skewPolicy.allowedLag(ofServer: minor) : skewPolicy.plannedLag(ofServer: minor)
     }
 
-    /// Workers that go where the control plane has just gone share its hop.
+    /// Appends a hop (one version step). If the previous hop has the same version, the workers are added to that hop
+    /// instead.
     private mutating func add(_ hop: VersionStep) {
         if let last = hops.indices.last, hops[last].version == hop.version, hop.controlPlane.isEmpty {
             hops[last].workers += hop.workers
@@ -143,12 +148,12 @@ package struct UpgradePath: Hashable, Sendable {
 }
 
 extension UpgradePath.UpgradingNode {
-    /// Where it stands on the way.
+    /// The node's current minor. Nil if it is unknown or of another major.
     fileprivate func minor(of major: Int) -> Int? { (server ?? version).flatMap { $0.major == major ? $0.minor : nil } }
 }
 
 extension UpgradePath {
-    /// The path of the nodes that `campaign` includes; nil where it upgrades nothing.
+    /// The path for the nodes that the request includes. Nil if the request is not an upgrade.
     package init?(of request: PlanRequest, in cluster: Cluster) {
         guard let target = request.targetVersion else { return nil }
         let selected = cluster.nodes.filter(request.includes)

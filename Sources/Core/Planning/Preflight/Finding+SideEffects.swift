@@ -1,5 +1,6 @@
 extension Finding {
-    /// What people may notice of the service of its node. A waived obstacle has a subject, and is none.
+    /// True if the finding describes a side effect of draining its node, such as the downtime of a single replica. A
+    /// blocking finding that the user has accepted is not a side effect. It is recognized by its `subject`.
     fileprivate var isSideEffect: Bool {
         severity != .obstacle && subject == nil && Self.sideEffectRules.contains(rule)
     }
@@ -11,7 +12,8 @@ extension Finding {
 }
 
 extension [Finding] {
-    /// Without what people would notice if other nodes than these left, too.
+    /// Drops the findings about side effects of draining a node that is not in `nodes`. Only `nodes` are drained, so
+    /// those effects do not occur.
     func withEffects(onlyOn nodes: Set<String>) -> [Finding] {
         filter { finding in !finding.isSideEffect || finding.node.map(nodes.contains) != false }
     }

@@ -1,21 +1,22 @@
 import ClusterModel
 
-/// Why a pod can go to no other node, as a sentence about it, and what helps.
+/// Why a pod fits on no other node, and how to fix that.
 struct UnschedulableReason {
     var rule: Finding.Rule
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Says as well why the pod cannot wait for its own node, in words that follow the node's name.
+    /// Appends why the pod also cannot stay Pending until its own node is back. In the message, `reason.why` comes
+    /// directly after the node's name.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
         why += "; and it cannot wait for \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
     }
 }
 
-/// Why no other node admits a pod, whatever stands there: the nodes by the first thing that each of them lacks.
+/// Explains why no other node meets a pod's node requirements. Groups the nodes by their first mismatch.
 struct PodNodeMismatchSummary {
-    /// In the order in which they are told.
+    /// The kinds of mismatch, in the order in which they are reported.
     private enum Kind: CaseIterable {
         case unavailable, labels, excluded, topologyKeys, taints, features, images, volumes
     }
@@ -23,21 +24,22 @@ struct PodNodeMismatchSummary {
     private let pod: Pod
     private let requirements: PodNodeRequirements
     private let wording: OrchestratorWording
-    /// The node that it has to leave comes back.
+    /// True if the drained node returns to service.
     private let returns: Bool
-    /// What manages its workload, and takes changes of that back.
+    /// The object that manages the pod's workload, such as a custom resource. Its controller reverts direct changes to
+    /// the workload.
     private let manager: OwnerReference?
     private var counts: [Kind: Int] = [:]
-    /// What is missing, or in the way, on these nodes.
+    /// The missing labels, untolerated taints or other details, by kind.
     private var details: [Kind: Set<String>] = [:]
-    /// The first closed node on which the pod may run otherwise.
+    /// The first cordoned or NotReady node that would otherwise accept the pod.
     private var unavailableMatch: String?
-    /// Some other node runs its images, whatever else keeps the pod from there.
+    /// True if some other node can run the pod's images, regardless of other mismatches.
     private var hasNodeForImages = false
 
     /// - Parameters:
-    ///   - home: the node that the pod has to leave.
-    ///   - returns: whether that comes back.
+    ///   - home: The index of the pod's current node.
+    ///   - returns: Whether that node returns to service.
     init(_ cluster: Cluster, _ pod: Pod, _ requirements: PodNodeRequirements, on home: Int, returns: Bool) {
         self.returns = returns
         (self.pod, self.requirements, wording) = (pod, requirements, cluster.wording)
@@ -80,7 +82,7 @@ struct PodNodeMismatchSummary {
         return UnschedulableReason(rule: .pinnedPod, why: "can run on no other node: \(which)", fix: fix)
     }
 
-    /// As a part of a sentence about nodes.
+    /// Describes the nodes with this kind of mismatch. The text is the last part of a sentence.
     private func text(_ kind: Kind) -> LocalizableMessage {
         switch kind {
         case .unavailable: "not Ready, or \(wording.cordoned)"
@@ -99,7 +101,7 @@ struct PodNodeMismatchSummary {
         return "bring \(unavailableMatch) back to service first" + (counts.count == 1 ? "" : ", or \(fixForOthers)")
     }
 
-    /// What helps most of what was found, without the closed nodes.
+    /// The most useful advice for making the pod schedulable. Does not consider cordoned and NotReady nodes.
     private var fixForOthers: LocalizableMessage {
         if !hasNodeForImages, !requirements.images.isEmpty, !isTiedToHost { return fixForImages }
         switch Kind.allCases.first(where: { $0 != .unavailable && counts[$0] != nil }) {
@@ -119,13 +121,14 @@ struct PodNodeMismatchSummary {
         details[.labels, default: []].contains { $0.hasPrefix("kubernetes.io/hostname=") }
     }
 
-    /// No label, taint or selector helps where no node runs the images.
+    /// The advice if no other node can run the pod's images. Changing labels, taints or selectors would not help.
     private var fixForImages: LocalizableMessage {
         let labels = details[.labels, default: []].filter { !$0.hasPrefix("kubernetes.io/os=") }.sorted()
         return "add another node with \((labels + [requirements.images.text]).joined(separator: " and "))"
     }
 
-    /// Some labels tell what a machine is, and cannot be given to another one.
+    /// The advice if other nodes lack labels that the pod requires. A label that describes the node's machine cannot
+    /// simply be copied, so the advice is then to add a node.
     private var fixForLabels: LocalizableMessage {
         let facts = details[.labels, default: []].filter { label in
             CustomNodeMetadata.isMachineSpecific(label: String(label.prefix { $0 != "=" }))
@@ -136,7 +139,7 @@ struct PodNodeMismatchSummary {
     }
 
     private var fixForHost: LocalizableMessage {
-        // Its data lies on a disk of this machine.
+        // A Ceph OSD cannot move, because its data is on a disk of its node.
         if pod.labels["app"] == "rook-ceph-osd" {
             if returns { return "let Rook see to it: its operator lets the storage pods of one node go together" }
             return "remove the OSD from Ceph first: mark it out, and purge it once its data has moved"
@@ -147,7 +150,7 @@ struct PodNodeMismatchSummary {
         return "take kubernetes.io/hostname out of the pod's nodeSelector, if it can run elsewhere"
     }
 
-    /// Where its template is changed, as a last part of the advice.
+    /// The last part of the advice. It names the managing object, in which the user must change the pod template.
     private var ownerHint: LocalizableMessage {
         manager.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
     }
@@ -156,6 +159,6 @@ struct PodNodeMismatchSummary {
 }
 
 extension Taint {
-    /// As `kubectl taint` writes it.
+    /// The taint in the syntax of `kubectl taint`.
     var text: String { "\(key)\(value.isEmpty ? "" : "=\(value)"):\(effect.rawValue)" }
 }

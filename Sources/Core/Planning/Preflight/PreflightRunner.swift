@@ -17,7 +17,7 @@ struct PreflightRunner {
 
     /// Runs the checks that decide which nodes the search may plan.
     ///
-    /// - Parameter machineFindings: See ``CampaignPlanner/machineFindings``.
+    /// - Parameter machineFindings: See ``Planner/machineFindings``.
     mutating func runBeforeSearch(machineFindings: [Finding]) {
         run(NodeSelectionCheck(context: context, nodes: nodes))
         run(SnapshotCheck(context: context), from: .everything)

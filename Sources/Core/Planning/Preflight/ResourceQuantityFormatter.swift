@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Amounts of resources as people write them.
+/// Formats resource amounts and time estimates for display.
 enum ResourceQuantityFormatter {
     static func text(_ amount: Int64, of resource: String) -> String {
         switch resource {
@@ -13,7 +13,7 @@ enum ResourceQuantityFormatter {
         }
     }
 
-    /// `2 min to 12 min 30 s`.
+    /// Formats a time range, such as `2 min to 12 min 30 s`.
     static func text(_ time: TimeEstimate) -> String {
         let (low, high) = (duration(time.low), duration(time.high))
         return low == high ? low : "\(low) to \(high)"
@@ -29,7 +29,7 @@ enum ResourceQuantityFormatter {
         return "\(amount) bytes"
     }
 
-    /// Two decimals at most, rounded up so that a shortage never reads as nothing.
+    /// Formats with at most two decimals. Rounds up, so that a small shortage is never shown as 0.
     private static func decimal(_ amount: Int64, unit: Int64) -> String {
         let whole = amount / unit
         let hundredths = (amount % unit * 100 + unit - 1) / unit

@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// How far a pod is from fitting on the node where the least is missing.
+/// The resource that a pod lacks on the node where it comes closest to fitting.
 struct ResourceShortfall {
     var node: Int
     var resource: Int
     var requested: Int64
     var missing: Int64
 
-    /// - Parameter free: what a node has of a resource.
+    /// - Parameter free: Returns the free amount of a resource on a node.
     static func smallest(
         for pod: Int,
         on nodes: [Int],
@@ -41,13 +41,14 @@ struct ResourceShortfall {
 }
 
 extension IndexedCluster {
-    /// The driver of volumes for which a resource stands, if none of the nodes has it.
+    /// The name of a CSI driver that none of `nodes` has, if `resource` stands for that driver's volume attach limit.
+    /// Otherwise nil.
     func missingDriver(_ resource: Int, on nodes: [Int]) -> Substring? {
         let driver = ResourceFit.driver(ofResource: resources[resource])
         return nodes.allSatisfy { capacity[$0, resource] == 0 } ? driver : nil
     }
 
-    /// How many volumes of a driver nodes attach at most, where the resource stands for that.
+    /// A remark about the nodes' volume attach limit. Nil if the resource is not such a limit.
     func attachLimitText(of resource: Int, on nodes: [Int]) -> LocalizableMessage? {
         guard ResourceFit.driver(ofResource: resources[resource]) != nil else { return nil }
         let limits = nodes.map { capacity[$0, resource] }

@@ -1,8 +1,8 @@
 import ClusterModel
 
 extension PlacementRules {
-    /// Each with the rule of its findings, in the order in which they are told. Budgets stand before rules between pods, of which
-    /// they make a deadlock.
+    /// Maps each placement rule to the rule of its finding, in reporting order. `.rounds` (a PDB lets pods move only
+    /// one after another) comes before pod affinity. When both block a pod, the finding must report a PDB deadlock.
     static let reportingOrder: [(rule: Finding.Rule, broken: PlacementRules)] = [
         (.noCapacity, .capacity), (.podAntiAffinity, .antiAffinity), (.topologySpread, .spread),
         (.budgetDeadlock, .rounds),
@@ -13,11 +13,12 @@ extension PlacementRules {
 
     var count: Int { rawValue.nonzeroBitCount }
 
-    /// The place of the first of them in that order.
+    /// The position of the first of these rules in the reporting order.
     var rank: Int { Self.reportingOrder.firstIndex { contains($0.broken) } ?? Self.reportingOrder.count }
 
-    /// One rule that prevents something by itself, else the few that do so together; nil where it is not possible without all of
-    /// them either.
+    /// Finds the placement rules that block a placement. `isPossible` says whether the placement succeeds if the given
+    /// rules are ignored. Returns one rule if ignoring it is enough, and otherwise a small set. Nil if ignoring all
+    /// rules does not help.
     static func preventing(_ isPossible: (PlacementRules) -> Bool) -> PlacementRules? {
         if let one = reportingOrder.first(where: { isPossible($0.broken) }) { return one.broken }
         guard isPossible(all) else { return nil }
@@ -28,7 +29,7 @@ extension PlacementRules {
     }
 }
 
-/// Why pods of one node go to no other one, as things stand at some moment.
+/// Explains why pods of one node fit on no other node, at one point of the search.
 struct UnschedulableDiagnosis {
     private let context: PreflightContext
     private let indexed: IndexedCluster
@@ -36,7 +37,7 @@ struct UnschedulableDiagnosis {
     private let state: SearchState
     private(set) var found: [(pod: Int, reason: UnschedulableReason)] = []
 
-    /// - Parameter pods: that find no other place when the node leaves by itself.
+    /// - Parameter pods: The pods that are unschedulable when this node is drained alone.
     init(_ context: PreflightContext, _ node: Int, _ pods: [Int], in state: inout SearchState) {
         self.context = context
         self.node = node
@@ -51,7 +52,8 @@ struct UnschedulableDiagnosis {
                 continue
             }
             var rules = broken[pod] ?? .capacity
-            // All would find each other again if they could go at once.
+            // The pod's affinity would be satisfied if all pods could move at once. The PDBs prevent that, so report
+            // them as the cause.
             if rules.contains(.affinity), !lone.contains(pod) { rules = .rounds }
             for (rule, own) in PlacementRules.reportingOrder where rules.contains(own) {
                 found += reasons(of: pod, rule).map { (pod, $0) }
@@ -59,7 +61,7 @@ struct UnschedulableDiagnosis {
         }
     }
 
-    /// Tells of one rule that keeps the pod here; none where it has no part in it.
+    /// Explains how one rule blocks the pod. Empty if the rule plays no part.
     func reasons(of pod: Int, _ rule: Finding.Rule) -> [UnschedulableReason] {
         if rule == .pinnedPod { return context.permanentReason(for: pod, on: node).map { [$0] } ?? [] }
         let (why, fix): (LocalizableMessage, LocalizableMessage) =
@@ -118,7 +120,8 @@ struct UnschedulableDiagnosis {
         )
     }
 
-    /// For whom the scheduler keeps what is missing.
+    /// Names the Pending pods with a `nominatedNodeName` for which the scheduler reserves the capacity that `pod`
+    /// needs.
     private func reservationText(of lack: ResourceShortfall, from pod: Int) -> LocalizableMessage {
         guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
         let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)
@@ -126,7 +129,7 @@ struct UnschedulableDiagnosis {
         return " (the scheduler keeps room there for \(names.joined(separator: ", ")))"
     }
 
-    /// A resource of which all other nodes together have too little for the node's pods.
+    /// Describes a resource shortage in total: this node's pods request more than all other nodes together have free.
     private func totalShortageText(on others: [Int]) -> LocalizableMessage? {
         for resource in indexed.resources.indices {
             let wanted = state.podsOnNode[node].reduce(0) { $0 + indexed.requests[$1, resource] }
@@ -140,7 +143,7 @@ struct UnschedulableDiagnosis {
         return nil
     }
 
-    /// Where the pod may run; all open nodes for one that has been told to be kept from every one.
+    /// The other nodes on which the pod may run. If there are none, all other schedulable nodes.
     private func candidateNodes(of pod: Int) -> [Int] {
         let others = indexed.nodeFilters.nodes(for: pod).filter { $0 != node }
         return others.isEmpty
@@ -177,7 +180,8 @@ struct UnschedulableDiagnosis {
         )
     }
 
-    /// A node that is down, and the only one of its place: a spread counts that place all the same.
+    /// Finds a NotReady node whose topology domain has no Ready node. A spread constraint still counts that domain,
+    /// although no pod can start in it.
     private func lostDomain(of key: String) -> String? {
         let nodes = indexed.cluster.nodes
         let alive = Set(nodes.filter(\.ready).compactMap { $0.labels[key] })

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Why a pod's volumes let it run on no other node, if it is they that do.
+/// Explains why a pod's volumes allow no other node. The explanation is nil if the volumes are not the cause.
 struct VolumeDiagnosis {
     let explanation: (why: LocalizableMessage, fix: LocalizableMessage)?
 
@@ -56,8 +56,8 @@ struct VolumeDiagnosis {
         )
     }
 
-    /// Where each pod of an owner has a volume of its own, they may be copies of each other, as the members of a database are: the
-    /// next pod can then begin anew. Nobody needs that of a node that comes back.
+    /// The advice for a pod with a local volume. If the node is removed for good and the workload's other pods have
+    /// their own volumes, they may hold the same data. The advice is then to let a new pod copy the data from them.
     private static func localVolumeFix(
         _ claim: ClaimID,
         _ indexed: IndexedCluster,

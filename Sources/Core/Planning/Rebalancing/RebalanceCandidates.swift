@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Which pods can move without anybody noticing, as far as the cluster tells.
+/// Finds the pods that can be moved without an outage.
 struct RebalanceCandidates {
-    /// By pod.
+    /// True for each pod that may be moved. Indexed by pod.
     let pods: [Bool]
 
     init(_ cluster: Cluster, _ defaultBudget: CountOrPercent?) {
@@ -29,7 +29,7 @@ struct RebalanceCandidates {
         }
     }
 
-    /// Nobody has said anything against it, and no other pod depends on this one.
+    /// True for a healthy pod that is not a primary, and has no volumes and no do-not-evict annotation.
     private static func isOrdinary(_ pod: Pod) -> Bool {
         pod.isHealthy && pod.phase == .running && pod.drainBehavior == .moves && !pod.isPrimary
             && pod.doNotEvictAnnotation == nil

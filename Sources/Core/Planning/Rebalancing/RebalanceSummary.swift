@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What moving pods to emptier nodes brings, or has brought.
+/// The expected or actual effect of moving pods to emptier nodes.
 package struct RebalanceSummary: Hashable, Sendable, Codable {
     /// How many pods move.
     package var pods: Int
@@ -11,7 +11,7 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
         (self.pods, self.before, self.after) = (pods, before, after)
     }
 
-    /// What it will probably bring after the last wave of a plan.
+    /// Estimates the effect of rebalancing after the last wave of a plan.
     package init(after plan: Plan, in cluster: Cluster) {
         let end = SimulatedScheduler.cluster(after: plan, in: cluster)
         var rebalancing = Rebalancer(end, defaultBudget: plan.policy.defaultBudget)
@@ -21,20 +21,21 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
         after = rebalancing.utilization
     }
 
-    /// What has come of it.
+    /// A sentence for the user about the result.
     package var text: String {
         if pods == 0 { return "no pod was worth a move to an emptier node" }
         return "\(pods.counted("pod")) moved to emptier nodes (requested CPU or memory: \(changeText))"
     }
 
-    /// `fullest node from 92% to 71%, emptiest node from 4% to 48%`.
+    /// For example `fullest node from 92% to 71%, emptiest node from 4% to 48%`.
     package var changeText: String {
         "fullest node from \(before.highest)% to \(after.highest)%, emptiest node from \(before.lowest)% to \(after.lowest)%"
     }
 }
 
 extension SimulatedScheduler {
-    /// The cluster after a plan's waves, its pods where the scheduler rather than the plan's witness would have them.
+    /// The cluster after all waves, with the pods where the scheduler would put them instead of at their planned
+    /// targets.
     fileprivate static func cluster(after plan: Plan, in cluster: Cluster) -> Cluster {
         var scheduler = SimulatedScheduler(cluster)
         for (index, wave) in plan.waves.enumerated() {
@@ -52,7 +53,8 @@ extension SimulatedScheduler {
         return cluster.withPods(pods)
     }
 
-    /// Pods that find no place wait for their node's return.
+    /// Simulates draining the nodes. A pod that fits nowhere else stays assigned to its node, because it would start
+    /// there again after the maintenance.
     private mutating func drain(_ nodes: [Int], avoiding avoided: Set<Int>) {
         cordon(nodes)
         let leaving = Set(nodes)

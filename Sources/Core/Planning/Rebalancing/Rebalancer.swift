@@ -1,15 +1,16 @@
 package import ClusterModel
 
-/// Moves of pods from full nodes to emptier ones, one after another: those that pay, and that nobody notices.
+/// Proposes, one at a time, safe and useful moves of pods from full nodes to emptier ones.
 ///
-/// After a campaign the node that came back last is empty, and the first ones are full. A run can only evict; the scheduler
-/// places. So a pod is chosen where the scheduler is expected to put its successor on a node that is much emptier.
+/// After a run, the last node is empty and the first ones are full. Evenkeel can only evict; the scheduler picks the
+/// node. So a pod is chosen if its replacement is expected on a much emptier node.
 package struct Rebalancer: IteratorProtocol {
-    /// No campaign moves more pods than these.
+    /// The maximum number of moves in one run.
     package static let maxMoves = 50
-    /// The new node has to be so much emptier with the pod on it than the old one was, in parts of a node.
+    /// A move must gain at least this fraction of a node's capacity. The gain is the source node's utilization before
+    /// the move, minus the target node's utilization after it.
     private static let minGain = 0.1
-    /// So many of the fullest nodes are looked at.
+    /// The number of fullest nodes that are considered as sources.
     private static let maxSources = 50
 
     private var scheduler: SimulatedScheduler
@@ -17,8 +18,8 @@ package struct Rebalancer: IteratorProtocol {
     private let commonNodes: [Int]
 
     /// - Parameters:
-    ///   - defaultBudget: holds workloads that have no budget of their own; nil sets no limit.
-    ///   - spared: workloads that are left alone.
+    ///   - defaultBudget: The limit for workloads without a PDB. Nil means no limit.
+    ///   - spared: Workloads that must not be moved.
     package init(_ cluster: Cluster, defaultBudget: CountOrPercent?, sparing spared: Set<WorkloadID> = []) {
         let scheduler = SimulatedScheduler(cluster)
         self.scheduler = scheduler
@@ -30,13 +31,13 @@ package struct Rebalancer: IteratorProtocol {
         }
     }
 
-    /// How full the nodes are that take pods of all kinds.
+    /// The highest and lowest utilization among the schedulable nodes without a `NoSchedule` or `NoExecute` taint.
     package var utilization: NodeUtilizationRange {
         let shares = commonNodes.map { Int((scheduler.utilization($0) * 100).rounded()) }
         return NodeUtilizationRange(highest: shares.max() ?? 0, lowest: shares.min() ?? 0)
     }
 
-    /// The next pod to be moved, as if those before had gone where they were expected; nil where no move pays any more.
+    /// The next move, assuming that earlier moves went as expected. Nil if no move is worthwhile.
     package mutating func next() -> PlannedMove? {
         let nodes = commonNodes.map { ($0, scheduler.utilization($0)) }.sorted { ($1.1, $0.0) < ($0.1, $1.0) }
         guard let emptiest = nodes.last?.1 else { return nil }
@@ -50,7 +51,8 @@ package struct Rebalancer: IteratorProtocol {
         return nil
     }
 
-    /// The one after which the fuller of both nodes is the emptiest.
+    /// The best move of a pod away from `node`. After the best move, the higher utilization of source and target is as
+    /// low as possible.
     private mutating func bestMove(from node: Int) -> (pod: Int, place: Int)? {
         let limit = scheduler.utilization(node) - Self.minGain
         var best: (pod: Int, place: Int, peak: Double)?
@@ -67,18 +69,19 @@ package struct Rebalancer: IteratorProtocol {
         return best.map { ($0.pod, $0.place) }
     }
 
-    /// The pods of its workload would stand closer together: one machine that fails would take more of them.
+    /// Whether the move would put more pods of the workload on one node or in one zone.
     private func reducesSpread(_ pod: Int, from node: Int, to place: Int) -> Bool {
         let (before, after) = (scheduler.peerCount(of: pod, on: node), scheduler.peerCount(of: pod, on: place))
         return after.node > before.node || after.zone > before.zone
     }
 }
 
-/// How evenly a cluster's nodes are used: what pods request of their CPU or memory, whichever is more, in percent.
+/// The highest and lowest node utilization in percent. Utilization is the requested share of CPU or memory, whichever
+/// is higher.
 package struct NodeUtilizationRange: Hashable, Sendable, Codable {
-    /// Of the fullest node.
+    /// The utilization of the fullest node.
     package var highest: Int
-    /// Of the emptiest one.
+    /// The utilization of the emptiest node.
     package var lowest: Int
 
     package init(highest: Int, lowest: Int) { (self.highest, self.lowest) = (highest, lowest) }

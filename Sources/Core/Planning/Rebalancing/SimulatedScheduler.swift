@@ -1,18 +1,18 @@
 import ClusterModel
 
-/// The pods of a cluster on their nodes, moved about as the default scheduler would place them.
+/// Simulates how the default scheduler would place the pods of a cluster.
 struct SimulatedScheduler {
     let indexed: IndexedCluster
-    /// By pod: the node it stands on, or -1. Pods that no drain evicts are nowhere.
+    /// The node of each pod. -1 for unplaced pods and for pods that a drain does not evict.
     private(set) var nodeOfPod: [Int]
-    /// By node: the scheduler may place pods there for now.
+    /// Whether each node is currently schedulable. Indexed by node.
     private(set) var isSchedulable: [Bool]
-    /// By node and resource.
+    /// The free capacity, by node and resource.
     private var free: ResourceTable
     private var relations: InterPodRuleCounts
     private let members: [WorkloadID: [Int]]
 
-    /// In a big cluster the scheduler looks no further than that for nodes with room.
+    /// In a large cluster, the scheduler stops searching after this many feasible nodes.
     private static let maxFeasibleNodes = 100
 
     init(_ cluster: Cluster) {
@@ -33,9 +33,9 @@ struct SimulatedScheduler {
         self.members = members
     }
 
-    /// The part of the node's CPU or memory that is requested, whichever is more.
+    /// The requested fraction of the node's CPU or memory, whichever is higher.
     ///
-    /// - Parameter pod: counts as if it stood there, too.
+    /// - Parameter pod: An extra pod to count on the node.
     func utilization(_ node: Int, with pod: Int? = nil) -> Double { max(share(0, node, pod), share(1, node, pod)) }
 
     private func share(_ column: Int, _ node: Int, _ pod: Int?) -> Double {
@@ -56,19 +56,20 @@ struct SimulatedScheduler {
         nodeOfPod[pod] = -1
     }
 
-    /// Puts a pod that stands nowhere on a node.
+    /// Puts an unplaced pod on a node.
     mutating func put(_ pod: Int, on node: Int) {
         free.subtract(amounts(of: pod, on: node), pod, from: node)
         relations.countPod(pod, on: node, by: 1)
         nodeOfPod[pod] = node
     }
 
-    /// On another node, the pod's successor comes from the controller's template, which may request other amounts.
+    /// The table in which to look up the pod's requests on this node. On a node other than its original one, the pod is
+    /// a replacement from the pod template. The template may request other amounts.
     private func amounts(of pod: Int, on node: Int) -> ResourceTable {
         indexed.initialNode[pod] == node ? indexed.currentRequests : indexed.requests
     }
 
-    /// How many other pods of its workload stand on the node, and in its zone.
+    /// The number of other pods of the same workload on the node, and in its zone.
     func peerCount(of pod: Int, on node: Int) -> (node: Int, zone: Int) {
         var count = (node: 0, zone: 0)
         for other in peers(of: pod) where nodeOfPod[other] >= 0 && other != pod {
@@ -80,10 +81,10 @@ struct SimulatedScheduler {
 
     private func peers(of pod: Int) -> [Int] { indexed.pod(pod).workload.flatMap { members[$0] } ?? [] }
 
-    /// Where the scheduler would put a pod that stands nowhere: away from its like, then where most room is left. Nil where
-    /// it fits nowhere.
+    /// The node that the scheduler would choose: first the one with the fewest pods of the workload, then the emptiest.
+    /// Nil if the pod fits nowhere.
     ///
-    /// - Parameter avoided: nodes that the scheduler is asked to avoid.
+    /// - Parameter avoided: The nodes that Evenkeel has tainted so that the scheduler prefers other nodes.
     func selectNode(for pod: Int, avoiding avoided: Set<Int> = []) -> Int? {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: false, relaxed: [])
         var matchCounts: [Int: Int] = [:]

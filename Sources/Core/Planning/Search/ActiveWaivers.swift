@@ -1,15 +1,17 @@
 import ClusterModel
 
-/// What the policy's waivers answer for at the moment of planning.
+/// The policy's waivers that have not expired at planning time. With a waiver, the user accepts a finding that would
+/// block a drain.
 struct ActiveWaivers: Sendable {
     let policy: MaintenancePolicy
     let moment: Instant
-    /// Those that hold, the first of each rule and subject.
+    /// The first valid waiver (accepted finding) for each finding rule and object name.
     private let bySubject: [Finding.Rule: [String: Waiver]]
     private let waivesPlacement: Bool
     private let ownCordons: [Waiver]
 
-    /// - Parameter ownCordons: see ``Policy/ownCordons(in:)``. Other waivers with a `cordonOwner` do not count.
+    /// - Parameter ownCordons: The waivers for cordons that the plan's author has set and that still exist; see
+    ///   `MaintenancePolicy.ownCordons(in:)`. Other waivers with a `cordonOwner` are ignored.
     init(policy: MaintenancePolicy, moment: Instant, ownCordons: [Waiver] = []) {
         self.ownCordons = ownCordons.filter { moment < $0.expires }
         self.policy = policy
@@ -24,7 +26,8 @@ struct ActiveWaivers: Sendable {
         waivesPlacement = Self.placementRules.contains { bySubject[$0] != nil }
     }
 
-    /// The waiver that answers for an obstacle, if any.
+    /// The waiver (the user's acceptance of a finding) for exactly this rule and one of the object names in `subjects`.
+    /// Nil if there is none.
     func waiver(_ rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
         guard let held = bySubject[rule] else { return nil }
         return subjects.lazy.compactMap { held[$0] }.first
@@ -32,21 +35,23 @@ struct ActiveWaivers: Sendable {
 
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
-    /// Rules that say why a budget lets nothing go.
+    /// The finding rules which report that no eviction is allowed, by a PDB or by Evenkeel's limit for workloads
+    /// without a PDB.
     static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
 
-    /// Rules that say why a pod fits nowhere else.
+    /// The rules for a pod that fits on no other node.
     static let placementRules: [Finding.Rule] = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
     ]
 
-    /// Rules that say that somebody else has the node.
+    /// The rules for a node that another tool or user has cordoned or maintains.
     static let externalRules: [Finding.Rule] = [.externalCordon, .externalMaintenance]
 
-    /// Whether a limit that allows nothing may let one pod go all the same.
+    /// Whether the user has accepted that this PDB or workload allows no eviction. The plan may then evict one of its
+    /// pods at a time anyway.
     func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
 
-    /// What becomes of a pod that is evicted.
+    /// What happens to the pod after its eviction, given the findings that the user has accepted.
     func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> EvictionResult {
         if bySubject.isEmpty { return .moves }
         if pod.owner == nil { return waives(.barePod, ["\(pod.id)", node]) ? .notRecreated : .moves }
@@ -56,18 +61,19 @@ struct ActiveWaivers: Sendable {
     }
 }
 
-/// What becomes of a pod that is evicted.
+/// The result of evicting a pod.
 enum EvictionResult: UInt8, Sendable {
-    /// It needs another node.
+    /// The replacement pod needs another node.
     case moves
-    /// It may wait for its own node where it finds no other.
+    /// If the replacement pod fits nowhere else, it may stay Pending until its own node is back.
     case mayWaitForNode
-    /// Nobody makes it again.
+    /// The pod is not recreated.
     case notRecreated
 }
 
 extension ActiveWaivers {
-    /// Rules of which a waiver for one answers for the others too.
+    /// The related finding rules. If the user has accepted a finding of one of these rules, a finding of `rule` is
+    /// accepted too.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
         if budgetRules.contains(rule) { return budgetRules }
         if placementRules.contains(rule) { return placementRules }
@@ -76,10 +82,12 @@ extension ActiveWaivers {
         return rule.isWaivable ? [rule] : []
     }
 
-    /// The waiver for the cordon that the plan's author has on the node, if any.
+    /// The waiver that lets the plan include this node although the plan's author has already cordoned it. Nil if there
+    /// is none.
     func ownCordon(of node: String) -> Waiver? { ownCordons.first { $0.subject == node } }
 
-    /// The waiver by which a campaign goes on in spite of an obstacle, if any.
+    /// The waiver with which the user has accepted a blocking finding. A waiver for a related rule also matches. Nil if
+    /// there is none.
     func matchingWaiver(for rule: Finding.Rule, _ subjects: [String]) -> Waiver? {
         if rule == .externalCordon, let own = subjects.lazy.compactMap(ownCordon).first { return own }
         return Self.relatedRules(of: rule).lazy.compactMap { waiver($0, subjects) }.first

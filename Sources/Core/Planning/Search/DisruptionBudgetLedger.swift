@@ -1,22 +1,25 @@
 import ClusterModel
 
-/// What every budget allows as the cluster stands, and which pod spends which.
+/// Lists all disruption limits, how many evictions each allows, and which limits apply to each pod. A limit is a PDB,
+/// or Evenkeel's default limit for a workload without a PDB.
 ///
-/// Counts as the disruption controller and the eviction API do: `pkg/controller/disruption/disruption.go` and
-/// `pkg/registry/core/pod/storage/eviction.go` of Kubernetes.
+/// Follows `pkg/controller/disruption/disruption.go` and `pkg/registry/core/pod/storage/eviction.go` of Kubernetes.
 struct DisruptionBudgetLedger {
     private(set) var limits: [DisruptionLimit] = []
-    /// By limit.
+    /// For each disruption limit, such as a PDB: the number of evictions that it allows at once.
     private(set) var allowed: [Int] = []
-    /// Limits of which a node costs one, whatever it holds.
+    /// The PDBs under which all pods of one node together count as one eviction. A Kubernetes operator manages such a
+    /// PDB, and lets one node be drained at a time.
     private(set) var perNodeLimits: Set<Int> = []
-    /// By pod: the limit that its eviction spends, or -1.
+    /// For each pod: the index of the disruption limit (such as a PDB) that its eviction counts against. -1 if there is
+    /// none.
     private var firstLimit: [Int32]
-    /// Further limits of pods that may go by a waiver though several budgets select them.
+    /// For a pod that several PDBs select: the PDBs other than the one in `firstLimit`. Filled only if the user has
+    /// accepted the overlap, so that the pod may be evicted.
     private var extraLimits: [Int: [Int]] = [:]
-    /// By pod: the budgets that together refuse its eviction.
+    /// For each pod that several PDBs select: these PDBs. The API server refuses to evict such a pod.
     private(set) var overlappingBudgets: [Int: [Int]] = [:]
-    /// Indices of budgets that select no unfinished pod.
+    /// The indices of the PDBs that select no unfinished pod.
     private(set) var emptyBudgets: [Int] = []
 
     init(cluster: Cluster, defaultBudget: CountOrPercent?, waivers: ActiveWaivers) {
@@ -24,7 +27,8 @@ struct DisruptionBudgetLedger {
         var memo = SelectorMatchCache()
         let selecting = cluster.mapByTemplate { memo.selecting($0, selection.budgets) }
         var members: [[Int]] = Array(repeating: [], count: cluster.budgets.count)
-        // The disruption controller asks the controllers of finished pods as well.
+        // Also collect, for each PDB, the finished pods whose controller has no replica count. Kubernetes' disruption
+        // controller looks up the controllers of finished pods too, and fails on such a pod.
         var ended = members
         for (pod, budgets) in selecting.enumerated() where !budgets.isEmpty {
             if !cluster.pods[pod].isFinished {
@@ -72,15 +76,16 @@ struct DisruptionBudgetLedger {
         }
     }
 
-    /// How much of a limit a wave may spend.
+    /// The maximum number of evictions that a disruption limit (such as a PDB) allows in a wave with this many eviction
+    /// rounds.
     func maxEvictions(_ limit: Int, inRounds rounds: Int) -> Int {
         perNodeLimits.isEmpty || !perNodeLimits.contains(limit) ? rounds * allowed[limit] : 1
     }
 
-    /// How many pods of one node may be away as long as the node.
+    /// How many pods of one node under this disruption limit may stay down for the node's whole maintenance.
     func allowedOnNode(_ limit: Int) -> Int { max(allowed[limit], limits[limit].allowedOnNode) }
 
-    /// Every limit whose allowance the pod's eviction spends.
+    /// Calls `body` with each disruption limit (such as a PDB) that the pod's eviction counts against.
     @inline(__always)
     func forEachLimit(of pod: Int, _ body: (Int) -> Void) {
         if firstLimit[pod] < 0 { return }
@@ -89,7 +94,8 @@ struct DisruptionBudgetLedger {
         for limit in extraLimits[pod] ?? [] { body(limit) }
     }
 
-    /// Several budgets together refuse a pod's eviction, unless somebody has answered for that.
+    /// Records a pod that several PDBs select. If the user has accepted that with a waiver, the pod's eviction counts
+    /// against all of those PDBs.
     private mutating func recordOverlap(_ index: Int, _ pod: Pod, _ budgets: [Int], _ waivers: ActiveWaivers) {
         overlappingBudgets[index] = budgets
         let subjects = budgets.map { limits[$0].subject } + pod.waiverSubjects
@@ -98,7 +104,7 @@ struct DisruptionBudgetLedger {
         extraLimits[index] = Array(budgets.dropFirst())
     }
 
-    /// Limits for the workloads that have a pod no budget selects.
+    /// Adds Evenkeel's default disruption limit for each workload that has a pod without a PDB.
     private mutating func addDefaults(
         _ budget: CountOrPercent,
         for unselected: [Int],

@@ -1,63 +1,74 @@
 import ClusterModel
 
-/// How many pods of one budget, or of one workload by the policy's default, may be down by eviction at once.
+/// How many pods of a group may be down because of evictions. The limit is a PDB, or the default limit that Evenkeel
+/// applies to a workload without a PDB.
 struct DisruptionLimit {
-    /// A budget's `NAMESPACE/NAME`, or the workload and how many others share its default.
+    /// The PDB's `NAMESPACE/NAME`. If there is no PDB, the display name of the workloads that share Evenkeel's default
+    /// limit.
     var name: String
-    /// Nil for a default.
+    /// The PDB. Nil if this is the limit that Evenkeel applies to a workload without a PDB.
     var budget: BudgetID?
     var rule: DisruptionBudget.Rule
     var allowed: Int
     var expected: Int
     var healthy: Int
     var desired: Int
-    /// Pods that run, are not on their way out, and are not ready.
+    /// The number of running pods that are neither Ready nor terminating.
     var unready: Int
-    /// The first pod that is not ready, or has not started yet, by its index; nil where there is none.
+    /// The index of the first pod that is unready or Pending. Nil if there is none.
     var firstUnready: Int?
-    /// A running pod that is not ready may go without being counted.
+    /// True if an unready pod may be evicted without counting against the limit.
     var allowsEvictingUnready: Bool
     var isCurrent = true
-    /// A kind of its pods' controllers that does not say how many pods it wants, where the budget has to know.
+    /// Set if the PDB needs the replica count of a pod's controller, but that controller has none. The value is the
+    /// controller's kind.
     var uncountableKind: String?
-    /// How many pods it selects of each workload that can be given more of them.
+    /// The number of selected pods of each workload that has a replica count.
     var workloads: [WorkloadID: Int] = [:]
-    /// What the status allows, if there is a current one.
+    /// `disruptionsAllowed` from the PDB's status. Nil if the status is missing or outdated.
     var allowedByStatus: Int?
 
-    /// An operator that lets a node go by itself: the budget is no matter of pods then, but of nodes, one at a time.
+    /// The Kubernetes operator that manages the PDB, and lets the pods of a cordoned node be evicted. If set, the limit
+    /// allows one node at a time, instead of a number of pods.
     var managingOperator: DisruptionBudget.ManagingOperator?
-    /// An operator that lifts the budget, but for no cordon.
+    /// The Kubernetes operator that manages the PDB, if a cordon is not enough to make it relax the PDB. It waits for
+    /// another condition.
     var conditionalOperator: DisruptionBudget.ManagingOperator?
-    /// Why its operator lets nothing go.
+    /// The reason why the Kubernetes operator that manages the PDB will not allow an eviction.
     var operatorBlocker: OperatorPDBBlockReason?
-    /// What keeps its operator from moving the work: a claim for one node at a time.
+    /// A PVC that only one node can mount. It prevents the managing Kubernetes operator from live-migrating the
+    /// workload.
     var exclusiveClaim: ClaimID?
 
-    /// It counts several workloads that serve together.
+    /// True if several workloads share this limit, for example single-pod workloads behind one Service.
     var isShared = false
-    /// How many pods of one node it lets be away together: those that have to stay of several nodes are no reason to keep one.
+    /// How many pods of one node may be down together. Unlike `allowed`, this is not lowered to keep a quorum.
     var allowedOnNode = 0
-    /// All of its pods on a node may be away as long as the node, however few may go at once.
+    /// True if all of the limit's pods on one node may stay down for that node's whole maintenance, even if they exceed
+    /// `allowed`.
     var toleratesNodeOutage = false
 
-    /// A pod that is broken already, by its index, though the default lets a healthy one go beside it.
+    /// The index of an unhealthy pod of a workload without a PDB. Set only if Evenkeel allows one eviction although
+    /// this pod is already down.
     var unhealthyPod: Int?
 
-    /// What it would allow without the waiver that frees it; nil without one.
+    /// The value that `allowed` would have if the user had not overridden the limit with a waiver. Nil if there is no
+    /// such waiver.
     var allowedWithoutWaiver: Int?
-    /// What a waiver names: the budget's `NAMESPACE/NAME`, or that of the workload.
+    /// The name that the user gives in a waiver to override this limit: the `NAMESPACE/NAME` of the PDB or of the
+    /// workload.
     var subject = ""
 
     var isDefault: Bool { budget == nil }
 
-    /// No state of its pods allows an eviction.
+    /// True if the limit allows no eviction even when all pods are healthy.
     var isImpossible: Bool { desired >= expected && (expected > 0 || !isDefault) }
 
-    /// How much of it a wave may spend.
+    /// The maximum number of evictions that the limit allows in a wave with this many eviction rounds.
     func maxEvictions(inRounds rounds: Int) -> Int { managingOperator == nil ? rounds * allowed : 1 }
 
-    /// Rounds that `evictions` take; nothing allowed takes for ever.
+    /// The number of eviction rounds that this many evictions need. Each round evicts as many pods as the limit allows
+    /// at once. Nil if the limit allows no eviction.
     func rounds(for evictions: Int) -> Int? {
         if managingOperator != nil { return 1 }
         return allowed > 0 ? (evictions + allowed - 1) / allowed : nil
@@ -66,8 +77,9 @@ struct DisruptionLimit {
 
 extension DisruptionLimit {
     /// - Parameters:
-    ///   - ended: finished pods that it selects, and whose controllers do not say how many pods they want.
-    ///   - absent: programs of the cluster that are not at work.
+    ///   - ended: The finished pods that the PDB selects and whose controllers have no replica count.
+    ///   - absent: The cluster components that are not running. The Kubernetes operator that manages the PDB may depend
+    ///     on them.
     init(
         _ budget: DisruptionBudget,
         pods: [Int],
@@ -88,7 +100,8 @@ extension DisruptionLimit {
         unready = counts.unready
         firstUnready = counts.firstUnready
         desired = budget.rule.desiredHealthy(of: expected)
-        // What the controller has counted can be counted.
+        // Look for a controller without a replica count only if the PDB's status is missing or outdated. A current
+        // status shows that the disruption controller can count the pods.
         if budget.rule.usesControllerScale, budget.status?.isCurrent != true {
             uncountableKind = counts.uncountableKind ?? ended.first.flatMap { cluster.pods[$0].owner?.kind }
         }
@@ -113,7 +126,8 @@ extension DisruptionLimit {
         pods.lazy.flatMap { cluster.volumes(of: cluster.pods[$0]) }.first { !$0.isForManyNodes }?.claim
     }
 
-    /// What is spent because a pod is broken is no matter of the operator.
+    /// Records that a Kubernetes operator will relax the PDB during a drain. A PDB that blocks evictions only because
+    /// pods are unhealthy stays blocking.
     private mutating func delegate(to manager: DisruptionBudget.ManagingOperator) {
         if manager.condition != nil {
             conditionalOperator = manager
@@ -124,7 +138,8 @@ extension DisruptionLimit {
         }
     }
 
-    /// The policy's default, as a `maxUnavailable` of the workload's replicas, and those of its partners.
+    /// Creates the limit that Evenkeel applies to a workload without a PDB. It acts like a `maxUnavailable` of `share`.
+    /// If several workloads share the limit, their replicas are added up.
     init(_ share: CountOrPercent, of workload: WorkloadID, pods: [Int], in cluster: Cluster) {
         let counts = DisruptionLimitPodCounts(pods, in: cluster)
         name = cluster.defaultBudgetName(of: workload)
@@ -135,13 +150,16 @@ extension DisruptionLimit {
             (expected, healthy) = (groups.desired, groups.healthy)
         } else if let members = cluster.serviceGroups[workload] {
             isShared = true
-            // One of them may have lost its only pod.
+            // Several workloads share this limit, and one of them may have no pod at the moment. Its replicas still
+            // count as expected.
             let empty = members.filter { counts.workloads[$0] == nil }
             expected = empty.reduce(counts.desired) { $0 + (cluster.workloads[$1]?.replicas ?? 0) }
         } else {
             expected = cluster.workloads[workload]?.replicas ?? pods.count
         }
-        // Nobody asked for this budget. It is to keep pods that serve elsewhere, or may be needed for a majority.
+        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. In three
+        // cases, all of its pods on a node may be down during that node's maintenance. The pods are interchangeable, or
+        // they all run on that node, or several workloads share the limit.
         let home = pods.first.map { cluster.pods[$0].node }
         toleratesNodeOutage =
             isShared || workload.hasInterchangeablePods || pods.allSatisfy { cluster.pods[$0].node == home }
@@ -162,7 +180,8 @@ extension DisruptionLimit {
 }
 
 extension DisruptionBudget.ManagingOperator {
-    /// Whether there is a pod that can take the work over.
+    /// Whether the workload that this Kubernetes operator manages has a second pod to fail over to. Also true if the
+    /// operator needs none.
     fileprivate func hasPeers(in cluster: Cluster, _ namespace: String) -> Bool {
         guard let peers else { return true }
         let all = cluster.pods.lazy.filter {
@@ -172,14 +191,14 @@ extension DisruptionBudget.ManagingOperator {
     }
 }
 
-/// The pods of a limit, counted.
+/// The pod counts of one disruption limit.
 private struct DisruptionLimitPodCounts {
-    /// By their controllers; pods without one are wanted by nobody.
+    /// The sum of the desired replicas of the pods' controllers. Pods without a controller add nothing to the sum.
     var desired = 0
     var healthy = 0
     var unready = 0
     var firstUnready: Int?
-    /// Those that are not ready, or have not started yet.
+    /// The number of pods that are unready or Pending.
     var broken = 0
     var uncountableKind: String?
     var workloads: [WorkloadID: Int] = [:]
@@ -203,7 +222,8 @@ private struct DisruptionLimitPodCounts {
         if pod.phase != .pending { unready += 1 }
     }
 
-    /// Counts twins by their controller.
+    /// Adds the desired replicas of `pod`'s workload to `desired`, once for each workload. If the workload has no
+    /// replica count, adds `count`, the number of pods with this template.
     private mutating func add(_ pod: Pod, _ count: Int, in cluster: Cluster) {
         guard let owner = pod.owner else { return }
         if !owner.isCountable { uncountableKind = uncountableKind ?? owner.kind }

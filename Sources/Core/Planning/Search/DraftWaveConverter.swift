@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Turns waves by number into waves by name, and says why they are as they are.
+/// Converts draft waves into plan waves: replaces indices with names, and adds the reason for each wave.
 struct DraftWaveConverter {
     let indexed: IndexedCluster
     let ledger: DisruptionBudgetLedger
     let task: DrainTask
-    /// The pods as they stand; those of `indexed` are what their controllers will make.
+    /// The pods as they exist now. In contrast, `indexed` has the pods as their controllers would recreate them.
     let currentPods: [Pod]
-    /// What the pass brings its nodes to; nil where it upgrades nothing.
+    /// The version to which these waves upgrade their nodes. Nil if the plan is not an upgrade.
     var version: Version?
 
     func waves(_ drafts: [DraftWave]) -> [Wave] {
@@ -52,13 +52,14 @@ struct DraftWaveConverter {
         return parts.joined(separator: "; ")
     }
 
-    /// A pod because of which a node had better leave last.
+    /// The name of a database primary on the wave's nodes, if any. The plan gives it as the reason why the wave comes
+    /// late.
     private func primaryPod(_ draft: DraftWave) -> String? {
         if draft.primaryNodes == 0 { return nil }
         return draft.moves.lazy.map { indexed.pod($0.pod) }.first(where: \.isPrimary).map { "\($0.id)" }
     }
 
-    /// The budget of which the wave leaves the smallest share.
+    /// Describes the disruption limit, such as a PDB, that the wave comes closest to exhausting.
     private func tightestLimitText(_ draft: DraftWave) -> String? {
         func share(_ use: (limit: Int, evictions: Int)) -> Double {
             Double(use.evictions) / Double(max(1, ledger.limits[use.limit].allowed))

@@ -1,6 +1,6 @@
-/// Tries everything, for clusters small enough: which nodes leave together, and where each pod goes.
+/// Tries all groupings of nodes and all placements of pods. Only for small clusters.
 ///
-/// Looks for as many nodes as can leave at all, however many waves that takes.
+/// Maximizes the number of drained nodes, however many waves that takes.
 struct ExhaustiveSearch {
     private struct SearchPosition: Hashable {
         var nodeOfPod: [Int]
@@ -8,7 +8,7 @@ struct ExhaustiveSearch {
     }
 
     private var seen: Set<SearchPosition> = []
-    /// How many places of pods are still tried.
+    /// The number of pod placements that may still be tried.
     private var remainingSteps: Int
     private(set) var best: (draft: PlanDraft, end: SearchState)
     private let task: DrainTask
@@ -35,7 +35,8 @@ struct ExhaustiveSearch {
         }
     }
 
-    /// One node, or several where rules between pods may need it; control-plane nodes alone and first.
+    /// The node sets to try as the next wave: single nodes, and also groups of nodes if pods have inter-pod rules.
+    /// Control-plane nodes go first, each in its own wave.
     private func groups(of draft: PlanDraft, _ state: SearchState) -> [[Int]] {
         let members = draft.unplanned.filter { task.controlPlane.contains($0) }
         let hasWorkersOut = draft.waves.contains { !$0.isControlPlane }
@@ -55,7 +56,7 @@ struct ExhaustiveSearch {
         return groups + Self.subsets(of: workers, upTo: min(maxNodes, 4))
     }
 
-    /// Of two elements and more.
+    /// All subsets with two to `size` elements, smallest first.
     private static func subsets(of nodes: [Int], upTo size: Int) -> [[Int]] {
         var all: [[Int]] = [[]]
         for node in nodes { all += all.filter { $0.count < size }.map { $0 + [node] } }
@@ -94,7 +95,8 @@ struct ExhaustiveSearch {
 }
 
 extension SearchState {
-    /// Everywhere a pod of the wave could go as things stand; settled nodes first, its own node last.
+    /// All possible target nodes for a pod. Nodes that need no further drain come first, and the pod's own node comes
+    /// last.
     fileprivate func allTargets(for pod: Int) -> [Int] {
         let open = feasibleNodes(for: pod)
         let settled = open.filter { phase[$0] == .settled }

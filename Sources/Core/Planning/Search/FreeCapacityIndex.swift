@@ -1,22 +1,25 @@
-/// Finds nodes with enough room quickly: a tree of the most that any node below has, by resource.
+/// Finds nodes with enough free capacity quickly. Each entry of the tree holds the maximum free amount of the nodes
+/// below it.
 struct FreeCapacityIndex {
-    /// The places of one height: the lowest are the nodes, and each higher one stands for a few of those below.
+    /// One level of the tree. The lowest level has one entry for each node.
     private struct TreeLevel {
-        /// Where its places begin among all.
+        /// The index of the level's first entry.
         var start: Int
         var count: Int
     }
 
-    /// How many places are under one. One node in a dozen has room, so passing neighbours is quicker than going up and down.
+    /// The number of children of each tree entry. Typically about one node in twelve has room for a pod. So scanning 16
+    /// siblings is faster than descending a deeper tree.
     private static let fanOut = 16
-    /// What a place has of everything that is not in the index: less than anybody.
+    /// The free amount that is stored for a node that is not in the index. It is lower than any request, so such a node
+    /// never matches.
     private static let absent = Int64.min
-    /// So many nodes are looked through faster one by one.
+    /// Up to this many nodes, a linear scan is faster than the index.
     static let linearScanLimit = 128
 
     private let width: Int
     private let levels: [TreeLevel]
-    /// By place and resource.
+    /// The maximum free amounts, by entry and resource.
     private var maxFree: [Int64]
 
     var isUsed: Bool { !levels.isEmpty }
@@ -34,7 +37,7 @@ struct FreeCapacityIndex {
         maxFree = Array(repeating: Self.absent, count: start * width)
     }
 
-    /// Puts in, or brings up to date, what a node has free.
+    /// Adds or updates the free capacity of a node.
     mutating func set(_ node: Int, _ free: ResourceTable) {
         for column in 0..<width { change(node, column, to: free[node, column]) }
     }
@@ -51,7 +54,7 @@ struct FreeCapacityIndex {
             entry /= Self.fanOut
             let common = (row.start + entry) * width + column
             let before = maxFree[common]
-            // Another place below has as much, or more.
+            // The parent's maximum comes from another child, so it does not change.
             if new <= before, old < before { return }
             if new < before {
                 let children = entry * Self.fanOut..<min(below.count, (entry + 1) * Self.fanOut)
@@ -63,14 +66,15 @@ struct FreeCapacityIndex {
         }
     }
 
-    /// What a row of `requests` asks, as ``first(from:having:)`` wants it: what is not asked is there on every node of the index.
+    /// Converts a row of `requests` for ``first(from:having:)``. Resources that are not requested match every node in
+    /// the index.
     func query(_ requests: ResourceTable, _ row: Int) -> [Int64] {
         (0..<width).map { requests[row, $0] > 0 ? requests[row, $0] : Self.absent + 1 }
     }
 
-    /// The first node from `start` on that has all of it.
+    /// The first node at or after `start` that has all requested amounts.
     ///
-    /// The hottest loop of all, so it goes over the bare memory.
+    /// This is the hottest loop of the search, so it uses unsafe buffers.
     func first(from start: Int, having needed: [Int64]) -> Int? {
         maxFree.withUnsafeBufferPointer { maxima in
             needed.withUnsafeBufferPointer { needed in first(from: start, maxima, needed) }
@@ -85,7 +89,7 @@ struct FreeCapacityIndex {
         var (height, entry, row) = (0, start, levels[0])
         while entry < row.count {
             let amounts = (row.start + entry) * width
-            // Mostly CPU and memory decide.
+            // Check CPU and memory first, because they usually decide.
             var covers = maxima[amounts] >= needed[0] && maxima[amounts + 1] >= needed[1]
             if covers { for column in 2..<width where maxima[amounts + column] < needed[column] { covers = false } }
             if covers, height == 0 { return entry }

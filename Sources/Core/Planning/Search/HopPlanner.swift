@@ -1,9 +1,9 @@
 package import ClusterModel
 
-/// Plans a campaign: the nodes that can leave service, in as few waves as it finds, a place for every pod they evict,
-/// and a finding for every node that cannot leave.
+/// Plans one pass over the nodes, such as one version step of an upgrade. The plan has as few waves as possible, and a
+/// target node for every evicted pod. Nodes that cannot be drained get findings.
 ///
-/// The same arguments give the same plan.
+/// The result is deterministic.
 package struct HopPlanner: Sendable {
     private let cluster: Cluster
     private let policy: MaintenancePolicy
@@ -11,23 +11,26 @@ package struct HopPlanner: Sendable {
     private let playbook: AttachedPlaybook?
     private let createdAt: Instant
     private let estimates: DurationEstimates
-    /// How many ways to search are tried at most.
+    /// The maximum number of search strategies to try.
     package var effort = HopPlanner.defaultEffort
-    /// What the plan tells beside its waves.
+    /// How much information the plan contains besides its waves.
     package var detail = PlanDetail.everything
-    /// See ``CampaignPlanner/machineFindings``.
+    /// The findings of the playbook's checks on the nodes. See `Planner.machineFindings`.
     var machineFindings: [Finding] = []
-    /// See ``Policy/ownCordons(in:)``.
+    /// The waivers that let the plan include nodes that its author has already cordoned. See
+    /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver] = []
-    /// If set, the search keeps only drafts that pass it. That costs a proof for each better draft.
+    /// If set, the search runs this verification on each better candidate plan that it finds. It keeps only candidates
+    /// that pass.
     var draftProof: PlanVerification?
 
     package static let defaultEffort = 800
 
     /// - Parameters:
-    ///   - playbook: what a run does on each node; the plan carries it along.
-    ///   - createdAt: when the cluster was read; what waivers are held against.
-    ///   - estimates: how long pods are away that wait for their node.
+    ///   - playbook: The steps to run on each node. They are stored in the plan.
+    ///   - createdAt: The time when the cluster was read. Waivers (accepted findings) that have expired by this time
+    ///     are ignored.
+    ///   - estimates: Used to estimate how long a pod stays Pending until its own node is back.
     package init(
         cluster: Cluster,
         policy: MaintenancePolicy,
@@ -44,7 +47,8 @@ package struct HopPlanner: Sendable {
         self.estimates = estimates
     }
 
-    /// Never fails: what cannot be planned is an obstacle among the plan's findings, and the rest is planned.
+    /// Creates the plan. Never fails: a node that cannot be planned gets a blocking finding, and the other nodes are
+    /// planned.
     package func plan() -> Plan {
         let waivers = ActiveWaivers(policy: policy, moment: createdAt, ownCordons: ownCordons)
         let indexed = IndexedCluster(cluster, waivers: waivers, letsPodsWait: request.letsPodsWait)
@@ -119,7 +123,7 @@ package struct HopPlanner: Sendable {
     private func drainTask(for nodes: [Int], _ indexed: IndexedCluster) -> DrainTask {
         let nodes = nodes.sorted()
         let members = nodes.filter(indexed.isControlPlane)
-        // A database's primary then hands over to a pod that has moved already.
+        // Nodes with a database primary go last, so that the primary fails over to a pod that has already moved.
         let controlPlane =
             members.filter { !indexed.primaryNodes.contains($0) } + members.filter { indexed.primaryNodes.contains($0) }
         return DrainTask(

@@ -1,49 +1,51 @@
 import ClusterModel
 
-/// The cluster by number: what nodes offer, what pods ask, where pods may stand.
+/// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {
-    /// Its pods are as their controllers make them anew: those have to fit elsewhere.
+    /// The cluster with each pod as its controller would recreate it, because these replacements have to fit.
     let cluster: Cluster
     let nodeIndex: [String: Int]
-    /// Names of the resources, the place of each in a row of amounts.
+    /// The resource names, in the order of the table columns.
     let resources: [String]
-    /// By node and resource.
+    /// The allocatable amounts, by node and resource.
     let capacity: ResourceTable
-    /// By pod and resource: what it asks of a new node.
+    /// The requests of each replacement pod, by pod and resource.
     let requests: ResourceTable
-    /// The same of the node on which it stands at first.
+    /// The requests of each existing pod on its current node, by pod and resource.
     let currentRequests: ResourceTable
     let initial: InitialPlacement
     let podsPendingForCapacity: [Int]
-    /// By node: the scheduler may place pods there.
+    /// True for each node that is Ready and not cordoned. Indexed by node.
     let isSchedulable: [Bool]
     let controlPlane: ControlPlane
-    /// By node: the number of its zone.
+    /// The zone number of each node.
     let zone: [Int]
     let zoneCount: Int
     let nodeFilters: NodeFilters
     let relations: InterPodRules
-    /// By pod: what becomes of it when it is evicted.
+    /// For each pod: what happens after its eviction, such as moving to another node or not being recreated.
     let evictionResult: [EvictionResult]
-    /// A waiver lets some pods wait for their nodes.
+    /// True if the user has accepted, with a waiver, that some pod stays Pending until its own node is back.
     let hasWaivedWaits: Bool
-    /// By pod.
+    /// The rare properties of each pod that a plan reports. Indexed by pod.
     let flags: [PodDrainWarningFlags]
-    /// By pod: a number that it shares with pods that ask for the same and may run on the same nodes. Empty where there are
-    /// few nodes.
+    /// The class of each pod. Pods of one class have equal requests and node requirements. Empty in small clusters.
     let equivalenceClass: [Int32]
-    /// Nodes with a pod that leads others, as a database's primary does.
+    /// The nodes that run a primary pod, such as that of a database.
     let primaryNodes: Set<Int>
-    /// The nodes of the campaign come back, and pods may wait for them.
+    /// True if the drained nodes return to service. An evicted pod that fits nowhere else may then stay Pending until
+    /// its node is back.
     let letsPodsWait: Bool
-    /// Pods that must not wait for their node: it could not be put back into service without them.
+    /// The pods that are the only backend of an admission webhook for Node objects. Such a pod must not stay Pending
+    /// until its node is back: the uncordon would need the webhook.
     let soleNodeWebhookPods: Set<PodID>
-    /// By resource: one over what a node has of it on average.
+    /// The weight of each resource: one divided by the average capacity of a node.
     let scale: [Double]
-    /// By pod: its share of an average node, all resources together.
+    /// The size of each pod, as its share of an average node summed over all resources.
     let size: [Double]
 
-    /// - Parameter letsPodsWait: whether the nodes of the campaign come back.
+    /// - Parameter letsPodsWait: Whether the drained nodes return to service, so that evicted pods may stay Pending
+    ///   until then.
     init(_ present: Cluster, waivers: ActiveWaivers, letsPodsWait: Bool) {
         let cluster = present.withReplacementPods.countingUnreadWorkloads
         self.cluster = cluster
@@ -94,7 +96,9 @@ final class IndexedCluster: Sendable {
         primaryNodes = Self.primaryNodes(cluster, initial.initialNode)
     }
 
-    /// A waiver lets no pod wait for a node that does not take it back, or that could not be uncordoned without it.
+    /// Computes what happens to each pod after its eviction. The user may have accepted that a pod stays Pending until
+    /// its own node is back. That acceptance is ignored if the node would reject the pod, or if the uncordon needs the
+    /// pod's webhook.
     private static func evictionResults(
         of cluster: Cluster,
         _ waivers: ActiveWaivers,
@@ -126,7 +130,8 @@ final class IndexedCluster: Sendable {
         }
     }
 
-    /// Where all pods of a workload say that they lead, none of them does.
+    /// Finds the nodes that run a database primary. If all pods of a workload are marked as primary, the mark is
+    /// ignored for that workload.
     private static func primaryNodes(_ cluster: Cluster, _ home: [Int?]) -> Set<Int> {
         let leaders = cluster.podIndices(whereTemplate: \.isPrimary).filter { home[$0] != nil }
         if leaders.isEmpty { return [] }
@@ -139,7 +144,7 @@ final class IndexedCluster: Sendable {
 
     func servesAPI(_ node: Int) -> Bool { controlPlane.servers[cluster.nodes[node].name] != nil }
 
-    /// Serves the API or has a member of etcd.
+    /// Whether the node runs an API server or an etcd member.
     func isControlPlane(_ node: Int) -> Bool { controlPlane.contains(cluster.nodes[node].name) }
 
     var initialNode: [Int?] { initial.initialNode }
@@ -151,14 +156,15 @@ final class IndexedCluster: Sendable {
 // MARK: Room that is kept for pods without a place
 
 extension IndexedCluster {
-    /// How much of a resource the scheduler keeps on the node from the pod: for those that are to start there and rank no lower.
+    /// The amount that the scheduler reserves on the node for Pending pods that have it as `nominatedNodeName`. Counts
+    /// only pods with at least the priority of `pod`.
     func reservedAmount(of resource: Int, on node: Int, from pod: Int) -> Int64 {
         guard let nominatedPods = initial.nominatedPods[node] else { return 0 }
         let rank = cluster.pods[pod].priority
         return nominatedPods.reduce(0) { $0 + (cluster.pods[$1].priority < rank ? 0 : requests[$1, resource]) }
     }
 
-    /// Whether the pod leaves that room alone, on a node that has enough for the pod itself.
+    /// Whether the pod still fits on the node after the capacity for nominated pods is subtracted.
     func respectsReservations(_ pod: Int, on node: Int, in free: ResourceTable) -> Bool {
         if initial.nominatedPods[node] == nil { return true }
         return resources.indices.allSatisfy { column in
@@ -168,28 +174,32 @@ extension IndexedCluster {
     }
 }
 
-/// Where the pods of a cluster stand before anything is moved.
+/// The placement of all pods before the first wave.
 struct InitialPlacement: Sendable {
-    /// By pod: the node it stands on.
+    /// The node of each pod. Nil for unscheduled and finished pods.
     private(set) var initialNode: [Int?]
-    /// By node: the pods that a drain evicts, and that other nodes have to take.
+    /// The pods that a drain evicts and that need another node. Indexed by node.
     private(set) var evictablePods: [[Int]]
-    /// By node and resource: what all unfinished pods there request.
+    /// The requests of all unfinished pods, by node and resource.
     private(set) var load: ResourceTable
-    /// By node and resource: what stays there when the node is drained.
+    /// The requests of the pods that stay on a node after a drain, such as DaemonSet pods. Indexed by node and
+    /// resource.
     private(set) var nodeBoundLoad: ResourceTable
-    /// By node: pods that a drain leaves alone and that have rules about others; daemons and mirrors.
+    /// For each node: the pods that a drain leaves there, such as DaemonSet pods. Lists only pods that take part in
+    /// inter-pod rules, such as affinity.
     private(set) var nodeBoundPods: [[Int]]
-    /// By node: the same of pods on their way out.
+    /// The terminating pods that take part in inter-pod rules. Indexed by node.
     private(set) var terminatingPods: [[Int]]
-    /// By node: pods that have no place yet, and for which the scheduler keeps room there. Mostly none.
+    /// By node: the Pending pods that have it as their `nominatedNodeName`. Usually empty.
     private(set) var nominatedPods: [Int: [Int]] = [:]
-    /// The row of all counts of the rules between pods.
+    /// For each counter of `InterPodRules`: the number of matching pods in each topology domain. All counters share one
+    /// flat array.
     private(set) var counts: [Int32]
-    /// By tally: its counts together, and with those pods that stand nowhere.
+    /// For each counter of `InterPodRules`: the number of matching pods in all topology domains together. Counters for
+    /// pod affinity also include unscheduled pods.
     private(set) var totals: [Int32]
 
-    /// - Parameter requests: what the pods hold now.
+    /// - Parameter requests: The current requests of the pods.
     fileprivate init(
         _ cluster: Cluster,
         _ nodeIndex: [String: Int],
@@ -236,7 +246,9 @@ struct InitialPlacement: Sendable {
         }
     }
 
-    /// Who is on its way out attracts nobody, but is no reason to begin elsewhere.
+    /// Adds a pod to the counters of the inter-pod rules. A terminating pod does not satisfy the affinity of other
+    /// pods, but is still added to the totals. So it blocks the scheduler's exception for the first pod of a group with
+    /// affinity to itself.
     private mutating func count(_ pod: Int, on node: Int?, _ relations: InterPodRules, isEnding: Bool) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         let kind = relations.ruleSets[Int(relations.ruleSetOfPod[pod])]

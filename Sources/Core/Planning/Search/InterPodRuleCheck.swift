@@ -1,34 +1,38 @@
-/// Rules that may keep a pod from a node: those that a trial leaves aside, or those that are broken there.
+/// A set of scheduling rules: either the rules that a pod violates on a node, or the rules to ignore.
 struct PlacementRules: OptionSet, Hashable {
     let rawValue: Int
     static let antiAffinity = Self(rawValue: 1)
     static let ports = Self(rawValue: 2)
     static let affinity = Self(rawValue: 4)
     static let spread = Self(rawValue: 8)
-    /// Pods that share a volume for one node.
+    /// The rule that pods which share a `ReadWriteOnce` volume must be on the same node.
     static let sharedVolume = Self(rawValue: 16)
     static let capacity = Self(rawValue: 32)
-    /// Budgets that let pods go only one after another.
+    /// The rule that PDBs let the pods move only one after another, and not all at once.
     static let rounds = Self(rawValue: 64)
-    /// What the pod asks of the node itself, if it may run on no other one.
+    /// The pod's node requirements, such as its node selector. This rule applies only if they allow no node except the
+    /// pod's current one.
     static let node = Self(rawValue: 128)
 }
 
-/// Judges one pod against the rules between pods, for one node after another.
+/// Checks one pod against the inter-pod rules, on one node after another.
 struct InterPodRuleCheck {
     private let rules: InterPodRules.RuleSet
     private let relaxed: PlacementRules
-    /// The counts of the emptiest domains, by spread.
+    /// For each topology spread constraint of the pod: the lowest number of matching pods in any domain.
     private let minCounts: [Int32]
-    /// Nothing that the pod needs stands anywhere, and it may be the first.
+    /// True if the pod may start although its affinity is unmet. The scheduler allows that if no pod matches the
+    /// affinity terms yet, and the pod matches them itself.
     private let isFirst: Bool
-    /// The node near which all that the pod needs still stands.
+    /// The pod's old node, if pods that satisfy its affinity leave that node later than the pod. The affinity then
+    /// counts as met in that node's topology domain.
     private let origin: Int?
 
     /// - Parameters:
-    ///   - mayBeFirst: whether a pod may come before all that it needs.
-    ///   - loose: spreads are left for the end of the wave.
-    ///   - origin: the pod's node, where its fellows leave it later than the pod.
+    ///   - mayBeFirst: Whether the pod may start without a match for its affinity, as the first pod of a group with
+    ///     affinity to itself.
+    ///   - loose: If true, topology spread is not checked here, but only when the wave is complete.
+    ///   - origin: The pod's current node, if pods that satisfy its affinity leave that node later than this pod.
     init(
         _ pod: Int,
         _ counts: InterPodRuleCounts,
@@ -46,9 +50,7 @@ struct InterPodRuleCheck {
 
     func allows(_ node: Int, _ counts: InterPodRuleCounts) -> Bool { violations(on: node, counts, limit: 1).isEmpty }
 
-    /// The rules that keep the pod from the node.
-    ///
-    /// - Parameter most: how many of them are looked for.
+    /// The rules that the pod would violate on the node. With `limit: 1`, returns after the first violation.
     func violations(on node: Int, _ counts: InterPodRuleCounts, limit: Int = .max) -> PlacementRules {
         var broken: PlacementRules = []
         if !relaxed.contains(.antiAffinity), rules.avoids.contains(where: { counts.count($0, at: node) > 0 }) {

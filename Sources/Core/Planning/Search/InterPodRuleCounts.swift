@@ -1,10 +1,10 @@
-/// The tallies of the rules between pods while pods are moved about.
+/// The current values of the inter-pod rule counters while the search moves pods.
 struct InterPodRuleCounts {
     private let relations: InterPodRules
     private(set) var counts: [Int32]
-    /// By tally: all that it means, wherever they stand; for pods that others need, those too that stand nowhere.
+    /// The total of each counter over all domains. Affinity counters also include unscheduled pods.
     private(set) var totals: [Int32]
-    /// By place: how many nodes of the domain take part.
+    /// For each topology domain: the number of its nodes that the counter considers. Indexed like `counts`.
     private var eligibleNodes: [Int32]
 
     init(_ relations: InterPodRules, _ initial: InitialPlacement, nodes: Int) {
@@ -29,20 +29,22 @@ struct InterPodRuleCounts {
 
     func hasNoRules(_ pod: Int) -> Bool { relations.ruleSetOfPod[pod] == 0 }
 
-    /// A pod comes to stand on a node, or leaves it.
+    /// Adds a pod to a node (`change` is 1) or removes it (-1).
     mutating func countPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].increments, node, change)
         countForAffinity(pod, on: node, by: change)
     }
 
-    /// A pod waits for its own node, which is out: it is in nobody's way anew, and nobody finds it there.
+    /// Counts a pod that stays Pending until its own node is back. Its host ports and anti-affinity still block other
+    /// pods, as if it ran on that node. It is not counted for pod affinity or topology spread.
     mutating func countWaitingPod(_ pod: Int, on node: Int, by change: Int32) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(ruleSet(of: pod).increments.filter { !relations.counters[$0].isSpread }, node, change)
     }
 
-    /// A pod that waits has not left its cordoned node yet. Spreads count it there, unless they leave such nodes out.
+    /// Counts a pod that is evicted last, and so is still on its cordoned node while the other pods are placed. Only
+    /// topology spread constraints that include cordoned nodes count the pod.
     mutating func countLastEviction(_ pod: Int, on node: Int) {
         add(
             ruleSet(of: pod).increments.filter {
@@ -53,7 +55,7 @@ struct InterPodRuleCounts {
         )
     }
 
-    /// A pod on its way out has ended.
+    /// Removes a terminating pod that has ended.
     mutating func removeTerminated(_ pod: Int, on node: Int) {
         if relations.ruleSetOfPod[pod] == 0 { return }
         add(ruleSet(of: pod).increments, node, -1)
@@ -65,7 +67,7 @@ struct InterPodRuleCounts {
         add(relations.ruleSets[Int(relations.ruleSetOfPod[pod])].satisfies, node, change)
     }
 
-    /// Notes that one of the pods of a tally is there at any time, whichever it is.
+    /// Records that a topology domain has at least one pod of this counter at every moment of the wave.
     mutating func keepOne(of counter: Int, at index: Int) {
         totals[counter] += 1
         counts[index] += 1
@@ -79,7 +81,8 @@ struct InterPodRuleCounts {
         }
     }
 
-    /// Takes a node out of the tallies that do not count nodes which are out, or puts it back.
+    /// Updates the counters that ignore cordoned nodes, when `node` is cordoned (`change` is -1) or uncordoned (1).
+    /// `remaining` lists the pods that stay on the node.
     mutating func countNode(_ node: Int, remaining: [Int], by change: Int32) {
         for counter in relations.countersIgnoringCordons {
             let index = relations.countIndex(counter, node)
@@ -96,12 +99,12 @@ struct InterPodRuleCounts {
 
     func hasDomain(_ counter: Int, _ node: Int) -> Bool { relations.countIndex(counter, node) >= 0 }
 
-    /// Whether both nodes are in one domain.
+    /// Whether both nodes are in the same topology domain, under the topology key of this counter.
     func sharesDomain(_ counter: Int, _ node: Int, _ other: Int) -> Bool {
         hasDomain(counter, node) && relations.countIndex(counter, node) == relations.countIndex(counter, other)
     }
 
-    /// The emptiest domain's count; too few domains count as an empty one.
+    /// The lowest count of any domain. 0 if there are fewer domains than `minDomains`.
     func minCount(_ spread: InterPodRules.SpreadRule) -> Int32 {
         let counter = relations.counters[spread.counter]
         var domains = 0

@@ -1,19 +1,23 @@
-/// Rules between pods, as counts of pods by topology domain; pods with equal rules share a kind.
+/// Affinity, anti-affinity, topology spread, host ports and shared volumes, expressed as pod counts by topology domain.
 ///
-/// A tally counts some pods by domain. A pod may stand where all tallies that it forbids are zero, those that it needs are
-/// not, and those that it spreads over stay even; while it stands somewhere it adds to the tallies that mean it.
+/// Each counter holds the number of matching pods in each domain. A pod fits on a node if three conditions hold in the
+/// node's domain. Its anti-affinity counters are zero, its affinity counters are above zero, and its spread counters
+/// stay within `maxSkew`.
+///
+/// Pods with equal rules share one `RuleSet`.
 struct InterPodRules: Sendable {
     struct DomainCounter: Sendable {
         var domains: Int
-        /// Where its counts begin in the row of all counts.
+        /// The start of this counter in the flat array of all counts.
         var offset: Int
-        /// How many counts there are: one for each domain.
+        /// The number of topology domains. The counter has one count for each domain.
         var width: Int
-        /// Only nodes of this set count; -1 means all.
+        /// The index of the node set whose pods this counter counts. -1 means all nodes.
         var eligible: Int
-        /// Pods are spread by it: who waits for a node stands nowhere, and counts for nothing.
+        /// True for the counter of a topology spread constraint. It leaves out pods that stay Pending until their own
+        /// node is back.
         var isSpread: Bool
-        /// A node that is out does not count, whatever stands there.
+        /// True if the counter leaves out cordoned nodes and the pods on them.
         var ignoresCordonedNodes: Bool
     }
 
@@ -21,44 +25,46 @@ struct InterPodRules: Sendable {
         var counter: Int
         var maxSkew: Int
         var minDomains: Int
-        /// The pod counts itself.
+        /// True if the constraint's selector matches the pod itself.
         var matchesSelf: Bool
     }
 
-    /// What pods with the same rules have in common.
+    /// The inter-pod rules that a group of pods share.
     struct RuleSet: Hashable, Sendable {
-        /// Tallies that a standing pod adds to.
+        /// The counters that a pod with this rule set increments in the topology domain of its node.
         var increments: [Int] = []
-        /// The same for tallies that others need.
+        /// The affinity counters that a pod with this rule set increments, because it matches the affinity terms of
+        /// other pods.
         var satisfies: [Int] = []
-        /// Tallies of pods that must not be in the domain.
+        /// The counters that must be zero in the pod's domain.
         var avoids: [Int] = []
-        /// Tallies of pods that bind a port of the node which is wanted.
+        /// The counters of conflicting host ports, which must be zero on the node.
         var ports: [Int] = []
-        /// Tallies of pods of which one must be in the domain.
+        /// The affinity counters that must be above zero in the pod's domain.
         var needs: [Int] = []
-        /// It is selected by all that it needs.
+        /// True if the pod matches all of its own affinity terms.
         var matchesOwnAffinity = false
         var spreads: [SpreadRule] = []
-        /// Tallies of pods that must all be on one node.
+        /// The counters for `ReadWriteOnce` volumes that the pod shares with other pods. All users of such a volume
+        /// must be on one node.
         var sharedVolumes: [Int] = []
 
-        /// Rules that depend on the whole wave, and are judged at its end.
+        /// True if the rules depend on the whole wave, and are checked after all its pods are placed.
         var needsWholeWaveCheck: Bool { !needs.isEmpty || !spreads.isEmpty || !sharedVolumes.isEmpty }
     }
 
-    /// By pod; 0 is a pod without such rules.
+    /// The index of each pod's rule set. 0 means no inter-pod rules.
     let ruleSetOfPod: [Int32]
     let ruleSets: [RuleSet]
     let counters: [DomainCounter]
-    /// By set of domains and node: the domain, or -1.
+    /// For each topology key and node: the index of the node's domain. -1 if the node lacks that label.
     private let domainOf: [Int32]
-    /// By set of nodes and node.
+    /// Whether a node belongs to a node set that a topology spread constraint considers. Indexed by set and node.
     private let isEligible: [Bool]
     private let nodes: Int
-    /// How many counts there are in all.
+    /// The length of the flat array of all counts.
     let width: Int
-    /// Tallies from which nodes that are out are taken.
+    /// The counters that ignore cordoned nodes.
     let countersIgnoringCordons: [Int]
 
     init(
@@ -79,10 +85,10 @@ struct InterPodRules: Sendable {
         countersIgnoringCordons = counters.indices.filter { counters[$0].ignoresCordonedNodes }
     }
 
-    /// No pod has rules about others.
+    /// True if no pod has inter-pod rules.
     var isEmpty: Bool { ruleSets.count == 1 }
 
-    /// The place of a node's count in the row of all counts; -1 where the node does not take part.
+    /// The index of the node's domain in the flat array of counts. -1 if the counter ignores the node.
     func countIndex(_ counter: Int, _ node: Int) -> Int {
         let entry = counters[counter]
         let domain = Int(domainOf[entry.domains * nodes + node])

@@ -1,11 +1,11 @@
 import ClusterModel
 
-/// Reads the rules between pods out of a cluster.
+/// Builds the `InterPodRules` of a cluster.
 struct InterPodRulesBuilder {
     private let cluster: Cluster
-    /// By pod: pods of one row have the same rules.
+    /// The template number of each pod. Pods of one template have the same rules.
     private let templateNumbers: [Int32]
-    /// By pod: the place of its kind in `kinds`, or -1.
+    /// The index of each pod's entry in `ruleSets`, or -1.
     private var slots: [Int]
     private var ruleSets: [InterPodRules.RuleSet] = []
     private var counters: [InterPodRules.DomainCounter] = []
@@ -15,7 +15,7 @@ struct InterPodRulesBuilder {
     private var setNumbers: [PodNodeRequirements: Int] = [:]
     private var width = 0
 
-    /// The number of the domains in which every node stands alone.
+    /// The index of the topology in which each node is its own domain.
     private static let byNode = 0
 
     private init(_ cluster: Cluster) {
@@ -55,7 +55,8 @@ struct InterPodRulesBuilder {
         var kindOf = Array(repeating: Int32(0), count: cluster.pods.count)
         var last: (slot: Int, number: Int32)?
         for (pod, slot) in slots.enumerated() where slot >= 0 {
-            // Replicas stand side by side, and comparing is quicker than hashing.
+            // Replicas are next to each other in the pod list, and usually have equal rules. So compare with the
+            // previous pod first, which is faster than hashing.
             if let last, ruleSets[last.slot] == ruleSets[slot] {
                 kindOf[pod] = last.number
                 continue
@@ -80,7 +81,7 @@ struct InterPodRulesBuilder {
         )
     }
 
-    /// - Parameter eligible: the set of nodes that a spread counts; others count all.
+    /// - Parameter eligible: The set of nodes that a spread constraint counts. Other counters count all nodes.
     private mutating func addCounter(over domains: Int, eligible: Int = -1, leavesWithNode: Bool = false) -> Int {
         let count = self.domains[domains].count
         counters.append(
@@ -112,7 +113,7 @@ struct InterPodRulesBuilder {
         change(&ruleSets[slots[pod]])
     }
 
-    /// The unfinished pods by the terms they carry, in the order of the first pod of each.
+    /// Each distinct term with the unfinished pods that have it, in order of first occurrence.
     private func podsByTerm(_ terms: (Pod) -> [PodAffinityTerm]) -> [(term: PodAffinityTerm, pods: [Int])] {
         var numbers: [PodAffinityTerm: Int] = [:]
         var result: [(term: PodAffinityTerm, pods: [Int])] = []
@@ -144,7 +145,7 @@ struct InterPodRulesBuilder {
         }
     }
 
-    /// Neither may a carrier stand beside what its term selects, nor that beside the carrier.
+    /// Anti-affinity is symmetric: a pod with the term and a pod that it selects must avoid each other.
     private mutating func addAntiAffinity(_ index: PodSelectorIndex) {
         for (term, owners) in podsByTerm(\.podAntiAffinity) {
             let selected = selected(by: term, index)
@@ -184,7 +185,8 @@ struct InterPodRulesBuilder {
 }
 
 extension PodNodeRequirements {
-    /// Whether a topology spread counts the node: a cordon is a taint, too.
+    /// Whether a topology spread constraint includes the node. If the constraint honors taints, a cordon is treated as
+    /// a taint.
     fileprivate func isEligibleForSpread(_ node: Node) -> Bool {
         !(honorsTaints && node.unschedulable) && areMet(by: node)
     }
@@ -196,7 +198,7 @@ extension InterPodRulesBuilder {
     private struct Constraint: Hashable {
         var namespace: String
         var spread: TopologySpread
-        /// Tells which nodes the spread counts.
+        /// The requirements that a node must meet to be included in the topology spread calculation.
         var nodes: PodNodeRequirements
     }
 
@@ -257,7 +259,7 @@ extension InterPodRulesBuilder {
         return nodeSets.count - 1
     }
 
-    /// One tally for each port that somebody binds.
+    /// Adds one counter for each host port in use.
     private mutating func addPorts() {
         var numbers: [HostPort: Int] = [:]
         let binders = cluster.podIndices { !$0.hostPorts.isEmpty }.filter { !cluster.pods[$0].isFinished }
@@ -277,7 +279,8 @@ extension InterPodRulesBuilder {
         }
     }
 
-    /// Two tallies for each disk that a pod has for itself on its node: one of all its users, and one of those that write.
+    /// Adds two counters for each inline disk volume that pods on one node cannot share for writing. One counts all
+    /// pods that use the disk, and one counts the pods that write to it.
     private mutating func addDisks() {
         var users: [String: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.exclusiveDisks.isEmpty })
@@ -296,7 +299,7 @@ extension InterPodRulesBuilder {
         }
     }
 
-    /// Pods whose volume attaches to one node stand together.
+    /// Adds counters that keep pods on one node if they share a single-node volume.
     private mutating func addSharedClaims() {
         var users: [ClaimID: [Int]] = [:]
         for index in cluster.podIndices(whereTemplate: { !$0.claims.isEmpty }) where !cluster.pods[index].isFinished {
@@ -307,7 +310,8 @@ extension InterPodRulesBuilder {
             }
         }
         for (_, all) in users.sorted(by: { $0.key < $1.key }) where all.count > 1 {
-            // While a pod ends on another node, the volume is still there: those that wait for it may do so anywhere.
+            // Ignore a pod that is terminating on another node. The volume stays attached to that node until the pod is
+            // gone. The other pods must wait for that on any node, so it does not restrict their placement.
             let homes = Set(all.map { cluster.pods[$0] }.filter { !$0.terminating }.compactMap(\.node))
             let pods = all.filter { !cluster.pods[$0].terminating || cluster.pods[$0].node.map(homes.contains) == true }
             if pods.count < 2 { continue }

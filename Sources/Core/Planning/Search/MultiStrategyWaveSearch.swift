@@ -1,17 +1,19 @@
-/// Searches the waves of one pass over nodes: many ways are tried, the best is kept.
+/// Searches for the best division of the nodes into waves, for one pass such as one version step of an upgrade. Tries
+/// many strategies, and keeps the best result.
 struct MultiStrategyWaveSearch {
     let indexed: IndexedCluster
     let ledger: DisruptionBudgetLedger
-    /// How many ways to search are tried at most; fewer where the cluster is big.
+    /// The maximum number of strategies to try. Large clusters use fewer.
     var effort: Int
-    /// As many rounds as a drain has time for.
+    /// The number of eviction rounds that fit into the drain timeout.
     var maxRounds: Int
-    /// A draft that fails this check does not replace the one before it.
+    /// Checks a candidate plan. A candidate that fails does not replace the best candidate so far.
     var isValid: (PlanDraft) -> Bool
 
-    /// Pods wait for their own node only where it could not leave otherwise.
+    /// Finds the best candidate plan. A pod stays Pending until its own node is back only if the node cannot be drained
+    /// in any other way.
     ///
-    /// - Parameter start: where the pods stand; its task names the nodes.
+    /// - Parameter start: The initial placement of the pods. `start.task` names the nodes to drain.
     func best(from start: SearchState) -> (draft: PlanDraft, end: SearchState) {
         let found = searchUnmerged(from: start)
         var start = start
@@ -26,7 +28,8 @@ struct MultiStrategyWaveSearch {
         found.flatMap { isValid($0.draft) ? $0 : nil }
     }
 
-    /// A full cluster may not stay as planned: whatever is hard to move goes first.
+    /// Moves heavily loaded nodes to earlier waves. During a run, the real pod placement drifts from the plan. In a
+    /// nearly full cluster, the pods of such a node may no longer fit at the end.
     private func withFullNodesFirst(
         _ found: (draft: PlanDraft, end: SearchState),
         from ready: SearchState
@@ -45,7 +48,8 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// The best waves that have no more rounds than their neediest nodes need.
+    /// The best candidate plan before `WaveMerger` combines waves. Each wave has only as many eviction rounds as its
+    /// slowest node needs.
     private func searchUnmerged(from start: SearchState) -> (draft: PlanDraft, end: SearchState) {
         var start = start
         var found = search(from: start)
@@ -59,7 +63,8 @@ struct MultiStrategyWaveSearch {
         return found.draft.unplanned.isEmpty || start.phase.count > 8 ? found : withAnyPodWaiting(found, from: start)
     }
 
-    /// Lets any pod wait, for clusters so small that nodes may only have one way to leave.
+    /// Searches again, and lets almost any evicted pod stay Pending until its own node is back. Tiny clusters may have
+    /// no other solution.
     private func withAnyPodWaiting(
         _ found: (draft: PlanDraft, end: SearchState),
         from start: SearchState
@@ -75,10 +80,13 @@ struct MultiStrategyWaveSearch {
         return wider.draft.unplanned.count < found.draft.unplanned.count ? wider : found
     }
 
-    /// How often it is tried to let more pods wait; the control plane's come before those of its workers.
+    /// The maximum number of times that the search is repeated. Each repeat lets more pods stay Pending until their own
+    /// node is back. Several repeats are needed, because the control-plane nodes must be solved before the workers are
+    /// tried.
     private static let maxWaitingRetries = 4
 
-    /// - Parameter known: what is known from fewer pods that wait; a big cluster is searched once more the same way only.
+    /// - Parameter known: The result of an earlier search, in which fewer pods were allowed to stay Pending until their
+    ///   node is back. In a large cluster, only the strategy of that result is tried again.
     private func search(from start: SearchState, like known: PlanDraft? = nil) -> (draft: PlanDraft, end: SearchState) {
         let bounds = PlanCostLowerBoundCalculator(
             indexed: indexed,
@@ -111,7 +119,8 @@ struct MultiStrategyWaveSearch {
     }
 
     private static let largeClusterPods = 1_000
-    /// Where most nodes cannot leave, each way to search tries them again and again.
+    /// In a large cluster, no further strategy starts once the search has made this many attempts for each node. If
+    /// most nodes cannot be drained, each strategy would otherwise retry them many times.
     private static let triesPerNode = 20
 
     private func searchedExhaustively(
@@ -137,7 +146,7 @@ struct MultiStrategyWaveSearch {
         return improvement.best
     }
 
-    /// Where the pods stand once the control plane has been serviced as drafted.
+    /// The state after the draft's control-plane waves.
     private func stateAfterControlPlane(_ draft: PlanDraft, from start: SearchState) -> SearchState {
         var ready = start
         for wave in draft.waves where wave.isControlPlane { ready.replay(wave) }

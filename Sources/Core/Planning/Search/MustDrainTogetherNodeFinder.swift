@@ -1,6 +1,7 @@
-/// Nodes that may have to leave together, because pods of theirs stand in one another's way or need one another.
+/// Finds nodes that may have to be drained together, because their pods need or block each other.
 enum MustDrainTogetherNodeFinder {
-    /// The nodes on which pods stand that a pod of a node needs, then pairs; the likeliest first.
+    /// Groups of nodes that might be drainable together, the most promising first. Nodes whose pods are linked by pod
+    /// affinity come first. Then come all pairs of nodes whose pods have inter-pod rules.
     static func groups(of waiting: [Int], in state: SearchState, upTo limit: Int) -> [[Int]] {
         var groups: [[Int]] = []
         for node in waiting {

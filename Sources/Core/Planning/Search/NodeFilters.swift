@@ -1,23 +1,25 @@
 import ClusterModel
 
-/// The scheduler's filters that look at nodes alone, for all pods of a cluster; pods that ask for the same share one answer.
+/// The scheduler's filters that depend only on the node, evaluated for all pods. Pods with equal requirements share one
+/// result.
 struct NodeFilters: Sendable {
     private struct RuleSet: Hashable {
         var requirements: PodNodeRequirements
-        /// A claim is missing, not bound, or another pod's alone.
+        /// True if a claim is missing, unbound, or in exclusive use by another pod.
         var hasClaimProblem: Bool
 
         func admit(_ node: Node) -> Bool { !hasClaimProblem && requirements.areMet(by: node) }
     }
 
-    /// By pod: the number of its rules.
+    /// For each pod: the index of its set of node requirements. Pods with equal requirements share one set.
     let rules: [Int32]
-    /// By rules: the open nodes that satisfy them, ascending.
+    /// For each set of node requirements: the schedulable nodes that satisfy it, in ascending order.
     let nodes: [[Int]]
-    /// By rules: an open node on which the scheduler may put such a pod, and where it never starts.
+    /// For each set of node requirements: a node that the scheduler would accept, but that cannot run the images of
+    /// those pods.
     private let misschedulingNodes: [Int32: Int]
     private let distinct: [RuleSet]
-    /// By rules and node.
+    /// Whether a node satisfies a set of node requirements. Indexed by set and node.
     private let admits: [Bool]
     private let width: Int
 
@@ -68,21 +70,21 @@ struct NodeFilters: Sendable {
         return nodes.indices.first { isOpen[$0] && !images.areMet(by: nodes[$0]) && seen.admit(nodes[$0]) }
     }
 
-    /// The open nodes that take the pod, ascending.
+    /// The schedulable nodes that accept the pod, in ascending order.
     func nodes(for pod: Int) -> [Int] { nodes[Int(rules[pod])] }
 
     func admits(_ pod: Int, on node: Int) -> Bool { admits[Int(rules[pod]) * width + node] }
 
     func requirements(of pod: Int) -> PodNodeRequirements { distinct[Int(rules[pod])].requirements }
 
-    /// A node on which the scheduler may put the pod, and where it never starts; nil where there is none.
+    /// A node that the scheduler would accept, but on which the pod cannot start. Nil if there is none.
     func misschedulingNode(for pod: Int) -> Int? { misschedulingNodes[rules[pod]] }
 
     var hasMisschedulingNodes: Bool { !misschedulingNodes.isEmpty }
 
-    /// Whether a node that has been out takes the pod again.
+    /// Whether the node will accept the pod after the node's maintenance.
     ///
-    /// - Parameter isUncordoned: as if somebody else's cordon were gone.
+    /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
     func admits(_ pod: Int, onReturnOf node: Node, isUncordoned: Bool = false) -> Bool {
         if node.staysCordoned, !isUncordoned { return false }
         let rules = distinct[Int(rules[pod])]
@@ -91,6 +93,7 @@ struct NodeFilters: Sendable {
 }
 
 extension Node {
-    /// By somebody else, whose cordon is still there after the maintenance.
+    /// True if another user or tool has cordoned the node. Evenkeel does not remove such a cordon after the
+    /// maintenance.
     var staysCordoned: Bool { unschedulable && cordonOwner == nil }
 }

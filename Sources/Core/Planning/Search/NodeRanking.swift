@@ -1,8 +1,10 @@
-/// In which order waiting nodes are tried: those first that spend budgets of which much is still to be spent.
+/// Decides in which order the search tries nodes. Nodes under PDBs with many remaining evictions go first.
 struct NodeRanking {
-    /// By limit: evictions still to come, over what may go at once.
+    /// For each disruption limit, such as a PDB: the number of eviction rounds that it still needs. That is its
+    /// remaining evictions, divided by the evictions that it allows at once.
     private var pressure: [Double]
-    /// By node: what the style leaves to chance.
+    /// A random offset for each node's rank, so that search strategies try the nodes in different orders. It is scaled
+    /// by `SearchStrategy.noise`.
     let noise: [Double]
 
     init(_ state: SearchState, style: SearchStrategy) {
@@ -27,7 +29,7 @@ struct NodeRanking {
         return late.isEmpty ? order : order.filter { !late.contains($0) } + order.filter(late.contains)
     }
 
-    /// Rounds that the node's scarcest budget still has to go through.
+    /// The highest number of eviction rounds that any disruption limit of the node's pods still needs.
     func pressure(of node: Int, in state: SearchState) -> Double {
         state.limitUsage[node].reduce(0) { max($0, pressure[$1.limit]) }
     }

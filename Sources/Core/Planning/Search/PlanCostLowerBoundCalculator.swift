@@ -1,11 +1,12 @@
-/// What no plan for the same nodes can do with less of; every bound is a proof, none an estimate.
+/// Computes the minimum numbers of waves, eviction rounds and evictions that any plan for these nodes needs.
 ///
-/// They are bounds of plans in which no other pods wait for their own node than those that may.
+/// The bounds assume that only the pods in `podsWaitingForNode` may stay Pending until their own node is back.
 struct PlanCostLowerBoundCalculator {
     let bounds: PlanCostLowerBounds
-    /// Fewer evictions need more waves.
+    /// The minimum number of evictions for a plan that also has the minimum number of waves. A plan with fewer
+    /// evictions would need more waves.
     private let evictionsInFewestWaves: Int
-    /// Pods that may wait.
+    /// The number of pods that may stay Pending until their own node is back.
     private let maxWaitingPods: Int
 
     init(indexed: IndexedCluster, ledger: DisruptionBudgetLedger, task: DrainTask, podsWaitingForNode: Set<Int>) {
@@ -29,11 +30,13 @@ struct PlanCostLowerBoundCalculator {
         maxWaitingPods = podsWaitingForNode.count + indexed.evictionResult.count { $0 == .mayWaitForNode }
     }
 
-    /// Every pod moves once. Where there is no spare node, the first nodes that leave have only nodes to give their pods to that
-    /// leave later, so these pods move once more: those of the first node of the control plane, and those of the first worker
-    /// that no node of the control plane takes.
+    /// The minimum number of evictions. Every pod moves at least once.
     ///
-    /// - Parameter firstWorkers: how many workers leave first at least, all at the same time.
+    /// If the plan drains every schedulable node, the first evicted pods land on nodes that are drained later. So two
+    /// groups of pods move twice. One group is the pods of the first control-plane node. The other is the pods of the
+    /// first worker wave that no control-plane node accepts.
+    ///
+    /// - Parameter firstWorkers: The minimum number of workers in the first worker wave.
     private static func evictions(
         _ indexed: IndexedCluster,
         _ task: DrainTask,
@@ -65,7 +68,8 @@ struct PlanCostLowerBoundCalculator {
             && evictions <= evictionsInFewestWaves && draft.earlyPrimaries == 0
     }
 
-    /// So near that a big cluster is not searched again for what is left to win.
+    /// Whether the candidate plan is so close to the lower bounds that another search in a large cluster is not
+    /// worthwhile.
     func areNearlyMet(by draft: PlanDraft) -> Bool {
         let (left, waves, rounds, evictions) = (draft.unplanned.count, draft.waves.count, draft.rounds, draft.evictions)
         return left == 0 && waves <= bounds.waves && rounds <= bounds.rounds + 1 + bounds.rounds / 40
@@ -90,7 +94,8 @@ struct PlanCostLowerBoundCalculator {
         return bound
     }
 
-    /// A pod is evicted at least once, and r rounds let go r times what a budget allows.
+    /// The minimum number of eviction rounds that the PDBs require. Each pod is evicted at least once, and one round
+    /// evicts only as many pods as a PDB allows at once.
     private static func budgetRounds(_ indexed: IndexedCluster, _ ledger: DisruptionBudgetLedger, _ nodes: [Int]) -> Int
     {
         var counts: [Int: Int] = [:]
@@ -100,7 +105,9 @@ struct PlanCostLowerBoundCalculator {
         return counts.reduce(0) { max($0, ledger.limits[$1.key].rounds(for: $1.value) ?? 0) }
     }
 
-    /// A wave has as many rounds as its neediest node, which is no less than its nodes need on average.
+    /// The minimum number of eviction rounds: the sum of the rounds that each node needs alone, divided by the maximum
+    /// wave size. This holds because a wave needs as many rounds as its slowest node, and so at least the average of
+    /// its nodes.
     private static func nodeRounds(
         _ indexed: IndexedCluster,
         _ ledger: DisruptionBudgetLedger,
@@ -114,15 +121,17 @@ struct PlanCostLowerBoundCalculator {
         return (sum + task.limits.maxOut - 1) / task.limits.maxOut
     }
 
-    /// What is out in a wave has to fit into what is free in all.
+    /// The minimum number of waves that the cluster's capacity requires. The nodes of one wave together cannot have
+    /// more capacity than the whole cluster has free.
     ///
-    /// Counts the nodes that pods may come to or leave. Holds for resources of which no such node is overdrawn.
+    /// Considers only nodes that are schedulable or in the plan. Ignores a resource that is overcommitted on any of
+    /// those nodes.
     private static func capacityWaves(_ indexed: IndexedCluster, _ nodes: [Int], _ podsWaitingForNode: Set<Int>) -> Int
     {
         let planned = Set(nodes)
         let all = indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] || planned.contains($0) }
         return (0..<indexed.resources.count).reduce(nodes.isEmpty ? 0 : 1) { bound, column in
-            // Pods that come to share a node may share volumes there.
+            // Skip volume limits, because pods on the same node may share volumes.
             if ResourceFit.driver(ofResource: indexed.resources[column]) != nil { return bound }
             var leaving: Int64 = 0
             var free: Int64 = 0

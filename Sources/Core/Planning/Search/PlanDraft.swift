@@ -1,35 +1,36 @@
-/// A wave by number, as the search makes it.
+/// A wave during the search, with indices instead of names.
 struct DraftWave {
     struct Move {
         var pod: Int
         var from: Int
-        /// The same as `from` for a pod that waits for its node, or that nobody makes again.
+        /// The target node. Equals `from` if the pod stays Pending until its own node is back, or is not recreated.
         var to: Int
     }
 
     var nodes: [Int]
     var rounds: Int
     var moves: [Move]
-    /// Evictions by limit, ascending.
+    /// The number of evictions under each disruption limit, such as a PDB. Sorted by the index of the limit.
     var evictionsByLimit: [(limit: Int, evictions: Int)]
-    /// Pods that wait for their own node.
+    /// The number of pods that stay Pending until their own node is back.
     var waitingPodCount = 0
     var isControlPlane: Bool
     var isCanary = false
-    /// Nodes that had better leave last.
+    /// How many nodes of this wave run a database primary.
     var primaryNodes = 0
-    /// Rounds that it has only because of pods that came to its nodes in earlier waves.
+    /// The additional eviction rounds that this wave needs because earlier waves have moved pods onto its nodes.
     var extraRounds = 0
 }
 
-/// What one run of the search came to.
+/// The result of one search.
 struct PlanDraft {
     var waves: [DraftWave] = []
-    /// Nodes that found no place for their pods.
+    /// The nodes whose pods could not be placed.
     var unplanned: [Int] = []
-    /// Workers wait for control-plane nodes that could not go.
+    /// True if the workers are not planned, because the control-plane nodes must go first and some of those could not
+    /// be planned.
     var workersWait = false
-    /// The way of searching that led here.
+    /// The search strategy that produced this draft.
     var strategy: SearchStrategy?
 
     var rounds: Int { waves.reduce(0) { $0 + $1.rounds } }
@@ -39,14 +40,16 @@ struct PlanDraft {
 
     var extraRounds: Int { waves.reduce(0) { $0 + $1.extraRounds } }
 
-    /// Nodes that had better leave last, and leave before others.
+    /// How many nodes with a database primary are drained too early: in a wave before some worker without a primary.
     var earlyPrimaries: Int { waves.earlyPrimaries }
 
-    /// Canary waves after the first. Each one is watched for the whole soak time.
+    /// The number of canary waves (small first waves) beyond the first one. Each adds the full observation time to the
+    /// run.
     private var extraCanaries: Int { max(0, waves.count(where: \.isCanary) - 1) }
 
-    /// Less is better: nodes left out, pods that wait for their node, waves, nodes that leave too early, rounds, evictions. A
-    /// round that need not be is worth two waves.
+    /// The cost of the candidate plan; lower is better. The values are compared in this order: unplanned nodes, pods
+    /// that stay Pending, waves, database primaries drained too early, eviction rounds, evictions. In the value for
+    /// waves, each avoidable eviction round counts as two waves.
     var cost: (Int, Int, Int, Int, Int, Int) {
         (
             unplanned.count, waitingPodCount, waves.count + 2 * extraRounds + extraCanaries, earlyPrimaries, rounds,
@@ -56,7 +59,7 @@ struct PlanDraft {
 }
 
 extension [DraftWave] {
-    /// Nodes that had better leave last, and leave before others.
+    /// How many nodes with a database primary are drained too early: in a wave before some worker without a primary.
     var earlyPrimaries: Int {
         let last = lastIndex { !$0.isControlPlane && $0.primaryNodes < $0.nodes.count } ?? 0
         return prefix(last).reduce(0) { $0 + $1.primaryNodes }

@@ -1,19 +1,19 @@
 import ClusterModel
 
-/// Facts that only some pods have, and that a plan reports. A loop over all pods can skip those without a mark.
+/// Rare properties of a pod that a plan reports. Loops over all pods can skip pods without flags.
 struct PodDrainWarningFlags: OptionSet, Sendable {
     let rawValue: UInt8
     static let bare = PodDrainWarningFlags(rawValue: 1)
     static let job = PodDrainWarningFlags(rawValue: 2)
     static let doNotEvict = PodDrainWarningFlags(rawValue: 4)
-    /// Nobody here knows whether its controller makes it again.
+    /// Evenkeel does not know whether the controller recreates the pod.
     static let unknownController = PodDrainWarningFlags(rawValue: 8)
-    /// Its successor may come back to a cordoned node; a pod without a controller has none.
+    /// The replacement pod may be scheduled on a cordoned node. Never set for a bare pod.
     static let toleratesCordon = PodDrainWarningFlags(rawValue: 16)
-    /// It states caveats.
+    /// Something in the pod's spec may keep its replacement from starting as planned. See `EvictionRisk`.
     static let evictionRisks = PodDrainWarningFlags(rawValue: 32)
     static let emptyDirectory = PodDrainWarningFlags(rawValue: 64)
-    /// Its workload has one replica, which ends before the next one starts.
+    /// The workload has one replica, which stops before its replacement starts.
     static let singleReplica = PodDrainWarningFlags(rawValue: 128)
 
     init(rawValue: UInt8) { self.rawValue = rawValue }
@@ -29,7 +29,8 @@ struct PodDrainWarningFlags: OptionSet, Sendable {
         if pod.doNotEvictAnnotation != nil { insert(.doNotEvict) }
         if pod.toleratesCordon, pod.owner != nil { insert(.toleratesCordon) }
         if !pod.evictionRisks.isEmpty { insert(.evictionRisks) }
-        // Those of a virtual machine hold sockets and the like, and nothing of its own.
+        // Do not flag the pod of a virtual machine. Its emptyDir volumes hold only sockets and similar files, so no
+        // data is lost.
         if pod.hasEmptyDir, !pod.isVirtualMachine { insert(.emptyDirectory) }
         let replicas = pod.workload.flatMap { workloads[$0]?.replicas }
         if replicas == 1, !pod.startsFirst { insert(.singleReplica) }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Finds the unfinished pods that selectors mean, by one label that a selector asks for.
+/// Finds the unfinished pods that match a selector, using an index on one label of each selector.
 struct PodSelectorIndex {
     private struct Label: Hashable {
         var key: String
@@ -8,14 +8,14 @@ struct PodSelectorIndex {
     }
 
     private let pods: [Pod]
-    /// By pod: pods of one row have the same labels.
+    /// The template number of each pod. Pods of one template have the same labels.
     private let templateNumbers: [Int32]
     private let live: [Int]
     private var numbers: [Label: Int] = [:]
-    /// By label.
+    /// The pods that have each label, indexed by label number.
     private var labelled: [[Int]] = []
 
-    /// - Parameter selectors: all that will be asked for.
+    /// - Parameter selectors: All selectors that will be queried.
     init(_ pods: [Pod], templateNumbers: [Int32], for selectors: [LabelSelector]) {
         self.pods = pods
         self.templateNumbers = templateNumbers
@@ -46,7 +46,7 @@ struct PodSelectorIndex {
         selector.matchLabels.min { $0.key < $1.key }.map { Label(key: $0.key, value: $0.value) }
     }
 
-    /// Ascending.
+    /// The indices of the matching pods, in ascending order.
     func pods(matching selector: LabelSelector, where isIncluded: (Pod) -> Bool) -> [Int] {
         let candidates =
             Self.indexLabel(of: selector).map { label in numbers[label].map { labelled[$0] } ?? [] } ?? live

@@ -1,19 +1,20 @@
 import ClusterModel
 
-/// What nodes offer and pods ask for, with the volumes that a driver attaches as one more resource.
+/// The allocatable resources of nodes and the requests of pods. Volume attach limits are treated as extra resources.
 ///
-/// The search counts a volume of several pods once where they must share a node, and else with each of them.
+/// If several pods use one volume and must run on the same node, the volume takes one attach slot. Otherwise it takes
+/// one slot for each pod.
 struct ResourceFit {
-    /// By node.
+    /// Indexed by node.
     let allocatable: [Resources]
-    /// By pod: what it asks of a new node.
+    /// The requests of each replacement pod. Indexed by pod.
     let requests: [Resources]
-    /// By pod: what it holds of its own node now; nil where that is the same for all of them.
+    /// The requests of each existing pod on its current node. Nil if they equal `requests`.
     let currentRequests: [Resources]?
 
     /// - Parameters:
-    ///   - cluster: with the pods as they are.
-    ///   - renewed: with the pods as their controllers make them anew.
+    ///   - cluster: The cluster with its current pods.
+    ///   - renewed: The cluster with their replacement pods.
     init(_ cluster: Cluster, renewed: Cluster) {
         let limited = cluster.limitedDrivers
         allocatable = cluster.nodes.map { node in
@@ -36,20 +37,20 @@ struct ResourceFit {
         }
     }
 
-    /// How the resource is called that stands for a driver's volumes.
+    /// The resource name for a driver's volume attach slots.
     static func resource(of driver: String) -> String { prefix + driver }
 
-    /// Nil for a resource that stands for no volumes.
+    /// The CSI driver whose volume attach slots this resource name stands for. Nil for other resources.
     static func driver(ofResource name: String) -> Substring? {
         name.hasPrefix(prefix) ? name.dropFirst(prefix.count) : nil
     }
 
     private static let prefix = "volumes of "
 
-    /// More volumes than anybody has, and few enough to be added up.
+    /// A value that means "no limit", but is small enough to be summed without overflow.
     private static let unlimited: Int64 = 1 << 40
 
-    /// - Parameter isOnce: whether a volume counts only once for all the pods of one node.
+    /// - Parameter isOnce: whether a volume takes only one attach slot, even if several pods on the node use it.
     private static func adding(
         _ drivers: Set<String>,
         of cluster: Cluster,
@@ -72,7 +73,7 @@ struct ResourceFit {
 }
 
 extension Cluster {
-    /// Drivers that some nodes lack, or that attach no more than so many volumes.
+    /// The drivers that some node lacks, or that have an attach limit.
     fileprivate var limitedDrivers: Set<String> {
         var registered: [String: Int] = [:]
         for limits in volumeLimits.values {
@@ -82,7 +83,7 @@ extension Cluster {
     }
 }
 
-/// A volume on a node; claims that are not bound have one each.
+/// A volume on a node. A PVC that is not yet bound is treated as a separate volume.
 private struct PlacedVolume: Hashable {
     var volume: String
     var node: String?

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Rows of resource amounts in one block of memory.
+/// A table of resource amounts in one block of memory, with a row for each node or pod.
 struct ResourceTable {
     let width: Int
     private(set) var values: [Int64]
@@ -38,7 +38,7 @@ struct ResourceTable {
         for column in 0..<width { values[target * width + column] -= other.values[row * width + column] }
     }
 
-    /// Whether row `target` has all that `row` of `requests` asks; what is not asked does not count.
+    /// Whether row `target` has enough for `row` of `requests`. Resources that are not requested are ignored.
     func covers(_ requests: ResourceTable, _ row: Int, at target: Int) -> Bool {
         for column in 0..<width {
             let wanted = requests.values[row * width + column]
@@ -47,14 +47,14 @@ struct ResourceTable {
         return true
     }
 
-    /// By column, over all rows.
+    /// The sum of each column.
     func sums() -> [Int64] {
         var sums: [Int64] = Array(repeating: 0, count: width)
         for (index, value) in values.enumerated() { sums[index % width] += value }
         return sums
     }
 
-    /// By row: the sum of its amounts, each times the weight of its column.
+    /// The weighted sum of each row, with one weight for each column.
     func weighted(by weights: [Double]) -> [Double] {
         (0..<values.count / width).map { row in
             weights.indices.reduce(0) { $0 + Double(self[row, $1]) * weights[$1] }

@@ -1,5 +1,5 @@
 extension SearchState {
-    /// Carries the wave out: moved pods sit on their targets, the nodes come back empty.
+    /// Completes the current wave: the pods move to their targets, and the nodes return empty.
     mutating func finish(isControlPlane: Bool, isCanary: Bool = false) -> DraftWave {
         placeWaitingPods()
         var moves = wave.notRecreated.map { DraftWave.Move(pod: $0, from: nodeOfPod[$0], to: nodeOfPod[$0]) }
@@ -36,11 +36,12 @@ extension SearchState {
         return makeDraftWave(moves, isControlPlane: isControlPlane, isCanary: isCanary)
     }
 
-    /// Carries out a wave that was drafted from here, with each pod where the draft has it.
+    /// Applies a wave of a candidate plan again, with exactly the same pod moves.
     ///
-    /// A new search could put them elsewhere. Then the later waves would start from another state than the one they were tried in.
+    /// The moves are not searched again, because a new search could choose other targets. The later waves were tested
+    /// only with the original targets.
     ///
-    /// - Parameter look: is called while the nodes are out.
+    /// - Parameter inspect: Called while the wave's nodes are out of service.
     mutating func replay(_ draft: DraftWave, _ inspect: (inout SearchState) -> Void = { _ in }) {
         begin(waveOf: draft.nodes, rounds: draft.rounds)
         for move in draft.moves where indexed.evictionResult[move.pod] != .notRecreated {
@@ -82,7 +83,7 @@ extension SearchState {
         return draft
     }
 
-    /// Gives the wave up: every pod is back where it was.
+    /// Cancels the current wave, and puts every pod back.
     mutating func cancelWave() {
         for pod in wave.pods { unassign(pod) }
         for node in wave.nodes { putBack(node) }

@@ -1,5 +1,5 @@
 extension SearchState {
-    /// Whether the policy and the budgets let `node` join the wave; the room is not looked at.
+    /// Whether the policy and the disruption limits allow `node` in the current wave. Does not check capacity.
     func mayJoin(_ node: Int) -> Bool {
         for need in limitUsage[node] where ledger.allowed[need.limit] == 0 { return false }
         guard let first = wave.nodes.first else { return true }
@@ -15,10 +15,10 @@ extension SearchState {
         return true
     }
 
-    /// Adds `node` to the wave if all that it evicts finds a place.
+    /// Adds `node` to the wave if all its pods can be placed.
     mutating func join(_ node: Int, _ options: PlacementOptions) -> Bool { !isStuck(node) && join([node], options) }
 
-    /// Adds nodes that can only leave together.
+    /// Adds nodes that can only be drained together.
     mutating func join(_ nodes: [Int], _ options: PlacementOptions) -> Bool {
         tries += 1
         let before = wave
@@ -51,7 +51,7 @@ extension SearchState {
         return false
     }
 
-    /// Whether nodes that can only leave together may make a wave.
+    /// Whether the policy and the disruption limits allow these nodes to be the first nodes of one wave.
     func mayJoin(together nodes: [Int]) -> Bool {
         guard wave.nodes.isEmpty, nodes.count <= task.limits.maxOut else { return false }
         if task.limits.oneZoneAtATime, Set(nodes.map { indexed.zone[$0] }).count > 1 { return false }
@@ -84,7 +84,8 @@ extension SearchState {
         return repack(with: joining, options, &log)
     }
 
-    /// Places the whole wave anew; only for small waves, and not for ever.
+    /// Discards the targets of all pods in the wave, and places the pods again so that the `joining` pods fit too. Done
+    /// only for small waves, and only a limited number of times.
     private mutating func repack(with joining: [Int], _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         if wave.pods.isEmpty || wave.pods.count > 200 || wave.repacks >= 24 { return false }
         wave.repacks += 1
@@ -98,7 +99,7 @@ extension SearchState {
         return false
     }
 
-    /// Takes nodes out whose pods the caller places.
+    /// Starts a wave with these nodes. The caller places their pods.
     mutating func begin(waveOf nodes: [Int], rounds: Int) {
         wave.rounds = rounds
         for node in nodes { takeOut(node) }
@@ -109,7 +110,8 @@ extension SearchState {
         wave.needsWholeWaveCheck = true
     }
 
-    /// The node's pods leave it; the places of others are not touched.
+    /// Marks the node as out of service, and removes its pods from the counters for inter-pod rules. The targets of
+    /// other pods stay unchanged.
     mutating func takeOut(_ node: Int) {
         phase[node] = .out
         updateCapacityIndex(node)

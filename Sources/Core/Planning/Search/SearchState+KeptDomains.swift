@@ -1,6 +1,8 @@
-/// Pods that need one another in a domain, such as a zone, and stay in it though all of them change their nodes.
+/// Handles a group of pods with affinity to each other. All of the pods move to other nodes, but stay in the same
+/// topology domain, such as a zone.
 ///
-/// A budget that lets fewer go at once than there are keeps one of them there at any time: on its old node, or on its new one.
+/// If their PDB lets only some of them move at once, one pod always runs in the domain. So the affinity stays satisfied
+/// during the whole wave.
 extension SearchState {
     private struct DomainKey: Hashable {
         var limit: Int
@@ -8,7 +10,7 @@ extension SearchState {
         var countIndex: Int
     }
 
-    /// The domains in which one of these pods stands at any time.
+    /// The topology domains in which at least one of these pods runs at every moment of the wave.
     func keptDomains(by pods: [Int]) -> [(tally: Int, place: Int)] {
         if relaxed.contains(.rounds) { return [] }
         var relays: [DomainKey: Int] = [:]
@@ -27,7 +29,8 @@ extension SearchState {
         return kept.keys.map { ($0.counter, $0.countIndex) }
     }
 
-    /// Whether a pod may go before its fellows: its node has more of them than may go at once.
+    /// Whether the pod can be evicted while pods that satisfy its affinity still run on its node. That happens if their
+    /// disruption limit, such as a PDB, does not allow evicting all of them at once.
     func leavesBeforeMatchingPods(_ pod: Int) -> Bool {
         if relaxed.contains(.rounds) || !relations.ruleSet(of: pod).matchesOwnAffinity { return false }
         let kinds = indexed.relations.ruleSetOfPod

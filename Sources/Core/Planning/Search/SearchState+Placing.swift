@@ -1,33 +1,34 @@
 extension SearchState {
-    /// How a pod's new place is to be found.
+    /// Options for choosing a pod's target node.
     struct PlacementOptions {
-        /// Only where it need not move again.
+        /// If true, only nodes from which the pod need not move again are used.
         var settledOnly = false
-        /// Also where the pod costs its new node a further round later.
+        /// If true, a pod may move to a node even if that node's later drain then needs an extra round of evictions.
         var allowsExtraRounds = false
-        /// Some chance in the order of pods and the choice of places; 0 is none.
+        /// The amount of randomness in the order of pods and the choice of nodes. 0 means none.
         var noise = 0.0
         var seed: UInt64 = 0
     }
 
-    /// What to undo: where a pod of the wave was, or -1.
+    /// An entry of the undo log: a pod and its previous target, or -1.
     struct UndoEntry {
         var pod: Int
         var before: Int
     }
 
-    /// How many candidate places are looked at for each pod in a big cluster.
+    /// The number of candidate nodes that are compared for each pod.
     private static let maxCandidates = 16
 
-    /// Finds places for all of `pods`, big ones first, and moves others of the wave aside where that helps.
+    /// Places all `pods`, largest first. Moves other pods of the wave if that helps.
     ///
-    /// - Returns: the pod that found none, if any; then the state has to be rolled back.
+    /// - Returns: A pod that could not be placed, or nil. If there is one, the caller must roll back.
     mutating func place(_ pods: [Int], _ options: PlacementOptions, log: inout [UndoEntry]) -> Int? {
         var remaining = sortedBySize(pods, options)
         while true {
             var deferred: [Int] = []
             for pod in remaining where !placePod(pod, options, &log) {
-                // What it needs beside it may find its place later; who may wait for its node does so last of all.
+                // Fail now, unless the pod has pod affinity or may stay Pending until its own node is back. Such a pod
+                // is tried again after the other pods are placed.
                 if relations.ruleSet(of: pod).needs.isEmpty, !mayWaitForNode(pod) { return pod }
                 deferred.append(pod)
             }
@@ -49,7 +50,8 @@ extension SearchState {
         }
     }
 
-    /// A place that costs a further round later is better than none for as long as a node is out.
+    /// Finds a target for one pod. Staying Pending until its own node is back is the last choice. Any other node is
+    /// preferred, even if that causes an extra round of evictions.
     private mutating func placePod(_ pod: Int, _ options: PlacementOptions, _ log: inout [UndoEntry]) -> Bool {
         let options =
             mayWaitForNode(pod)
@@ -65,7 +67,8 @@ extension SearchState {
         return freeCapacity(for: pod, options, log: &log)
     }
 
-    /// Finds a place near those that the pod needs and that leave its node after it.
+    /// Places the pod in the topology domain of its old node. Pods that satisfy its affinity are evicted later, so they
+    /// still run in that domain.
     private mutating func placeNearMatchingPods(
         _ pod: Int,
         _ options: PlacementOptions,
@@ -90,7 +93,8 @@ extension SearchState {
         while log.count > mark, let entry = log.popLast() { undo(entry) }
     }
 
-    /// - Parameter after: what to do between taking pods from their new places and bringing them back.
+    /// - Parameter after: Runs after the pods are removed from their new targets, and before their old targets are
+    ///   restored.
     mutating func rollBack(_ log: [UndoEntry], after: (inout SearchState) -> Void) {
         for entry in log.reversed() where target[entry.pod] >= 0 { unassign(entry.pod) }
         after(&self)
@@ -102,13 +106,15 @@ extension SearchState {
         if entry.before >= 0 { assign(entry.before, pod: entry.pod) }
     }
 
-    /// The best place that has room: settled nodes by tightest fit, else the one that leaves last.
+    /// The best target node for the pod. Among nodes that need no further drain, this is the one with the least
+    /// capacity left over. If none of those fits, it is the fitting node that is drained last.
     func bestTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         guard relations.hasNoRules(pod) else { return bestTargetWithRules(for: pod, options) }
         return bestTarget(for: pod, options, nil)
     }
 
-    /// First where the pod keeps its spread even as things stand; then wherever the whole wave may turn out even.
+    /// The best target for a pod with inter-pod rules. Prefers a node that satisfies the pod's topology spread now.
+    /// Otherwise accepts a node where the spread may be satisfied once all pods of the wave are placed.
     private func bestTargetWithRules(for pod: Int, _ options: PlacementOptions) -> Int? {
         let mayBeFirst = wave.rounds == 1
         let strict = InterPodRuleCheck(pod, relations, mayBeFirst: mayBeFirst, loose: false, relaxed: relaxed)
@@ -127,7 +133,8 @@ extension SearchState {
         return drainedLast(candidates(for: pod, in: pendingCapacity, .pending, check), for: pod, options)
     }
 
-    /// Where a pod like this one went last: the tightest fit then is an even tighter one now.
+    /// The node that was last chosen for a pod with the same requests and node requirements, if `pod` fits there too.
+    /// That node had the least capacity left over, and has even less now. So it is still the best choice.
     private func cachedTarget(for pod: Int, _ options: PlacementOptions) -> Int? {
         if lastTarget.isEmpty || options.noise > 0 || !relaxed.isEmpty { return nil }
         let node = Int(lastTarget[Int(indexed.equivalenceClass[pod])])
@@ -153,7 +160,8 @@ extension SearchState {
             }
             return found
         }
-        // The nodes before the last place of a pod like this one are mostly full.
+        // Start the scan at the node that was last chosen for a pod with the same requirements. The nodes with lower
+        // indices are mostly full.
         let isKnown = wanted == .settled && !lastTarget.isEmpty
         let last = isKnown ? max(0, Int(lastTarget[Int(indexed.equivalenceClass[pod])])) : 0
         let query = index.query(indexed.requests, pod)
@@ -172,14 +180,15 @@ extension SearchState {
         return found
     }
 
-    /// Every open node for a pod that may run nowhere but where it is.
+    /// The candidate nodes when the search ignores a pod's pinning. If the pod's requirements allow only its current
+    /// node, returns all schedulable nodes. Otherwise returns the nodes that the requirements allow.
     private func relaxedTargets(for pod: Int) -> [Int] {
         let allowed = indexed.nodeFilters.nodes(for: pod)
         let isPinned = allowed.allSatisfy { $0 == nodeOfPod[pod] }
         return isPinned ? indexed.isSchedulable.indices.filter { indexed.isSchedulable[$0] } : allowed
     }
 
-    /// In steps: each side of `&&` and `||` is a closure, and one over `self` may copy the whole state.
+    /// Written without `&&` and `||` for speed: their autoclosures capture `self`, which may copy the whole state.
     private func hasCapacity(_ node: Int, for pod: Int) -> Bool {
         if relaxed.contains(.capacity) { return true }
         guard free.covers(indexed.requests, pod, at: node) else { return false }
@@ -221,7 +230,7 @@ extension SearchState {
         return addsRound
     }
 
-    /// Sends another pod of this wave elsewhere so that `pod` fits.
+    /// Moves another pod of this wave to a different node so that `pod` fits.
     private mutating func freeCapacity(for pod: Int, _ options: PlacementOptions, log: inout [UndoEntry]) -> Bool {
         var tries = 0
         for node in indexed.nodeFilters.nodes(for: pod) where phase[node] == .settled || phase[node] == .pending {
@@ -260,7 +269,8 @@ extension SearchState {
 
     func isAllowed(_ pod: Int, on node: Int) -> Bool {
         if relations.hasNoRules(pod) { return true }
-        // Who may wait for its node breaks no spread by that.
+        // If the pod may stay Pending until its own node is back, check its topology spread now. Do not postpone the
+        // check to the end of the wave.
         let check = InterPodRuleCheck(
             pod,
             relations,
@@ -279,7 +289,7 @@ extension SearchState {
         return keyed.sorted { ($1.size, $0.pod) < ($0.size, $1.pod) }.map(\.pod)
     }
 
-    /// From -1 up to 1, the same for the same arguments.
+    /// A deterministic pseudo-random number from -1 to 1.
     private static func jitter(_ pod: Int, _ node: Int, _ seed: UInt64) -> Double {
         var generator = SeededGenerator(
             seed: seed ^ UInt64(pod + 1) &* 0x9E37_79B9 ^ UInt64(node + 2) &* 0x85EB_CA6B_C2B2

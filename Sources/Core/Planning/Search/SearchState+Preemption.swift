@@ -1,21 +1,21 @@
 import ClusterModel
 
-/// What the scheduler does for a pod that finds no place: it deletes pods of a lower priority where that makes one.
+/// Simulates preemption: the scheduler deletes pods of lower priority so that an unschedulable pod fits.
 extension SearchState {
     struct Preemption {
         var node: Int
-        /// Those first that the scheduler would rather spare.
+        /// The preempted pods, starting with those that the scheduler would most like to keep.
         var victims: [Int]
-        /// How many of them a PDB protects at that moment; the scheduler deletes them all the same if it must.
+        /// The number of victims that a PDB protects. The scheduler still deletes them if it must.
         var protected: Int
-        /// The highest priority among them.
+        /// The highest priority among the victims.
         var highestPriority: Int
     }
 
-    /// How many nodes are compared.
+    /// The number of candidate nodes that are compared.
     private static let maxPreemptionCandidates = 16
 
-    /// - Parameter pod: waits for its node in the wave in the making.
+    /// - Parameter pod: A pod of the current wave that is planned to stay Pending until its own node is back.
     mutating func preemption(for pod: Int) -> Preemption? {
         let waiting = countLimitUsage(wave.pods.filter { target[$0] == nodeOfPod[$0] })
         let away = Dictionary(uniqueKeysWithValues: waiting.map { ($0.limit, $0.evictions) })
@@ -46,7 +46,8 @@ extension SearchState {
         return Preemption(node: node, victims: victims, protected: protected, highestPriority: rank)
     }
 
-    /// - Parameter away: by limit, how many pods wait for their nodes.
+    /// - Parameter away: For each disruption limit, such as a PDB: how many of its pods stay Pending until their own
+    ///   node is back.
     private func isProtected(_ pod: Int, _ away: [Int: Int]) -> Bool {
         var isProtected = false
         ledger.forEachLimit(of: pod) { limit in
@@ -56,7 +57,7 @@ extension SearchState {
         return isProtected
     }
 
-    /// Whether the node would take the pod if those others were gone.
+    /// Whether the pod would fit on the node without the `others`.
     private mutating func fits(_ pod: Int, on node: Int, without others: [Int]) -> Bool {
         for column in 0..<free.width where indexed.requests[pod, column] > 0 {
             let available = others.reduce(free[node, column]) { $0 + indexed.requests[$1, column] }

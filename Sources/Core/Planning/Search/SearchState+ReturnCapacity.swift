@@ -1,8 +1,10 @@
 import ClusterModel
 
-/// Pods that wait for several nodes of a wave: the first node that is back may take any of them, not only its own.
+/// Checks the capacity for pods that stay Pending until their own node is back. The scheduler may put any of these pods
+/// on the first node that returns, even pods from other nodes.
 extension SearchState {
-    /// Whether every pod that waits finds room in the end, in any order in which the nodes come back.
+    /// Whether every pod that stays Pending during the wave finds room in the end, in whichever order the drained nodes
+    /// return.
     func keepsCapacityForReturns(of pods: [Int]) -> Bool {
         // A closure over `self` would copy the whole state for each pod.
         let (indexed, nodeOf, targetOf) = (self.indexed, self.nodeOfPod, self.target)
@@ -18,13 +20,15 @@ extension SearchState {
 }
 
 extension IndexedCluster {
-    /// Whether each of the pods may stand on all these nodes, and asks for the same: then nobody is left over.
+    /// Whether the pods have equal requests, and each pod may run on each of these nodes. If so, the pods can swap
+    /// nodes, and every pod finds room.
     fileprivate func areInterchangeable(_ pods: [Int], on nodes: Set<Int>) -> Bool {
         pods.allSatisfy { pod in resources.indices.allSatisfy { requests[pod, $0] == requests[pods[0], $0] } }
             && nodes.allSatisfy { self.pods(among: pods, takenBackBy: $0).count == pods.count }
     }
 
-    /// Asked for many pods and nodes, so the table of places answers for each node whose return changes nothing.
+    /// The pods that the node accepts after its maintenance. If the node is schedulable now and has no temporary
+    /// taints, the precomputed filter results are used.
     fileprivate func pods(among pods: [Int], takenBackBy node: Int) -> [Int] {
         let isAsNow = isSchedulable[node] && !cluster.nodes[node].taints.contains(where: \.reflectsNodeState)
         if isAsNow { return pods.filter { nodeFilters.admits($0, on: node) } }

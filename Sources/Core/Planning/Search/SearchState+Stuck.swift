@@ -1,12 +1,14 @@
-/// Nodes that cannot leave because one of their pods fits nowhere else, and what may change that.
+/// Caches the nodes that cannot be drained because one of their pods fits nowhere else.
 ///
-/// In a full cluster most nodes are like that, and would be tried again for each wave.
+/// In a full cluster this is true of most nodes, and they would otherwise be retried for each wave.
 struct UndrainableNodeCache {
-    /// By node: the pod that fits nowhere, or -1.
+    /// The pod that fits nowhere, or -1. Indexed by node.
     fileprivate var pod: [Int]
-    /// By node: how many nodes had come back when this was found out.
+    /// For each node: the length of `returned` when the node was last checked. Only later entries of `returned` need a
+    /// new check.
     fileprivate var since: [Int]
-    /// Nodes that have come back empty, in their order. No other node ever gets more room.
+    /// The nodes that are back from maintenance, in order. They come back empty, so only these nodes can have gained
+    /// free capacity.
     var returned: [Int] = []
 
     init(count: Int) {
@@ -16,7 +18,8 @@ struct UndrainableNodeCache {
 }
 
 extension SearchState {
-    /// Whether it is known of a node that it cannot leave, as nothing has changed for the pod that keeps it.
+    /// Whether the node still cannot be drained. True if one of its pods fitted nowhere at the last check, and fits on
+    /// none of the nodes that have returned since.
     mutating func isStuck(_ node: Int) -> Bool {
         let pod = stuck.pod[node]
         if pod < 0 || !relaxed.isEmpty || mayWaitForNode(pod) { return false }
@@ -28,7 +31,7 @@ extension SearchState {
         return true
     }
 
-    /// Remembers that `pod` found no place, if that was for want of a node with enough room.
+    /// Caches that `pod` blocks the node, if the cause was a lack of capacity.
     mutating func recordStuck(_ node: Int, for pod: Int) {
         guard relaxed.isEmpty, !mayWaitForNode(pod) else { return }
         for other in indexed.nodeFilters.nodes(for: pod) where other != node && mayFit(other, pod) { return }
@@ -36,7 +39,7 @@ extension SearchState {
         stuck.since[node] = stuck.returned.count
     }
 
-    /// Whether the node has room for the pod once all that has landed there in this wave goes elsewhere.
+    /// Whether the pod would fit on the node without the pods that this wave has moved there.
     private func mayFit(_ node: Int, _ pod: Int) -> Bool {
         guard phase[node] == .settled || phase[node] == .pending, indexed.nodeFilters.admits(pod, on: node) else {
             return false

@@ -1,16 +1,19 @@
 import ClusterModel
 
-/// Pods that wait for their own node, because no other one takes them while it is out.
+/// Handles evicted pods that fit on no other node, and so stay Pending until their own node is back.
 extension SearchState {
-    /// Whether a pod that finds no place may be away as long as its node; a waiver says so, or the rule itself.
+    /// Whether the pod may stay Pending until its own node is back. Either the user has accepted that with a waiver, or
+    /// the search found no other way to drain the node.
     func mayWaitForNode(_ pod: Int) -> Bool {
         if podsWaitingForNode.isEmpty { return indexed.evictionResult[pod] == .mayWaitForNode }
         return podsWaitingForNode.contains(pod) ? true : indexed.evictionResult[pod] == .mayWaitForNode
     }
 
-    /// Whether the pod may stand on its node again beside those that come near meanwhile; it may look for those whom it needs.
+    /// Whether the pod could start on its own node again after the maintenance. Considers the pods that the wave moves
+    /// into the same topology domain. Pod affinity is checked later.
     func mayReturn(_ pod: Int) -> Bool {
-        // It may have started there before a taint or another label came, and be known to wait for a later node of its own.
+        // The node may no longer accept the pod, for example because of a taint or label that was added after the pod
+        // started.
         let home = indexed.cluster.nodes[nodeOfPod[pod]]
         guard indexed.nodeFilters.admits(pod, onReturnOf: home), hasCapacityToReturn(pod) else { return false }
         let rules = relaxed.union(.affinity)
@@ -20,7 +23,8 @@ extension SearchState {
         )
     }
 
-    /// Its controller may make it larger than it was, and others may wait for the same node.
+    /// Whether the replacement pod fits on its old node after the maintenance, together with the other pods that return
+    /// there. The replacement may request more than the old pod.
     private func hasCapacityToReturn(_ pod: Int) -> Bool {
         let node = nodeOfPod[pod]
         let waiting = podsOnNode[node].filter { target[$0] == node } + [pod]
@@ -30,11 +34,11 @@ extension SearchState {
         return indexed.fitsWhenEmpty(node, waiting + pending)
     }
 
-    /// Whether the budgets bear that pods are away as long as their nodes.
+    /// Whether the disruption limits, such as PDBs, allow pods to stay Pending until their own node is back.
     ///
-    /// While a pod waits, its budgets let nothing leave other nodes, and no more leave its own than they allow at once, unless
-    /// it is the last to go, or nobody asked for the budget. Nor does its workload lose a pod on another node, which another budget
-    /// may count, or none.
+    /// While such a pod is Pending, the wave must not evict a pod of the same workload or limit from another node. The
+    /// evictions on the pod's own node must stay within the limit. They may exceed it if the Pending pod is evicted
+    /// last, or if the limit tolerates the outage of a whole node.
     func budgetsAllowWaiting(among pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] && podsWaitingForNode.contains($0) }
         if waiting.isEmpty { return true }
@@ -60,8 +64,9 @@ extension SearchState {
         }
     }
 
-    /// Whether all can leave their nodes though some wait for them by a waiver. That is to count for pods on other nodes, but
-    /// what waits spends its budget, and those beside it need some as well.
+    /// Whether all pods can be evicted, although the user has accepted that some stay Pending until their node is back.
+    /// A Pending pod uses up an allowed disruption of its PDB. That can block the eviction of other pods on the same
+    /// node.
     func allowsOtherEvictions(_ pods: [Int]) -> Bool {
         pods.allSatisfy { pod in
             guard target[pod] == nodeOfPod[pod], indexed.evictionResult[pod] == .mayWaitForNode else { return true }
@@ -69,7 +74,8 @@ extension SearchState {
         }
     }
 
-    /// A limit that lets fewer go at once than leave the pod's node with it.
+    /// Finds a disruption limit of the pod, such as a PDB, that does not let all its pods on this node be down
+    /// together. Nil if there is none.
     func exceededLimit(by pod: Int, among pods: [Int]) -> Int? {
         limits(of: pod).first { limit in
             !ledger.perNodeLimits.contains(limit) && !ledger.limits[limit].toleratesNodeOutage
@@ -78,8 +84,9 @@ extension SearchState {
         }
     }
 
-    /// Whether a pod that waits is the one that is left when all others of its budget have their places: the budget lets them
-    /// go one by one, and nobody can tell them apart.
+    /// Whether a pod that stays Pending until its node is back can be treated as the last one evicted. That needs a
+    /// disruption limit that allows one eviction at a time. The other pods under the limit must be interchangeable with
+    /// this pod, and must have other target nodes.
     func isLastEviction(_ pod: Int, among pods: [Int]) -> Bool {
         guard let limit = limits(of: pod).first, ledger.allowed[limit] == 1, !ledger.perNodeLimits.contains(limit)
         else {
@@ -92,7 +99,7 @@ extension SearchState {
             }
     }
 
-    /// Whether either could take the place of the other. Each may have a volume of its own, if the same nodes attach both.
+    /// Whether the two pods are interchangeable. Each may have its own volume, if the same nodes can attach both.
     private func areInterchangeable(_ one: Int, _ other: Int) -> Bool {
         let cluster = indexed.cluster
         let (pod, otherPod) = (cluster.pods[one], cluster.pods[other])
@@ -104,7 +111,8 @@ extension SearchState {
             && cluster.volumes(of: pod).map(\.driver) == cluster.volumes(of: otherPod).map(\.driver)
     }
 
-    /// Lets one of the pods that wait take a place that only the wave as a whole allows; true where the wave holds then.
+    /// Tries to find another node for one of the pods that would stay Pending until their own node is back. Returns
+    /// true if the wave passes its checks with that move.
     mutating func placeOneWaitingPod(of pods: [Int]) -> Bool {
         for pod in pods where target[pod] == nodeOfPod[pod] && podsWaitingForNode.contains(pod) {
             unassign(pod)
@@ -124,7 +132,7 @@ extension SearchState {
         return limits
     }
 
-    /// Everywhere else a pod of the wave could go as things stand, but for rules that only the whole wave answers.
+    /// All other nodes on which the pod fits now, ignoring rules that depend on the whole wave.
     func feasibleNodes(for pod: Int) -> [Int] {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: true, loose: true, relaxed: relaxed.union(.affinity))
         return indexed.nodeFilters.nodes(for: pod).filter { node in
@@ -133,7 +141,8 @@ extension SearchState {
         }
     }
 
-    /// Gives pods that wait a place that has opened since.
+    /// Gives a target to pods that were planned to stay Pending until their node is back, if another node now fits
+    /// them.
     mutating func placeWaitingPods() {
         var isChanged = !podsWaitingForNode.isEmpty
         while isChanged {
@@ -155,17 +164,19 @@ extension SearchState {
         return false
     }
 
-    /// The pods of a node that have to wait for it; none where that does not help.
+    /// The pods of `node` that fit nowhere else, and would have to stay Pending until the node is back. Empty if the
+    /// node could not be drained even then.
     mutating func podsThatMustWait(for node: Int) -> Set<Int> {
         let unschedulable = unschedulablePods(of: node)
         guard unschedulable.allSatisfy({ indexed.mayWaitForNode($0, for: node) }) else { return [] }
         return podsLackingOnlyCapacity(among: unschedulable, of: node).isEmpty ? Set(unschedulable) : []
     }
 
-    /// Pods without another place that must not wait for their node, as want of room can be mended: nobody's only pod is down for
-    /// that as long as its node.
+    /// The pods of single-replica workloads that fit on no other node only because capacity is missing. The planner
+    /// does not let them stay Pending until their node is back. The user can avoid that outage by adding capacity.
     mutating func podsLackingOnlyCapacity(among unschedulable: [Int], of node: Int) -> Set<Int> {
-        // A priority below zero is for pods that make room for others.
+        // Leave out pods with a negative priority. They are placeholders that exist to be preempted, so their downtime
+        // does not matter.
         let only = unschedulable.filter {
             indexed.pod($0).priority >= 0 && indexed.isSingleReplica($0) && indexed.mayFindCapacity($0, besides: node)
         }
@@ -174,9 +185,10 @@ extension SearchState {
 }
 
 extension IndexedCluster {
-    /// Whether somebody makes the pod again, and its node takes it once it is back; none that may go astray meanwhile.
+    /// Whether the pod may stay Pending until its own node is back. The pod must be recreated, and its node must accept
+    /// it after the maintenance. The scheduler must also not be able to put it on a node where it cannot start.
     ///
-    /// - Parameter isUncordoned: as if somebody else's cordon were gone.
+    /// - Parameter isUncordoned: If true, a cordon that another user or tool has set is ignored.
     func mayWaitForNode(_ pod: Int, for node: Int, isUncordoned: Bool = false) -> Bool {
         letsPodsWait && cluster.pods[pod].mayWaitForNode && !soleNodeWebhookPods.contains(cluster.pods[pod].id)
             && nodeFilters.misschedulingNode(for: pod) == nil
@@ -184,10 +196,10 @@ extension IndexedCluster {
             && nodeFilters.admits(pod, onReturnOf: cluster.nodes[node], isUncordoned: isUncordoned)
     }
 
-    /// Whether the pod fits on the node when nothing else stands there that a drain evicts.
+    /// Whether the pod fits on the node after a drain, when only pods such as DaemonSet pods remain there.
     func fitsWhenEmpty(_ node: Int, _ pod: Int) -> Bool { fitsWhenEmpty(node, CollectionOfOne(pod)) }
 
-    /// The same of several pods together.
+    /// Whether the pods fit on the node together after a drain, when only pods such as DaemonSet pods remain there.
     func fitsWhenEmpty(_ node: Int, _ pods: some Collection<Int>) -> Bool {
         resources.indices.allSatisfy { column in
             let wanted = pods.reduce(Int64(0)) { $0 + requests[$1, column] }
@@ -195,7 +207,8 @@ extension IndexedCluster {
         }
     }
 
-    /// Whether room for the pod could be made elsewhere: not if it asks for what no other node has at all, such as a GPU.
+    /// Whether freeing capacity elsewhere could help. False if the pod requests a resource that no other node has, such
+    /// as a GPU.
     func mayFindCapacity(_ pod: Int, besides node: Int) -> Bool {
         let others = cluster.nodes.indices.filter { $0 != node }
         return resources.indices.allSatisfy { column in
@@ -203,12 +216,12 @@ extension IndexedCluster {
         }
     }
 
-    /// A pool of storage that is full is there all the same.
+    /// Whether the node offers the resource at all. Also true for a storage pool with no free space.
     private func has(_ resource: Int, on node: Int) -> Bool {
         capacity[node, resource] > 0 || cluster.storageCapacity[cluster.nodes[node].name]?[resources[resource]] != nil
     }
 
-    /// Whether its workload wants no other pod.
+    /// Whether the pod's workload has exactly one replica.
     func isSingleReplica(_ pod: Int) -> Bool {
         cluster.pods[pod].workload.flatMap { cluster.workloads[$0]?.replicas } == 1
     }

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// What would be if one node left by itself; the state is the same afterwards.
+/// Simulates the drain of a single node. The state is unchanged afterwards.
 extension SearchState {
-    /// Whether the node could leave without some rules.
+    /// Whether the node could be drained if these rules were ignored.
     mutating func canDrain(_ node: Int, ignoring rules: PlacementRules) -> Bool {
         let before = phase[node]
         setPhase(node, to: .pending)
@@ -23,12 +23,13 @@ extension SearchState {
         updateCapacityIndex(node)
     }
 
-    /// The pods of `node` that find no other place, though none of them waits; bare pods look for none.
+    /// The pods of `node` that fit on no other node. Staying Pending until `node` is back does not count as a solution.
+    /// Pods without a controller are ignored.
     mutating func unschedulablePods(of node: Int, ignoring rules: PlacementRules = []) -> [Int] {
         violatedRules(for: node, ignoring: rules).keys.sorted()
     }
 
-    /// The same pods, each with the rules that keep it from the best of the nodes on which it may run.
+    /// The unschedulable pods of `node`, each with the rules that it violates on its best candidate node.
     mutating func violatedRules(for node: Int, ignoring rules: PlacementRules = []) -> [Int: PlacementRules] {
         let before = (phase: phase[node], podsWaitingForNode: podsWaitingForNode)
         podsWaitingForNode = []
@@ -62,7 +63,7 @@ extension SearchState {
         }
         var broken: [Int: PlacementRules] = [:]
         for pod in left { broken[pod] = fewestViolations(for: pod) }
-        // Rules that only the whole wave answers.
+        // Check the rules that depend on the whole wave.
         while let odd = pods.first(where: { target[$0] >= 0 && !relaxed.contains(.spread) && !satisfiesSpread($0) }) {
             unassign(odd)
             broken[odd] = .spread
@@ -75,7 +76,7 @@ extension SearchState {
         return broken
     }
 
-    /// What keeps a pod without a place from the node that lacks the least.
+    /// The rules that an unplaced pod violates on the node where it violates the fewest rules.
     private func fewestViolations(for pod: Int) -> PlacementRules {
         let check = InterPodRuleCheck(pod, relations, mayBeFirst: wave.rounds == 1, loose: false, relaxed: relaxed)
         let nodes = indexed.nodeFilters.nodes(for: pod).filter { phase[$0] == .settled || phase[$0] == .pending }
@@ -87,7 +88,7 @@ extension SearchState {
         return broken.min { ($0.count, $0.rank) < ($1.count, $1.rank) } ?? .node
     }
 
-    /// A pod in the domain of a node that keeps `pod` away from there, and where it stands.
+    /// A pod in the domain of `node` that conflicts with `pod`, together with its node.
     func conflictingPod(of pod: Int, near node: Int, leaving: Int) -> (pod: Int, node: Int)? {
         let rules = indexed.relations
         for counter in relations.ruleSet(of: pod).avoids {

@@ -1,6 +1,6 @@
 extension SearchState {
-    /// Whether the rules hold that only the end of the wave can answer: spreads, pods that others need, and those that
-    /// are away as long as their node.
+    /// Checks the rules that depend on all placements of the wave. These are topology spread, pod affinity, and the
+    /// rules for pods that stay Pending until their own node is back.
     func passesWholeWaveChecks(with joining: [Int]) -> Bool {
         if !podsWaitingForNode.isEmpty, !budgetsAllowWaiting(among: wave.pods + joining) { return false }
         if indexed.hasWaivedWaits, !allowsOtherEvictions(wave.pods + joining) { return false }
@@ -20,8 +20,8 @@ extension SearchState {
         return relaxed.contains(.affinity) || satisfiesAffinity(judged)
     }
 
-    /// Whether the budgets let pods that share a volume for one node go all at once: it stays attached there as long as one
-    /// of them is left behind.
+    /// Whether the disruption limits allow evicting all pods that share a `ReadWriteOnce` volume at once. That is
+    /// needed, because the volume stays attached to the old node while any of the pods runs there.
     private func sharedVolumesCanMove(_ pods: [Int]) -> Bool {
         var sharing: [Int: [Int: Int]] = [:]
         for pod in pods where target[pod] != nodeOfPod[pod] {
@@ -34,7 +34,8 @@ extension SearchState {
         }
     }
 
-    /// The counts while pods that go last still stand on their nodes.
+    /// The inter-pod rule counters just before the wave's last evictions. At that moment, the pods that are evicted
+    /// last still run on their old nodes.
     private func countsBeforeLast(of pods: [Int]) -> InterPodRuleCounts {
         var counts = relations
         if podsWaitingForNode.isEmpty { return counts }
@@ -53,7 +54,7 @@ extension SearchState {
         return counts.satisfiesSpread(pod, on: node)
     }
 
-    /// Whether the pods can come in an order in which each finds beside it what it needs.
+    /// Whether the pods can start in some order in which each one's affinity is satisfied.
     func satisfiesAffinity(_ pods: [Int]) -> Bool {
         let open = pods.filter { pod in
             let node = target[pod]
@@ -66,7 +67,8 @@ extension SearchState {
         return trial.canStartInSomeOrder(open.map { ($0, target[$0]) }, mayBeFirst: wave.rounds == 1)
     }
 
-    /// Whether the pods that wait for their nodes find there what they need beside them, once all of these are back.
+    /// Checks the pods that stay Pending until their own node is back. True if their pod affinity and topology spread
+    /// are satisfied on their own nodes, once all drained nodes have returned.
     private func satisfiesRules(onReturnOf pods: [Int]) -> Bool {
         let waiting = pods.filter { target[$0] == nodeOfPod[$0] }
         if !waiting.contains(where: relations.needsWholeWaveCheck) { return true }
@@ -82,10 +84,11 @@ extension SearchState {
             && (relaxed.contains(.affinity) || !blocksReturn(of: waiting, back))
     }
 
-    /// Whether one of the pods would start on another node, so that one which needs it could never return. The scheduler places
-    /// each pod as soon as it can, even if other pods need it where it was.
+    /// Whether a Pending pod could start on another node, and so break the affinity of a second Pending pod. For
+    /// example, pod B must return to its own node and needs pod A there. The scheduler places A as soon as any node
+    /// fits, and B can then never start.
     ///
-    /// - Parameter back: the counts with all of them on their own nodes again.
+    /// - Parameter back: The inter-pod rule counters with all Pending pods on their own nodes again.
     private func blocksReturn(of waiting: [Int], _ back: InterPodRuleCounts) -> Bool {
         let seeking = waiting.filter { !relations.ruleSet(of: $0).needs.isEmpty }
         if seeking.isEmpty { return false }
@@ -105,9 +108,10 @@ extension SearchState {
 }
 
 extension InterPodRuleCounts {
-    /// Whether the pods can come to these nodes in an order in which each finds beside it what it needs.
+    /// Whether the pods can start on these nodes in some order in which each pod's affinity is satisfied.
     ///
-    /// - Parameter mayBeFirst: whether a pod may come before all that it needs.
+    /// - Parameter mayBeFirst: Whether a pod with affinity to itself may start while no other pod matches, as the
+    ///   scheduler allows.
     func canStartInSomeOrder(_ pods: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Bool {
         var (counts, open) = (self, pods)
         while !open.isEmpty {
@@ -127,7 +131,8 @@ extension InterPodRuleCounts {
         return true
     }
 
-    /// What would keep pods from their own nodes after all of them were away together; they are counted as standing there.
+    /// The rules that would keep the pods from starting on their own nodes again, after all of them were down together.
+    /// The counters must already include each pod on its own node.
     func rulesAgainstReturn(of pods: [(pod: Int, node: Int)]) -> PlacementRules {
         var rules: PlacementRules = []
         if !pods.allSatisfy({ satisfiesSpread($0.pod, on: $0.node) }) { rules.insert(.spread) }
@@ -139,7 +144,8 @@ extension InterPodRuleCounts {
         return rules
     }
 
-    /// Whether the domain of a pod that stands on `node` exceeds the emptiest one by no more than it may.
+    /// Whether the pod satisfies the `maxSkew` of all its topology spread constraints on `node`. The counters must
+    /// already include the pod on that node.
     func satisfiesSpread(_ pod: Int, on node: Int) -> Bool {
         if hasNoRules(pod) { return true }
         for spread in ruleSet(of: pod).spreads {
@@ -152,7 +158,8 @@ extension InterPodRuleCounts {
         ruleSet(of: pod).needs.allSatisfy { count($0, at: node) > 0 }
     }
 
-    /// Nothing that the pod needs stands anywhere yet, and it is of that kind itself.
+    /// Whether the scheduler lets the pod start although its affinity is unmet. It does so if no pod matches the
+    /// affinity terms yet, and the pod matches its own terms.
     func mayBeFirst(_ pod: Int) -> Bool {
         let kind = ruleSet(of: pod)
         return kind.matchesOwnAffinity && kind.needs.allSatisfy { totals[$0] == 0 }

@@ -1,19 +1,19 @@
 import ClusterModel
 
-/// Where every pod stands while waves are tried, and the wave in the making.
+/// The state of the search: the node of every pod, and the wave that is being built.
 struct SearchState {
     enum DrainPhase: UInt8 {
-        /// Leaves in a later wave: what lands here moves again.
+        /// The node is drained in a later wave, so pods that move here must move again.
         case pending
-        /// Never leaves, or has been serviced.
+        /// The node needs no further drain: it is not in the plan, or its wave is done.
         case settled
-        /// Leaves in the wave in the making.
+        /// The node is drained in the current wave.
         case out
-        /// Has left for good.
+        /// The node has been removed.
         case gone
     }
 
-    /// A budget, and how many evictions a node's drain costs it.
+    /// A disruption limit, such as a PDB, and the number of its pods that a node's drain evicts.
     struct DisruptionLimitUsage {
         var limit: Int
         var evictions: Int
@@ -24,39 +24,42 @@ struct SearchState {
     private(set) var task: DrainTask
 
     var phase: [DrainPhase]
-    /// By node and resource.
+    /// The free capacity, by node and resource.
     var free: ResourceTable
-    /// By node: the pods that its drain evicts.
+    /// The pods that a drain evicts. Indexed by node.
     var podsOnNode: [[Int]]
-    /// By pod: the node it stands on, or -1.
+    /// The node of each pod, or -1.
     var nodeOfPod: [Int]
-    /// By waiting node: evictions by limit, ascending.
+    /// For each node that still has to be drained: its evictions under each disruption limit, such as a PDB. Sorted by
+    /// the index of the limit.
     var limitUsage: [[DisruptionLimitUsage]]
-    /// By waiting node: rounds that it needed when the pass began.
+    /// For each node that still has to be drained: the eviction rounds that it needed before the search moved any pod
+    /// onto it.
     private(set) var initialRounds: [Int]
-    /// By waiting node: higher leaves later.
+    /// For each node that still has to be drained: its expected position in the drain order. Higher means later.
     var drainPosition: [Int]
     var settledCapacity: FreeCapacityIndex
     var pendingCapacity: FreeCapacityIndex
     var relations: InterPodRuleCounts
-    /// Pods that may wait for the node they stand on, as no other one takes them while it is out.
+    /// The pods that fit on no other node, and so may stay Pending until their own node is back.
     var podsWaitingForNode: Set<Int> = []
-    /// Rules left aside to learn what stands in the way.
+    /// The rules that are currently ignored, to find out which one blocks a node.
     var relaxed: PlacementRules = []
     var stuck: UndrainableNodeCache
-    /// By likeness of pods: the settled node on which the last of them found its place, or -1.
+    /// For each class of pods with equal requirements: the node that was last chosen as their target, or -1. Only nodes
+    /// that need no further drain are stored.
     var lastTarget: [Int32]
-    /// How often it has been tried to take nodes out.
+    /// The number of attempts to add nodes to a wave.
     var tries = 0
 
     var wave = CurrentWave()
-    /// By pod: where it lands in this wave, or -1.
+    /// The target node of each pod in the current wave, or -1.
     var target: [Int]
-    /// By node: the pods that land here in this wave.
+    /// The pods that move to each node in the current wave. Indexed by node.
     var incomingPods: [[Int]]
-    /// By limit: evictions in this wave.
+    /// For each disruption limit, such as a PDB: the number of evictions in the current wave.
     var evictionsByLimit: [Int]
-    /// By group of nodes with a limit of its own: how many are out.
+    /// For each node group with its own limit, such as a zone or pool: how many of its nodes are out of service.
     var outOfGroup: [Int]
 
     init(indexed: IndexedCluster, ledger: DisruptionBudgetLedger, task: DrainTask) {
@@ -84,7 +87,7 @@ struct SearchState {
         begin(task)
     }
 
-    /// Makes the state the start of another pass over nodes, with the pods where they are.
+    /// Starts planning the drain of the nodes in `task`, from the current placement of the pods.
     mutating func begin(_ task: DrainTask) {
         self.task = task
         for node in phase.indices where phase[node] != .gone { phase[node] = .settled }
@@ -100,7 +103,8 @@ struct SearchState {
         }
     }
 
-    /// Few entries, so sorting them beats hashing.
+    /// Counts the pods' evictions for each disruption limit, such as a PDB. There are few entries, so sorting is faster
+    /// than hashing.
     func countLimitUsage(_ pods: [Int]) -> [DisruptionLimitUsage] {
         var limits: [Int] = []
         for pod in pods { ledger.forEachLimit(of: pod) { limits.append($0) } }
@@ -116,7 +120,7 @@ struct SearchState {
         return result
     }
 
-    /// Rounds that the node needs by itself.
+    /// The number of eviction rounds that the node needs if it is drained alone.
     func rounds(of node: Int) -> Int {
         var rounds = 1
         for need in limitUsage[node] {
@@ -126,7 +130,8 @@ struct SearchState {
         return rounds
     }
 
-    /// Writes the room of a node into the index of its phase.
+    /// Updates the node's free capacity in the search index. Nodes that still have to be drained have one index, and
+    /// nodes that need no further drain have another.
     mutating func updateCapacityIndex(_ node: Int) {
         guard settledCapacity.isUsed, indexed.isSchedulable[node] else { return }
         switch phase[node] {
@@ -136,7 +141,8 @@ struct SearchState {
         }
     }
 
-    /// Puts a pod of the wave somewhere; on its own node, which is out, it waits.
+    /// Sets the target node of a pod in the current wave. If the target is the pod's own drained node, the pod stays
+    /// Pending until that node is back.
     mutating func assign(_ node: Int, pod: Int) {
         target[pod] = node
         if phase[node] == .out {
@@ -164,17 +170,17 @@ struct SearchState {
     }
 }
 
-/// The nodes chosen so far, and what they evict.
+/// The wave that is being built: its nodes so far, and their pods.
 struct CurrentWave {
     var nodes: [Int] = []
-    /// Pods that need a place.
+    /// The pods that need a target node.
     var pods: [Int] = []
-    /// Pods that nobody makes again.
+    /// The pods that are not recreated.
     var notRecreated: [Int] = []
     var rounds = 1
-    /// How often it has been tried to place the whole wave anew.
+    /// How often the search has discarded all pod targets of this wave and placed the pods again.
     var repacks = 0
     var touchedLimits: Set<Int> = []
-    /// Some of its pods have rules that only the whole wave can answer.
+    /// True if some pods have rules that depend on the whole wave.
     var needsWholeWaveCheck = false
 }

@@ -1,28 +1,28 @@
-/// One way to go about the search; several are tried and the best result kept.
+/// One strategy for building waves. The search tries several and keeps the best result.
 struct SearchStrategy {
     enum FirstWaveChoice {
-        /// No wave is special.
+        /// The first wave is built like any other.
         case asOrdered
-        /// The first wave takes the emptiest nodes: what they hold has to move again.
+        /// The first wave takes the emptiest nodes. Its pods can only move to nodes that are drained later, so they
+        /// move twice.
         case emptiest
-        /// All nodes that hold nothing leave first, and make room.
+        /// All empty nodes go first, so that later pods can move to them.
         case allEmpty
     }
 
     var firstWave: FirstWaveChoice
-    /// Fills waves first with nodes whose pods need to move only once.
+    /// If true, waves are filled first with nodes whose pods need to move only once.
     var prefersSingleMoves: Bool
-    /// Takes nodes whose pods have to move twice only where the waves that are left could not do without.
+    /// If true, nodes whose pods would move twice are added only if the remaining waves could not take them.
     var defersDoubleMoves: Bool
-    /// Fills each wave up also with nodes whose pods cost others a further round later: where that cannot be helped, it need not
-    /// cost a wave as well.
+    /// If true, a wave may also take a node whose pods cause an extra round of evictions in a later wave. If that round
+    /// cannot be avoided anyway, this can save a wave.
     var allowsExtraRounds = false
-    /// How much chance there is in the order of nodes.
+    /// The amount of randomness in the order of nodes.
     var noise: Double
     var seed: UInt64
 
-    /// The list of styles, the same for the same numbers: as many as the size of the cluster affords, and about
-    /// `effort` at most.
+    /// The strategies to try. The list is deterministic, shorter for large clusters, and limited by `effort`.
     static func all(pods: Int, nodes: Int, effort: Int) -> [SearchStrategy] {
         let openings: [FirstWaveChoice] = [.emptiest, .allEmpty, .asOrdered]
         let plain = openings.flatMap { opening in

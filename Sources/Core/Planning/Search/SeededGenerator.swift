@@ -1,4 +1,4 @@
-/// The same numbers for the same seed, on every machine and in every release (SplitMix64).
+/// A random number generator (SplitMix64) that gives the same numbers for a seed on every machine and in every release.
 struct SeededGenerator {
     private var state: UInt64
 
@@ -12,6 +12,6 @@ struct SeededGenerator {
         return mixed ^ (mixed >> 31)
     }
 
-    /// From 0 up to 1.
+    /// A random number from 0 up to, but not including, 1.
     mutating func fraction() -> Double { Double(next() >> 11) / Double(1 << 53) }
 }

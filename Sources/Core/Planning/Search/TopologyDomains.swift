@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// The nodes by the values of a label: which nodes stand in the same domain.
+/// Groups nodes into topology domains by the value of a label.
 struct TopologyDomains: Sendable {
-    /// By node; -1 for a node without the label.
+    /// The domain of each node, or -1 if the node lacks the label.
     let ofNode: [Int32]
     let count: Int
 

@@ -1,17 +1,17 @@
 import ClusterModel
 
-/// The claims of pods, and what is wrong with them.
+/// Finds problems with PersistentVolumeClaims that make a pod unschedulable.
 struct VolumeClaimCheck {
     enum Problem: Hashable {
         case missing(ClaimID)
         case unbound(ClaimID)
-        /// Another pod uses a volume that is for one pod only.
+        /// Another pod uses the `ReadWriteOncePod` volume.
         case inUse(ClaimID)
     }
 
     private let cluster: Cluster
     private let isKnown: Bool
-    /// How many unfinished pods use a claim that is for one pod.
+    /// The number of unfinished pods that use each `ReadWriteOncePod` claim.
     private var users: [ClaimID: Int] = [:]
 
     init(_ cluster: Cluster) {
@@ -26,7 +26,7 @@ struct VolumeClaimCheck {
         }
     }
 
-    /// Why a pod with these claims can be scheduled nowhere, if so.
+    /// The first claim problem that makes the pod unschedulable. Nil if there is none.
     func problem(of pod: Pod) -> Problem? {
         for claim in Self.claims(of: pod) {
             guard let volume = cluster.volumes[claim] else {

@@ -1,8 +1,8 @@
-/// Which worker is meant to leave in which wave, and the chance that each wave is placed with.
+/// An assignment of workers to waves, with a random seed for the pod placement of each wave.
 struct WaveAssignment {
-    /// By wave: its nodes.
+    /// The nodes of each wave.
     var waves: [[Int]]
-    /// By wave.
+    /// The random seed for the pod placement of each wave.
     var seeds: [UInt64]
 
     init(_ drafts: [DraftWave], left: [Int]) {
@@ -11,7 +11,7 @@ struct WaveAssignment {
         seeds = Array(repeating: 0, count: waves.count)
     }
 
-    /// A small change by chance, and the first wave that it touches; nil where the change makes no sense.
+    /// Makes a small random change. Returns the first affected wave, or nil if the chosen change is not possible.
     mutating func mutate(_ generator: inout SeededGenerator) -> Int? {
         // A cluster may have no workers at all.
         if waves.isEmpty { return nil }
@@ -39,13 +39,13 @@ struct WaveAssignment {
         }
     }
 
-    /// One wave more, for nodes that have none yet.
+    /// Appends an empty wave.
     mutating func appendWave() {
         waves.append([])
         seeds.append(0)
     }
 
-    /// Does without the wave: its nodes go to others.
+    /// Removes a wave, and spreads its nodes randomly over the other waves.
     mutating func removeWave(_ wave: Int, _ generator: inout SeededGenerator) {
         let nodes = waves.remove(at: wave)
         seeds.remove(at: wave)
@@ -55,20 +55,20 @@ struct WaveAssignment {
 }
 
 extension SeededGenerator {
-    /// From 0 up to `bound`, which is above 0.
+    /// A random number in `0..<bound`. The bound must be positive.
     mutating func randomIndex(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
 }
 
-/// A wave assignment carried out, as far as it goes.
+/// The result of simulating a wave assignment.
 struct WaveAssignmentResult {
-    /// Where each of its waves begins.
+    /// The state at the start of each wave.
     var starts: [SearchState]
     var waves: [DraftWave]
     var end: SearchState
-    /// Nodes that found no place in any of the waves meant.
+    /// The nodes that fit into none of the waves.
     var unplanned: [Int]
 
-    /// Less is better; nodes left out weigh more than all that can be won otherwise.
+    /// The cost to minimize. Unplanned nodes have a high weight.
     var cost: Double {
         var cost = 12 * Double(unplanned.count) + 6 * Double(waves.earlyPrimaries)
         for wave in waves {

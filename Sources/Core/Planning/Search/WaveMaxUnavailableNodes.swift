@@ -1,12 +1,13 @@
 import ClusterModel
 
-/// How many nodes may be out at once, in all and of each group.
+/// How many nodes may be out of service at once, in total and in each group of nodes, such as a zone.
 struct WaveMaxUnavailableNodes: Sendable {
     var maxOut: Int
     var oneZoneAtATime: Bool
-    /// Groups of nodes with a limit of their own: zones, then pools, then the nodes of services that go down with them.
+    /// The node groups that have their own limit on nodes out of service. Zones come first, then pools. Last come the
+    /// nodes of each service that a drain does not evict, such as a DaemonSet.
     private(set) var groups: [(nodes: [Int], limit: Int)] = []
-    /// By node: the groups it belongs to.
+    /// The groups of each node. Indexed by node.
     private(set) var groupsOf: [[Int]]
 
     init(_ policy: MaintenancePolicy, _ cluster: Cluster) {
@@ -34,32 +35,36 @@ struct WaveMaxUnavailableNodes: Sendable {
     }
 }
 
-/// Which nodes are to leave in one pass, and how many at once.
+/// The nodes to drain in one pass, with their order and limits.
 struct DrainTask: Sendable {
-    /// Nodes that serve the API, in the order in which they go.
+    /// The nodes with an API server, in drain order.
     var servers: [Int]
-    /// Nodes that have a member of etcd and serve no API.
+    /// The nodes with an etcd member but no API server.
     var etcdNodes: [Int] = []
     var workers: [Int]
     var limits: WaveMaxUnavailableNodes
-    /// Others may go only after all nodes that serve the API: an upgrade.
+    /// True in an upgrade: all API server nodes must be done before any other node.
     var controlPlaneFirst: Bool
-    /// These may go only after all other servers of the pass that can.
+    /// The nodes that run the current leader of the controller manager or the scheduler. They are drained after the
+    /// other API server nodes.
     var leaders: Set<Int> = []
-    /// Workers that go last if that costs no extra wave. The pod that leads there then hands over to one that has moved already.
+    /// The workers that run a database primary. They are drained last, if that needs no extra wave. The primary then
+    /// fails over to a pod that has already moved.
     var primaryNodes: Set<Int> = []
-    /// How many workers are maintained and watched before a wider wave begins.
+    /// How many workers are maintained and then observed before a larger wave begins.
     var canary: Int?
-    /// The nodes come back.
+    /// True if the nodes return to service.
     var returnsNodes = true
 
-    /// They go one at a time, and alone.
+    /// The control-plane nodes. Each gets its own wave.
     var controlPlane: [Int] { servers + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
-    /// How many nodes the next wave of workers may have, and whether it is a canary.
+    /// The maximum size of the next worker wave, and whether it is a canary (a small wave that is observed before the
+    /// others).
     ///
-    /// Budgets or room may keep a canary wave smaller than the policy asks. The next wave is then a canary for the missing nodes.
+    /// PDBs or capacity may keep a canary wave smaller than the policy asks. The next wave is then a canary too, with
+    /// the remaining number of nodes.
     func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
         guard let canary else { return (limits.maxOut, false) }
         let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }

@@ -1,15 +1,15 @@
-/// Lets waves that a budget alone has kept apart leave together: their pods still go one after another, but their nodes
-/// are serviced at the same time.
+/// Merges waves that are separate only because of a PDB. In a merged wave, the pods are still evicted one after
+/// another, but the nodes are maintained at the same time.
 ///
-/// A merged wave has the rounds of its parts, so it saves the time of a service.
+/// The merged wave needs the eviction rounds of all original waves. Each merge saves the time of one node maintenance.
 struct WaveMerger {
     let draft: PlanDraft
-    /// Where the pods stand when the workers' turn comes.
+    /// The state after the control-plane waves.
     let start: SearchState
-    /// As many rounds as a drain has time for.
+    /// The number of eviction rounds that fit into the drain timeout.
     let maxRounds: Int
 
-    /// Whether any two waves are few enough nodes to be out together.
+    /// True if the two smallest worker waves are small enough to be merged.
     var isWorthTrying: Bool {
         let smallest = draft.waves.filter { !$0.isControlPlane && !$0.isCanary }.sorted {
             $0.nodes.count < $1.nodes.count
@@ -22,15 +22,15 @@ struct WaveMerger {
             && parts.reduce(0) { $0 + $1.rounds } <= maxRounds && !parts.contains(where: \.isCanary)
     }
 
-    /// The same nodes in fewer waves; nil where that costs more than one round in twenty, or more evictions than one in a hundred
-    /// and than the waves that it saves.
+    /// A candidate plan with the same nodes in fewer waves. Nil if merging costs too much. The eviction rounds may grow
+    /// by at most 5%. The evictions may grow by 1%, or by one for each saved wave if that is more.
     func merged() -> (draft: PlanDraft, end: SearchState)? {
         let found = [true, false].compactMap { merged(asDrafted: $0) }
         return found.min { $0.draft.cost < $1.draft.cost }
     }
 
-    /// - Parameter asDrafted: whether the waves before the first merged one leave just as drafted, so that the later ones find the pods
-    ///   where they count on them.
+    /// - Parameter asDrafted: If true, the waves before the first merge keep their original pod moves. Later waves then
+    ///   start from the pod placement for which they were planned.
     private func merged(asDrafted: Bool) -> (draft: PlanDraft, end: SearchState)? {
         var result = draft
         result.waves = draft.waves.filter(\.isControlPlane)
@@ -53,9 +53,11 @@ struct WaveMerger {
         return (result, state)
     }
 
-    /// The first part that can leave, with all those after it that can leave at the same time; nil where none can.
+    /// Builds the next merged wave. It takes the first wave of `parts` whose pods fit, and adds all later waves that
+    /// can join it. Nil if no wave of `parts` fits.
     ///
-    /// - Parameter isAsDrafted: all pods are where the first part expects them, so that it can leave as it was drafted.
+    /// - Parameter isAsDrafted: True if all pods are where the first wave of `parts` expects them. Its original moves
+    ///   can then be reused.
     private func nextWave(
         _ parts: inout [DraftWave],
         _ state: inout SearchState,
@@ -75,7 +77,7 @@ struct WaveMerger {
                 best = (wave, trial)
                 chosen.append(index)
             }
-            // Nobody goes before the canary.
+            // Stop at a canary wave (the small wave that is observed first). No later wave may be moved ahead of it.
             if parts[index].isCanary { break }
         }
         guard let best else { return nil }
@@ -84,7 +86,8 @@ struct WaveMerger {
         return best.wave
     }
 
-    /// Whether more pods land where they have to move again than if the last part left by itself, after the others.
+    /// Whether merging the wave `part` into the `others` makes more pods move twice. The comparison is with draining
+    /// `part` as a separate wave afterwards.
     private func costsMoves(
         _ wave: DraftWave,
         _ end: SearchState,
@@ -99,10 +102,10 @@ struct WaveMerger {
 }
 
 extension SearchState {
-    /// How many pods of a wave land on nodes that leave later.
+    /// The number of the wave's pods that move to nodes that are drained later.
     fileprivate func doubleMoves(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .pending } }
 
-    /// One wave of the nodes of several; nil where they find no room together.
+    /// Simulates one wave that has the nodes of all waves in `parts`. Nil if their pods do not fit together.
     fileprivate mutating func simulateMerged(_ parts: [DraftWave]) -> DraftWave? {
         wave.rounds = parts.reduce(0) { $0 + $1.rounds }
         for node in parts.flatMap(\.nodes) {

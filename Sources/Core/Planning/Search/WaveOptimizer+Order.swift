@@ -1,9 +1,9 @@
-/// Lets nodes with much on them leave before others, where that costs nothing.
+/// Drains full nodes earlier, if that makes the plan no worse.
 ///
-/// The scheduler of a live cluster puts pods elsewhere than planned, and what is free lies in ever smaller pieces. On a full
-/// cluster, a full node that leaves last may then find no room for its pods.
+/// The real scheduler places pods differently from the plan, so free capacity becomes fragmented. In a full cluster,
+/// the pods of a full node may not fit any more at the end.
 extension WaveOptimizer {
-    /// Waves with less than this share of all free room find a place at any time.
+    /// A wave that needs less than this share of the total free capacity is assumed to fit at any time.
     private static let significantLoad = 0.25
 
     mutating func bringForwardFullNodes() {
@@ -30,7 +30,7 @@ extension WaveOptimizer {
 
     private static let maxIdleSteps = 200
 
-    /// By resource, on all nodes that are open in the end.
+    /// The total free amount of each resource on the nodes that are schedulable at the end.
     private var totalFreeCapacity: [Double] {
         let end = best.end
         let nodes = end.phase.indices.filter { end.phase[$0] != .gone && start.indexed.isSchedulable[$0] }
@@ -39,12 +39,13 @@ extension WaveOptimizer {
         }
     }
 
-    /// Less is better: the load of each wave by its place in the plan.
+    /// A score for the order of the waves: the sum of each wave's resource load multiplied by its position. A lower
+    /// score means that heavily loaded waves come earlier.
     private func positionWeightedLoad(of outcome: WaveAssignmentResult, _ free: [Double]) -> Double {
         outcome.waves.enumerated().reduce(0) { $0 + Double($1.offset) * load(of: $1.element, free) }
     }
 
-    /// What all pods of the wave ask for, over what is free: of the scarcest resource.
+    /// The wave's requests divided by the free capacity, for the scarcest resource.
     private func load(of wave: DraftWave, _ free: [Double]) -> Double {
         free.indices.reduce(0) { highest, column in
             let wanted = wave.moves.reduce(0) { $0 + Double(max(0, start.indexed.requests[$1.pod, column])) }

@@ -1,19 +1,19 @@
-/// Improves a draft by many small changes of which waves its workers leave in: first fewer waves, then fewer evictions.
+/// Improves a draft by moving workers between waves (simulated annealing). Aims first for fewer waves, then for fewer
+/// evictions.
 struct WaveOptimizer {
     let start: SearchState
     private let controlPlane: [DraftWave]
     private let unplannedControlPlane: [Int]
     private let bounds: PlanCostLowerBoundCalculator
     var generator = SeededGenerator(seed: 42)
-    /// How many assignments are still carried out.
+    /// The number of assignments that may still be simulated.
     var remainingSteps: Int
     var best: (draft: PlanDraft, end: SearchState)
     /// A better draft is kept only if it passes this check.
     var isValid: (PlanDraft) -> Bool = { _ in true }
 
-    /// - Parameters:
-    ///   - start: where the pods stand when the workers' turn comes.
-    ///   - steps: how many assignments are carried out at most.
+    /// Creates an optimizer. `start` is the state after the control-plane waves, and the step count limits the
+    /// simulations.
     init(
         _ draft: PlanDraft,
         end: SearchState,
@@ -43,7 +43,7 @@ struct WaveOptimizer {
         for _ in 0..<5 where remainingSteps > 0 && !bounds.areMet(by: best.draft) { tryFewerEvictions(maxIdle) }
     }
 
-    /// Tries to find room for what is left, and to do without rounds that need not be, in one wave more.
+    /// Adds one wave, and tries to use it for nodes that are not yet planned and to avoid extra eviction rounds.
     private mutating func tryExtraWave(_ limit: Int) {
         var assignment = currentAssignment
         if best.draft.unplanned.isEmpty { assignment.appendWave() }
@@ -53,7 +53,7 @@ struct WaveOptimizer {
         }
     }
 
-    /// Tries to do with one wave less.
+    /// Tries to remove one wave.
     private mutating func tryFewerWaves(within limit: Int) -> Bool {
         var assignment = currentAssignment
         if assignment.waves.count < 2 || !best.draft.unplanned.isEmpty { return false }
@@ -67,7 +67,7 @@ struct WaveOptimizer {
         return best.draft.waves.count < before
     }
 
-    /// Tries to do with fewer rounds and evictions in as many waves.
+    /// Tries to reduce the eviction rounds and the number of evictions, without adding a wave.
     private mutating func tryFewerEvictions(_ maxIdle: Int) {
         var assignment = currentAssignment
         var current = simulate(assignment, from: 0, of: nil)
@@ -75,7 +75,7 @@ struct WaveOptimizer {
         anneal(&assignment, &current, limit: maxIdle) { _ in false }
     }
 
-    /// Changes the assignment, for the better mostly; every outcome that leaves no node is kept if it is the best.
+    /// Runs simulated annealing on the assignment, and keeps the best result.
     private mutating func anneal(
         _ assignment: inout WaveAssignment,
         _ current: inout WaveAssignmentResult,
@@ -109,14 +109,14 @@ struct WaveOptimizer {
         }
     }
 
-    /// About e to the power of -x.
+    /// An approximation of e to the power of -x.
     private static func acceptanceProbability(of x: Double) -> Double {
         let half = 1 + x / 16
         let square = half * half * half * half
         return 1 / (square * square * square * square)
     }
 
-    /// What was carried out, and what is left at the end of the last wave.
+    /// The nodes of each wave as simulated. Unplanned nodes are added to the last wave.
     private static func assigned(_ outcome: WaveAssignmentResult, _ trial: WaveAssignment) -> [[Int]] {
         var waves = outcome.waves.map(\.nodes)
         while waves.count < trial.waves.count { waves.append([]) }
@@ -129,7 +129,7 @@ struct WaveOptimizer {
         if draft.cost < best.draft.cost, isValid(draft) { best = (draft, outcome.end) }
     }
 
-    /// With the control plane's part.
+    /// The draft for a result, including the control-plane waves.
     func draft(of outcome: WaveAssignmentResult) -> PlanDraft {
         var draft = best.draft
         draft.waves = controlPlane + outcome.waves.filter { !$0.nodes.isEmpty }
@@ -137,7 +137,9 @@ struct WaveOptimizer {
         return draft
     }
 
-    /// - Parameter current: the outcome whose waves before `first` stand.
+    /// Simulates the waves of an assignment, starting at the wave with index `first`.
+    ///
+    /// - Parameter current: An earlier result, whose waves before `first` are reused.
     mutating func simulate(
         _ assignment: WaveAssignment,
         from first: Int,
@@ -161,7 +163,8 @@ struct WaveOptimizer {
         for wave in first..<assignment.waves.count {
             outcome.starts.append(state)
             let nodes = order(carried + assignment.waves[wave], in: state)
-            // A change may leave a wave empty, so its place in the assignment does not tell whether it is the canary.
+            // Decide from the waves simulated so far whether this is the canary (the small first wave). The index
+            // cannot show that, because a random change may have left an earlier wave empty.
             let (maxNodes, isCanary) = start.task.nextWave(after: outcome.waves)
             carried = build(nodes, upTo: maxNodes, assignment.seeds[wave], &state)
             outcome.waves.append(state.finish(isControlPlane: false, isCanary: isCanary))
@@ -171,14 +174,15 @@ struct WaveOptimizer {
         return outcome
     }
 
-    /// The neediest nodes first: they decide how many rounds the wave has.
+    /// Sorts the nodes so that those with the most eviction rounds come first. The slowest node decides how many rounds
+    /// the wave has.
     private func order(_ nodes: [Int], in state: SearchState) -> [Int] {
         if nodes.count < 2 { return nodes }
         let keyed = nodes.enumerated().map { (rounds: state.rounds(of: $1), place: $0, node: $1) }
         return keyed.sorted { ($1.rounds, $0.place) < ($0.rounds, $1.place) }.map(\.node)
     }
 
-    /// - Returns: the nodes that could not join.
+    /// - Returns: The nodes that could not be added.
     private func build(_ nodes: [Int], upTo maxNodes: Int, _ seed: UInt64, _ state: inout SearchState) -> [Int] {
         let options = SearchState.PlacementOptions(noise: seed == 0 ? 0 : 0.5, seed: seed)
         var refused: [Int] = []

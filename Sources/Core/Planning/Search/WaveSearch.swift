@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Builds the waves of one style, one after another.
+/// Builds the waves one after another, with one search strategy.
 struct WaveSearch {
     private let strategy: SearchStrategy
     private let task: DrainTask
@@ -9,7 +9,7 @@ struct WaveSearch {
     private var pending: [Int]
     private var ranking: NodeRanking
     private var draft = PlanDraft()
-    /// Waves beyond this are of no use.
+    /// The search gives up when it needs more waves than this.
     private let maxWaves: Int
 
     init(start: SearchState, strategy: SearchStrategy, maxWaves: Int) {
@@ -23,7 +23,7 @@ struct WaveSearch {
         ranking = NodeRanking(start, style: strategy)
     }
 
-    /// - Returns: the draft and where it left the pods; nil where it became longer than what is known already.
+    /// - Returns: The draft and the final state. Nil if the draft needs more than `maxWaves`.
     mutating func run() -> (PlanDraft, SearchState)? {
         rank()
         planControlPlane()
@@ -39,7 +39,8 @@ struct WaveSearch {
             draft.waves.append(wave)
             pending.removeAll { state.phase[$0] != .pending }
             sinceRanking += wave.nodes.count
-            // In a big cluster one node more or less changes little.
+            // Do not sort the remaining nodes again after every wave. In a large cluster, draining a few nodes changes
+            // the order very little.
             if sinceRanking * (pending.count > 1_000 ? 50 : 200) >= pending.count {
                 rank()
                 sinceRanking = 0
@@ -49,19 +50,19 @@ struct WaveSearch {
         return (draft, state)
     }
 
-    /// How often a node has been tried.
+    /// The number of attempts to add a node to a wave.
     var tries: Int { state.tries }
 
     private var hasUnplannedServer: Bool { draft.unplanned.contains { task.servers.contains($0) } }
 
-    /// Servers before nodes that only have etcd; in an upgrade these wait for them, as workers do.
+    /// Plans the API server nodes, then the etcd-only nodes. In an upgrade, etcd-only nodes wait for all API servers.
     private mutating func planControlPlane() {
         planOneByOne(task.servers.filter { !task.leaders.contains($0) })
         planOneByOne(task.servers.filter { task.leaders.contains($0) })
         if !task.controlPlaneFirst || !hasUnplannedServer { planOneByOne(task.etcdNodes) }
     }
 
-    /// In their order; a node that finds no room is tried again after the others.
+    /// Plans one wave for each node, in order. A node whose pods do not fit is retried after the others.
     private mutating func planOneByOne(_ nodes: [Int]) {
         var remaining = nodes
         while true {
@@ -115,14 +116,16 @@ struct WaveSearch {
         return state.wave.nodes.isEmpty ? nil : state.finish(isControlPlane: false, isCanary: isCanary)
     }
 
-    /// Who may leave now. Nodes that had better leave last are kept back while the others make a wave without them.
+    /// The nodes that may join this wave. Nodes with a database primary are left for later waves, as long as enough
+    /// other nodes remain.
     private func candidateNodes(upTo limit: Int) -> [Int] {
         guard strategy.prefersSingleMoves, !task.primaryNodes.isEmpty else { return pending }
         let others = pending.filter { !task.primaryNodes.contains($0) }
         return others.count > limit ? others : pending
     }
 
-    /// Begins a wave with nodes of which none can leave by itself, as rules between pods may have it.
+    /// Starts a wave with a group of nodes that can only be drained together, because of inter-pod rules such as
+    /// affinity.
     private mutating func startTogether(upTo limit: Int) {
         if indexed.relations.isEmpty || limit < 2 || pending.count > 200 { return }
         for group in MustDrainTogetherNodeFinder.groups(of: pending, in: state, upTo: limit)
@@ -131,7 +134,7 @@ struct WaveSearch {
         }
     }
 
-    /// How many nodes this wave must take because the waves after it could not.
+    /// How many nodes this wave must take, so that the rest fits into the remaining waves.
     private var nodesNeeded: Int {
         guard let first = state.wave.nodes.first else { return 1 }
         func waves(_ count: Int) -> Int { (count + task.limits.maxOut - 1) / task.limits.maxOut }
@@ -146,7 +149,7 @@ struct WaveSearch {
         return min(task.limits.maxOut, max(1, here - max(0, later) * task.limits.maxOut))
     }
 
-    /// Nodes to prefer in this wave because of how the style opens, if any.
+    /// The nodes to prefer according to the strategy's `firstWave`. Nil if there is no preference.
     private func preferredNodes(of candidates: [Int]) -> [Int]? {
         switch strategy.firstWave {
         case .asOrdered: return nil
@@ -162,7 +165,8 @@ struct WaveSearch {
         }
     }
 
-    /// Nodes whose pods move only once, and those that cannot wait.
+    /// Adds nodes to the wave whose pods can move to nodes that need no further drain. Also adds urgent nodes, whose
+    /// PDBs need at least as many eviction rounds as there are waves left.
     private mutating func fillWithSingleMoves(from candidates: [Int], upTo maxNodes: Int) {
         let wavesLeft = (pending.count + task.limits.maxOut - 1) / task.limits.maxOut
         var failures = 0
@@ -177,9 +181,7 @@ struct WaveSearch {
         }
     }
 
-    /// - Parameters:
-    ///   - patience: failures for want of room to bear once the wave has a node.
-    ///   - most: how many nodes the wave may have in the end.
+    /// Adds nodes to the wave until it is full. Once the wave has a node, gives up after too many failed attempts.
     private mutating func fill(
         from nodes: [Int],
         _ options: SearchState.PlacementOptions,

@@ -1,12 +1,14 @@
 import ClusterModel
 
-/// The fellows that stand in each domain, for pods of one wave that must not be alone.
+/// Counts, by topology domain, the pods that satisfy the required pod affinity of a wave's moved pods.
 struct AffinityMatches {
     private let interPodAffinity: InterPodAffinity
     private let affinityTerms: Set<Int>
-    /// By attraction, for each of its terms: how many fellows stand in each domain.
+    /// The number of matching pods. Indexed by affinity term set (all required terms of one pod), then by term, then by
+    /// topology domain.
     private var matchCounts: [Int: [[Int: Int]]] = [:]
-    /// Attractions whose fellows stand somewhere, were it only on their way out.
+    /// The affinity term sets (all required terms of one pod) that some pod in the cluster matches. Terminating pods
+    /// are included.
     private var occupied: Set<Int> = []
 
     init(of arrivals: [(pod: Int, node: Int)], _ interPodAffinity: InterPodAffinity) {
@@ -17,7 +19,7 @@ struct AffinityMatches {
         }
     }
 
-    /// Everybody whom the wave's pods may seek.
+    /// All pods that the affinity of the moved pods selects.
     var matchingPods: Set<Int> {
         affinityTerms.reduce(into: []) { $0.formUnion(interPodAffinity.affinityTerms[$1].selected) }
     }
@@ -32,7 +34,8 @@ struct AffinityMatches {
         }
     }
 
-    /// Notes a fellow that nobody can rely on.
+    /// Records a matching pod that is leaving its node. Such a pod does not satisfy the affinity of other pods. But it
+    /// still exists, so it blocks the scheduler's exception for the first pod of a group with affinity to itself.
     mutating func addLeaving(_ matchingPod: Int, on node: Int) {
         for number in interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms) {
             let domains = interPodAffinity.affinityTerms[number].domains
@@ -40,14 +43,14 @@ struct AffinityMatches {
         }
     }
 
-    /// A domain of one of the terms that an attraction has.
+    /// Identifies one topology domain for one term of a pod's required affinity.
     struct AffinityTermDomain: Hashable {
         var termSet: Int
         var term: Int
         var domain: Int
     }
 
-    /// Where a fellow is found before and after it changes its node.
+    /// The topology domains that contain `matchingPod` both before and after its move from `origin` to `node`.
     func keptDomains(keptBy matchingPod: Int, from origin: Int, to node: Int) -> [AffinityTermDomain] {
         interPodAffinity.selectingAffinityTerms[matchingPod, default: []].intersection(affinityTerms).flatMap {
             number in
@@ -60,7 +63,7 @@ struct AffinityMatches {
         }
     }
 
-    /// Notes that a fellow is there at any time, whichever it is.
+    /// Records that a domain always has at least one matching pod.
     mutating func keepOne(at place: AffinityTermDomain) {
         matchCounts[place.termSet]?[place.term][place.domain, default: 0] += 1
         occupied.insert(place.termSet)
@@ -68,7 +71,7 @@ struct AffinityMatches {
 
     func satisfiesAffinity(_ arrival: (pod: Int, node: Int)) -> Bool { unmetTerm(of: arrival) == nil }
 
-    /// The first term that finds no fellow in its domain.
+    /// The first affinity term that has no matching pod in the node's domain.
     func unmetTerm(of arrival: (pod: Int, node: Int)) -> (term: PodAffinityTerm, domains: TopologyLabelValueIndex)? {
         guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], let counts = matchCounts[number] else {
             return nil
@@ -82,10 +85,12 @@ struct AffinityMatches {
         }
     }
 
-    /// Whose turn it is: a pod that finds its fellows or needs none, else one that may be the first of its kind.
+    /// Picks the next pod to start. Its affinity must be satisfied, or it must be the first pod of a group with
+    /// affinity to itself. The scheduler lets such a first pod start without a match.
     ///
-    /// One whose coming takes the right to be the first from nobody else goes before others. Where each would take it
-    /// from another one is taken as they come, so that a wave may be refused there which a luckier order would save.
+    /// Starting one pod can take that exception away from another pod. So pods that harm no other pod in this way are
+    /// picked first. If there are none, the order of `arrivals` decides. The verifier may then reject a wave that would
+    /// work in another order.
     func next(of arrivals: [(pod: Int, node: Int)], mayBeFirst: Bool) -> Int? {
         if !mayBeFirst || occupied == affinityTerms { return arrivals.firstIndex(where: satisfiesAffinity) }
         let ready = arrivals.indices.filter { satisfiesAffinity(arrivals[$0]) }
@@ -102,7 +107,8 @@ struct AffinityMatches {
         return ready.first(where: isHarmless) ?? firsts.first(where: isHarmless) ?? ready.first ?? firsts.first
     }
 
-    /// A pod may come though no fellow stands anywhere if it matches its own terms and its node has all the labels.
+    /// Whether the scheduler lets the pod start although no pod satisfies its affinity. No pod in the cluster may match
+    /// the terms yet, and the pod must match its own terms. Its node must also have all topology labels of the terms.
     private func mayBeFirst(_ arrival: (pod: Int, node: Int)) -> Bool {
         guard let number = interPodAffinity.ownAffinityTerms[arrival.pod], !occupied.contains(number) else {
             return false

@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// The plugin InterPodAffinity.
+/// Verifies the rules of the scheduler plugin InterPodAffinity.
 extension PlanVerifier.WaveReplay {
-    /// Required anti-affinity binds both ways: the pod's own terms, and those of pods that stand there. A node without
-    /// the label is in no domain.
+    /// Checks required anti-affinity in both directions: the pod's own terms, and those of pods in the domain. A node
+    /// without the label is in no domain.
     func antiAffinityViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let interPodAffinity = verifier.interPodAffinity
         if interPodAffinity.antiAffinityTerms.isEmpty { return [] }
@@ -49,13 +49,13 @@ extension PlanVerifier.WaveReplay {
         PlanViolation.TopologyDomain(key: term.topologyKey, value: domains.values[domain])
     }
 
-    /// Every moved pod with required affinity finds its fellows in place, in some order of the moves.
+    /// Checks that the pods can move in some order in which each pod's required affinity is satisfied.
     ///
-    /// A fellow must match all of the pod's terms at once, as the scheduler has it, and every term must find one in its
-    /// own domain.
+    /// As in the scheduler, only pods that match all affinity terms are counted. For each term, one such pod must be in
+    /// the target node's topology domain.
     ///
-    /// - Parameter mayBeFirst: the wave's pods all leave at once, so that a pod which matches its own terms may come to
-    ///   a cluster without fellows.
+    /// - Parameter mayBeFirst: True if all pods leave at once. A pod that matches its own terms may then start first,
+    ///   without another matching pod.
     func affinityViolations(
         _ moves: WaveEvictions,
         mayBeFirst: Bool
@@ -80,8 +80,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Domains in which a fellow stands at any time though all of them move: they stay in the domain, and a budget lets fewer go
-    /// at once than there are.
+    /// The topology domains that have a matching pod at every moment, although all matching pods move. The pods move
+    /// within the domain, and their PDB keeps at least one of them running.
     private func keptDomains(
         by matchingPods: Set<Int>,
         _ matches: AffinityMatches,
@@ -98,9 +98,10 @@ extension PlanVerifier.WaveReplay {
         return moving.flatMap { limit, places in places.filter { $0.value > allowed[limit] }.keys }
     }
 
-    /// Fellows that stand before anybody comes.
+    /// Counts the pods that satisfy an affinity before any moved pod has started.
     ///
-    /// Who is on its way out attracts nobody, but is no reason to begin elsewhere.
+    /// A pod that is leaving its node satisfies no affinity. But it still exists, so it blocks the scheduler's
+    /// exception for the first pod of a group with affinity to itself.
     private func countExisting(_ matchingPods: Set<Int>, in matches: inout AffinityMatches, _ moves: WaveEvictions) {
         let moved = Set(moves.arrivals.map(\.pod)).union(moves.waiting)
         for matchingPod in matchingPods.subtracting(moved) {

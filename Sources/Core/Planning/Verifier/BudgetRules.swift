@@ -1,6 +1,6 @@
 extension PlanVerifier.WaveReplay {
-    /// In r rounds a wave evicts at most r times what a budget allows, and r is at least what its neediest node needs by
-    /// itself.
+    /// Checks the wave's number of eviction rounds. In one round, each disruption limit (such as a PDB) allows a fixed
+    /// number of evictions. The rounds must be enough for all evictions under each limit, and for each single node.
     func budgetViolations(_ evicted: [[Int]], wave: Wave) -> [PlanViolation] {
         let perNode = evicted.map(countedEvictions)
         let needed = neededRounds(perNode)
@@ -11,7 +11,8 @@ extension PlanVerifier.WaveReplay {
         let total = Self.sum(perNode)
         for (limit, evictions) in total.sorted(by: { $0.key < $1.key }) {
             let allowance = verifier.disruptionsAllowed.limits[limit]
-            // Further rounds help where pods are counted, not where nodes are.
+            // A PDB that a Kubernetes operator manages may allow one node at a time. More eviction rounds do not let a
+            // wave take a second node.
             let availableRounds = allowance.isPerNode ? 1 : wave.rounds
             if let fewest = minRounds(for: evictions, limit), fewest <= availableRounds { continue }
             violations.append(
@@ -28,14 +29,15 @@ extension PlanVerifier.WaveReplay {
         return violations
     }
 
-    /// What draining the wave's nodes costs each allowance.
+    /// The number of the wave's evictions under each disruption limit, such as a PDB.
     func evictionsByLimit(of wave: Wave) -> [Int: Int] { Self.sum(evictions(of: wave).map(countedEvictions)) }
 
     private static func sum(_ perNode: [[Int: Int]]) -> [Int: Int] {
         perNode.reduce(into: [:]) { sum, counts in sum.merge(counts, uniquingKeysWith: +) }
     }
 
-    /// Evictions that count, by allowance.
+    /// Counts the evictions of one node's pods for each disruption limit, such as a PDB. A limit that allows one whole
+    /// node at a time counts them as one eviction.
     private func countedEvictions(_ pods: [Int]) -> [Int: Int] {
         let counts = countedPods(pods)
         return counts.reduce(into: [:]) {
@@ -54,12 +56,14 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// An allowance of none has no number of rounds; it is refused whatever the rounds.
+    /// The number of eviction rounds that the slowest node needs. Disruption limits that allow no eviction are skipped
+    /// here, and reported separately.
     private func neededRounds(_ perNode: [[Int: Int]]) -> Int {
         perNode.joined().reduce(1) { needed, count in max(needed, minRounds(for: count.value, count.key) ?? 1) }
     }
 
-    /// The fewest rounds for that many evictions; nil where none is allowed.
+    /// The minimum number of eviction rounds for this many evictions under one disruption limit. Nil if the limit
+    /// allows no eviction.
     private func minRounds(for evictions: Int, _ limit: Int) -> Int? {
         allowed[limit] > 0 ? (evictions + allowed[limit] - 1) / allowed[limit] : nil
     }

@@ -1,8 +1,8 @@
 package import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Control-plane nodes leave alone, in an upgrade before all workers, and never so that etcd loses its majority or
-    /// nobody serves the API.
+    /// Checks the rules for control-plane nodes. Each is drained alone, and in an upgrade before the workers. The drain
+    /// must not lose the etcd quorum or the last API server.
     func controlPlaneViolations(_ wave: Wave) -> [PlanViolation] {
         let members = members(of: wave)
         let leaving = members.filter(isControlPlane)
@@ -26,9 +26,11 @@ extension PlanVerifier.WaveReplay {
             ?? majorityViolation(leaving, of: plane.eventMembers, voters: plane.eventMembers.count)
     }
 
-    /// A machine that is down already takes nothing from the majority when it leaves.
+    /// Checks that etcd keeps its quorum while the `leaving` nodes are down. Draining a node that is already down makes
+    /// nothing worse, and is allowed.
     ///
-    /// With one or two members any loss loses the majority; they may still go one at a time.
+    /// An etcd with one or two members always loses its quorum when one member is down. Its members may still be
+    /// drained, one at a time.
     private func majorityViolation(
         _ leaving: [Int],
         of members: [String: ControlPlane.Health],
@@ -42,7 +44,7 @@ extension PlanVerifier.WaveReplay {
         return present < majority ? .quorum(ready: present, needed: majority, members: members.count) : nil
     }
 
-    /// A single API server may go; two may not both be out.
+    /// Checks that an API server remains. A cluster with only one API server is exempt.
     private func outageViolation(_ leaving: [Int]) -> PlanViolation.ControlPlaneViolation? {
         let servers = verifier.controlPlane.servers
         guard servers.count > 1, let last = leaving.first(where: { servesAPI($0) && node($0).ready }) else {
@@ -51,7 +53,8 @@ extension PlanVerifier.WaveReplay {
         return inServiceCount(in: servers, without: leaving) == 0 ? .noServer(besides: node(last).name) : nil
     }
 
-    /// How many of these nodes are in service while others leave; one that the picture lacks is as its pod is.
+    /// How many of `nodes` stay in service while the `leaving` nodes are down. A node that is missing from the snapshot
+    /// is counted if its control-plane pod is healthy.
     private func inServiceCount(in nodes: [String: ControlPlane.Health], without leaving: [Int]) -> Int {
         nodes.count { name, health in
             guard health == .healthy else { return false }
@@ -60,7 +63,7 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// A worker has been brought to the minor that this wave brings control-plane nodes to.
+    /// Whether a worker was already upgraded to the minor that this control-plane wave installs.
     private func followsWorkers(_ wave: Wave) -> Bool {
         guard let version = version(of: wave) else { return false }
         return maintained.contains { name in
@@ -70,7 +73,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// On the live cluster: a leader leaves after the other servers that are still to be brought there.
+    /// Checks the drain order on the live cluster. The node with the leading controller manager or scheduler must come
+    /// after the API server nodes in `remaining`.
     func leaderViolations(_ wave: Wave, remaining: Set<String>) -> [PlanViolation] {
         guard let leader = verifier.leader(of: wave) else { return [] }
         let waiting = remaining.subtracting(wave.nodes).sorted().first { name in
@@ -89,17 +93,18 @@ extension PlanVerifier.WaveReplay {
 }
 
 extension PlanVerifier {
-    /// What the control plane lacks if these nodes go down now; nil where enough is left without them, and where they are
-    /// down already.
+    /// Why the control plane cannot lose these nodes now. Nil if enough members remain, or if the nodes are already
+    /// down.
     ///
-    /// - Parameter moment: when waivers must hold.
+    /// - Parameter moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
     package func quorumViolation(without nodes: [String], at moment: Instant) -> String? {
         let replay = WaveReplay(of: self, at: moment)
         let leaving = nodes.compactMap { nodeIndices[$0] }.filter(replay.isControlPlane)
         return replay.availabilityViolations(without: leaving).first.map { "\($0)" }
     }
 
-    /// The leaders of the control plane hand their leases over once if they leave last.
+    /// The wave's API server node that runs the leading controller manager or scheduler, if any. Such a node should be
+    /// drained last, so that the leader changes only once.
     func leader(of wave: Wave) -> String? {
         wave.nodes.first { cluster.leaders.contains($0) && controlPlane.servers[$0] != nil }
     }

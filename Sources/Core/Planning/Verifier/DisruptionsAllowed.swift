@@ -1,42 +1,47 @@
 import ClusterModel
 
 extension PlanVerifier {
-    /// What budgets let go at once, counted as the disruption controller and the eviction API count.
+    /// The evictions that each disruption limit allows. A limit is a PDB, or Evenkeel's default limit for a workload
+    /// without a PDB. The verifier counts them independently of the planner's search.
     ///
-    /// Source: Kubernetes' `pkg/controller/disruption/disruption.go` and `pkg/registry/core/pod/storage/eviction.go`.
+    /// Follows Kubernetes' `pkg/controller/disruption/disruption.go` and `pkg/registry/core/pod/storage/eviction.go`.
     struct DisruptionsAllowed: Sendable {
-        /// How many pods of one budget, or of one workload by the policy's default, may be down at once.
+        /// How many pods may be down at once under one PDB, or under Evenkeel's default limit for a workload without a
+        /// PDB.
         struct BudgetAllowance: Sendable {
             var name: String
-            /// What a waiver calls it: `NAMESPACE/NAME` of the budget or workload.
+            /// The name that the user gives in a waiver to override this limit: the `NAMESPACE/NAME` of the PDB or
+            /// workload.
             var subject: String
             var allowed: Int
             var isDefault: Bool
-            /// A running pod that is not ready may go without being counted.
+            /// True if an unready pod may be evicted without counting against the limit.
             var allowsEvictingUnready: Bool
-            /// Its rule lets nothing go, however healthy its pods are.
+            /// True if the limit allows no eviction even when all pods are healthy.
             var isImpossible = false
-            /// Kept by an operator that lets one node go at a time, with all of its pods.
+            /// True if a Kubernetes operator manages the PDB, and lets all pods of one node at a time be evicted.
             var isPerNode = false
-            /// How many pods of one node may be away together.
+            /// How many pods of one node may be down together.
             var allowedOnNode = 0
-            /// All pods that it counts on a node may be away as long as the node.
+            /// True if all of the limit's pods on one node may stay down for that node's whole maintenance.
             var toleratesNodeOutage = false
         }
 
         enum EvictionCost: Sendable {
             case free
             case counted(limit: Int)
-            /// Several budgets select the pod, and the API server refuses; the limits that count it under a waiver.
+            /// Several PDBs select the pod, so the API server refuses the eviction. If the user has accepted this
+            /// finding, the eviction counts against all `limits`.
             case several([BudgetID], limits: [Int])
         }
 
-        /// One for each budget, then the defaults.
+        /// The limits of all PDBs, followed by Evenkeel's default limits for workloads without a PDB.
         private(set) var limits: [BudgetAllowance]
-        /// By pod.
+        /// For each pod: the limits that its eviction counts against.
         private var evictions: [EvictionCost] = []
 
-        /// - Parameter letsJobsEnd: pods of Jobs are waited for, and ask no budget when they end.
+        /// If `letsJobsEnd` is true, drains wait for Job pods to finish. Job pods then count against no disruption
+        /// limit.
         init(cluster: Cluster, defaultBudget: CountOrPercent?, letsJobsEnd: Bool = false) {
             let selection = DisruptionBudgetIndex(cluster.budgets)
             var memo = SelectorMatchCache()
@@ -78,20 +83,21 @@ extension PlanVerifier {
                 let own = pod.mayBeReplica ? pod.workload.flatMap { defaults[cluster.defaultBudgetOwner(of: $0)] } : nil
                 let budgets = budgetsOfPod[row.lowerBound]
                 let costs = [false, true].map { cost(isReady: $0, budgets, own, of: cluster.budgets) }
-                // One that never ran is nobody's loss and asks no budget.
+                // A Pending pod can be evicted without counting against a limit.
                 for index in row where cluster.pods[index].phase != .pending {
                     evictions[index] = costs[cluster.pods[index].ready ? 1 : 0]
                 }
             }
         }
 
-        /// Where there is neither a budget nor a default.
+        /// Creates an instance without any limits.
         init(unlimited pods: Int) {
             limits = []
             evictions = Array(repeating: .free, count: pods)
         }
 
-        /// The workloads that the policy's default stands for, in order; of partners, the one that stands for all.
+        /// The pod counts for each default limit, which Evenkeel applies to workloads without a PDB. Sorted by
+        /// workload. Workloads that share one limit are listed under the first of them.
         private static func defaultBudgetCounts(
             _ ids: Set<WorkloadID>,
             in cluster: Cluster
@@ -112,7 +118,8 @@ extension PlanVerifier {
             return allCounts.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
         }
 
-        /// - Parameter own: the default that counts the pod.
+        /// - Parameter own: The index of the limit that Evenkeel applies to the pod's workload if no PDB selects the
+        ///   pod.
         private func cost(isReady: Bool, _ budgets: [Int], _ own: Int?, of all: [DisruptionBudget]) -> EvictionCost {
             func counts(_ limit: Int) -> Bool { isReady || !limits[limit].allowsEvictingUnready }
             if budgets.count > 1 {
@@ -122,20 +129,20 @@ extension PlanVerifier {
             return .counted(limit: limit)
         }
 
-        /// What the eviction of a pod costs.
+        /// The limits that the pod's eviction counts against.
         func eviction(of pod: Int) -> EvictionCost { evictions[pod] }
     }
 }
 
-/// The unfinished pods of a row of twins, counted.
+/// Counts of the unfinished pods in a range of adjacent pods that have the same pod template.
 private struct TemplatePodCounts {
-    /// The first that is not finished; any if all are.
+    /// The first unfinished pod, or any pod if all are finished.
     let first: Pod
     var pods = 0
     var healthy = 0
-    /// Those that nobody has asked to leave, healthy or not.
+    /// The number of pods that are not terminating, healthy or not.
     var nonTerminating = 0
-    /// All of them stand on the node of the first.
+    /// True if all pods are on the same node.
     private(set) var isOnOneNode = true
 
     init(_ row: Range<Int>, in cluster: Cluster) {
@@ -149,31 +156,31 @@ private struct TemplatePodCounts {
     }
 }
 
-/// Pods under one limit.
+/// Counts of the pods under one limit.
 private struct VerifierDisruptionPodCounts {
     var healthy = 0
     var pods = 0
     var nonTerminating = 0
-    /// The replicas of every workload among the pods; a pod whose workload has no such number stands for itself, and one
-    /// without a controller for nothing.
+    /// The expected number of pods: the sum of the workloads' desired replicas. If a workload has no replica count,
+    /// each of its pods adds one. A pod without a controller adds nothing.
     var expected = 0
-    /// A controller among theirs cannot be asked for its scale, as far as is known here.
+    /// True if some controller is not known to have a replica count.
     var isUncountable = false
-    /// The work of such a pod cannot go on elsewhere before it has ended here.
+    /// True if a pod has a single-node volume, which prevents a live migration.
     var hasVolumeForOneNode = false
-    /// The only node that has any of them; nil where there are several.
+    /// The node that has all the pods. Nil if they are on several nodes.
     private var onlyNode: String?
     private var known: Set<WorkloadID> = []
-    /// The first of them.
+    /// The first counted pod.
     private var example: Pod?
 
-    /// What may leave at once of pods that may need a majority, or must not all be away.
+    /// Lowers the `allowed` evictions so that a workload keeps its quorum, or a webhook keeps at least one pod.
     func cappedForQuorum(_ allowed: Int, in cluster: Cluster) -> Int {
         guard known.count == 1, let example else { return allowed }
         return cluster.maxConcurrentEvictions(allowed, of: healthy, like: example)
     }
 
-    /// Whether they stand on one node.
+    /// True if all pods are on one node.
     var isOnOneNode: Bool { pods == 0 || onlyNode != nil }
 
     mutating func add(_ counts: TemplatePodCounts, in cluster: Cluster) {
@@ -200,7 +207,7 @@ private struct VerifierDisruptionPodCounts {
         expected += counts.pods
     }
 
-    /// Counts the replicas of a workload also where none of its pods is left.
+    /// Adds the replicas of a workload, even if none of its pods exists.
     mutating func expect(_ id: WorkloadID, in cluster: Cluster) {
         if known.insert(id).inserted { expected += cluster.workloads[id]?.replicas ?? 0 }
     }
@@ -223,7 +230,8 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         }
     }
 
-    /// A budget that its operator lifts for a node, unless the work has nowhere to go.
+    /// Changes the limit to one whole node at a time, if a Kubernetes operator manages the PDB and relaxes it for a
+    /// cordoned node. The operator must also be able to fail over to another pod.
     fileprivate mutating func delegateToOperator(
         of budget: DisruptionBudget,
         in cluster: Cluster,
@@ -252,10 +260,11 @@ extension PlanVerifier.DisruptionsAllowed.BudgetAllowance {
         subject = "\(PodID(namespace: workload.namespace, name: workload.name))"
         let maxUnavailable = budget.roundedUp(of: expected)
         let isShared = groups == nil && cluster.serviceGroups[workload] != nil
-        // It holds where nobody asked for it, and is not to keep a node in service whose pods serve nowhere else.
+        // This limit is only Evenkeel's default and not a real PDB, so it must not block a node forever. For example,
+        // if all pods of the workload run on one node, they may all be down during its maintenance.
         toleratesNodeOutage = isShared || workload.hasInterchangeablePods || limitCounts.isOnOneNode
-        // All pods are there, but up to half are broken: the default then keeps one healthy pod of a Deployment beside the one
-        // that moves.
+        // Allow one eviction even though some pods are unhealthy. All replicas must exist, and at least half of them
+        // must be healthy. At least two must be healthy, so that one keeps serving.
         let hasEnough = healthy >= max(2, (expected + 1) / 2) && limitCounts.nonTerminating >= expected
         let keepsOne = !isShared && workload.hasInterchangeablePods && hasEnough
         allowedOnNode = max(keepsOne ? min(1, maxUnavailable) : 0, maxUnavailable - max(0, expected - healthy))

@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// What nobody can judge of a pod that is evicted, unless somebody has answered for it.
+    /// Reports the pod's eviction risks that make it uncertain whether its replacement will run, such as a scheduling
+    /// gate. Leaves out risks that the user has accepted.
     func riskViolations(of index: Int) -> [PlanViolation.MoveViolation] {
         let pod = pod(index)
         let risks = verifier.riskFinder.risks(of: pod)

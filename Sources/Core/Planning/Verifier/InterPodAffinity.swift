@@ -1,21 +1,21 @@
 import ClusterModel
 
-/// Which pods attract or repel which others, by number.
+/// The required pod affinity and anti-affinity terms of a cluster, with the pods that have or match them.
 struct InterPodAffinity: Sendable {
     /// A required anti-affinity term.
     struct AntiAffinityTerm: Sendable {
         var term: PodAffinityTerm
         var domains: TopologyLabelValueIndex
         fileprivate var query: Int
-        /// The unfinished pods that it selects, and those that have it.
+        /// The unfinished pods that the term selects. `holders` lists the pods that have the term.
         fileprivate(set) var selected: [Int] = []
         fileprivate(set) var holders: [Int] = []
     }
 
-    /// All required affinity terms of a pod. The scheduler seeks pods that match all of them at once.
+    /// The set of all required affinity terms of a pod. The scheduler needs pods that match all of them at once.
     struct AffinityTerms: Sendable {
         var terms: [PodAffinityTerm]
-        /// By term.
+        /// The topology domains of each affinity term. Indexed by term.
         var domains: [TopologyLabelValueIndex]
         fileprivate var queries: [Int]
         /// The unfinished pods that all of the terms select.
@@ -24,13 +24,13 @@ struct InterPodAffinity: Sendable {
 
     private(set) var antiAffinityTerms: [AntiAffinityTerm] = []
     private(set) var affinityTerms: [AffinityTerms] = []
-    /// By pod: the repulsions that it has.
+    /// The anti-affinity terms that each pod has. Indexed by pod.
     private(set) var ownAntiAffinity: [[Int]]
-    /// By pod: the repulsions that select it, ascending.
+    /// The anti-affinity terms that select each pod, in ascending order. Indexed by pod.
     private(set) var matchingAntiAffinity: [[Int]]
-    /// By pod: the attraction that it has.
+    /// For each pod with required pod affinity: the index of its `AffinityTerms`.
     private(set) var ownAffinityTerms: [Int: Int] = [:]
-    /// By pod: the attractions that select it.
+    /// For each pod: the indices of the `AffinityTerms` that the pod matches.
     private(set) var selectingAffinityTerms: [Int: Set<Int>] = [:]
 
     init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
@@ -67,7 +67,7 @@ struct InterPodAffinity: Sendable {
         }
     }
 
-    /// Takes the answers over, once the selections are filled.
+    /// Reads the selected pods. Call it after `selections` is filled.
     mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
         for number in antiAffinityTerms.indices {
             antiAffinityTerms[number].selected = selections.pods[antiAffinityTerms[number].query]
@@ -88,9 +88,9 @@ struct InterPodAffinity: Sendable {
 }
 
 extension InterPodAffinity {
-    /// How many pods stand in each domain, kept up to date while pods move.
+    /// The pod counts of each anti-affinity term by domain, updated as pods move.
     struct MatchCounts: Sendable {
-        /// By repulsion and domain: pods that it selects, and pods that have it.
+        /// The number of selected pods, by term and domain. `holders` counts the pods that have the term.
         private(set) var selected: [[Int: Int]]
         private(set) var holders: [[Int: Int]]
 

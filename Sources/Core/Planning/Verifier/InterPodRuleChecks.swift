@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// What holds between a moved pod and others, judged when every pod of the wave stands where its witness says.
+/// Checks the rules between moved pods and other pods, with all pods of the wave on their planned targets.
 ///
-/// Only what a moved pod has part in is judged: a rule that pods at rest break already is not the plan's fault.
+/// Only moved pods are checked. A rule that unmoved pods already break is not the plan's fault.
 extension PlanVerifier.WaveReplay {
     mutating func placementViolations(_ wave: Wave, _ moves: WaveEvictions) -> [PlanViolation] {
         func claim(_ arrival: (pod: Int, node: Int), _ fault: PlanViolation.DestinationNodeViolation) -> PlanViolation {
@@ -18,7 +18,8 @@ extension PlanVerifier.WaveReplay {
         }
         violations += affinityViolations(moves, mayBeFirst: wave.rounds == 1).map { claim($0.arrival, $0.fault) }
         violations += spreadViolations(moves).map { claim($0.arrival, $0.fault) }
-        // Those that wait come last, when all nodes are back.
+        // Last, check the pods that stay Pending until their own node is back. They are checked in the state after all
+        // nodes of the wave have returned.
         let returns = WaveEvictions(
             arrivals: moves.waiting.sorted().compactMap { pod in nodeOfPod[pod].map { (pod, $0) } },
             members: [],
@@ -29,8 +30,7 @@ extension PlanVerifier.WaveReplay {
             + spreadViolations(returns).map { claim($0.arrival, $0.fault) }
     }
 
-    /// The plugin NodePorts: no two pods of a node bind the same port; addresses tell ports apart unless one of them is
-    /// every address.
+    /// Checks the plugin NodePorts: no two pods on a node bind the same port on the same address.
     private func portViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let wanted = verifier.cluster.pods[pod].hostPorts
         if wanted.isEmpty { return [] }

@@ -1,9 +1,10 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// The Job controller ends a Job once more pods have failed than its `backoffLimit`, and evicted ones are among them.
+    /// Checks that no eviction makes a Job exceed its `backoffLimit`. The Job controller counts evicted pods as failed.
     ///
-    /// What the waves of a plan evict in hours is not summed up: most Jobs have ended by then, and each wave is looked at again.
+    /// Each wave is checked alone, without the evictions of earlier waves. Most Jobs finish between two waves, and each
+    /// wave is verified again before it starts.
     func jobViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         if verifier.jobFailures.isEmpty { return [] }
         return evicted.joined().compactMap { index in

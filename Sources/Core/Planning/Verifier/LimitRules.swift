@@ -1,10 +1,10 @@
 import ClusterModel
 
 extension PlanVerifier {
-    /// How many nodes stand in each zone and pool.
+    /// The number of nodes in each zone and pool.
     struct NodeGroupSizes: Sendable {
         private(set) var zones: [String: Int] = [:]
-        /// By pool of the policy.
+        /// The number of nodes in each pool, in the order of the policy's pools.
         private(set) var pools: [Int]
 
         init(_ nodes: [Node], pools limits: [NodePoolMaxUnavailable]) {
@@ -15,7 +15,8 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// Not too many nodes in all, of a zone or of a pool, and one zone where the policy says so.
+    /// Checks how many nodes the wave takes out of service at once. There are limits in total, for each zone, for each
+    /// pool, and for services that a drain does not evict, such as a DaemonSet.
     func limitViolations(_ wave: Wave) -> [PlanViolation] {
         var violations: [PlanViolation.WaveViolation] = []
         if wave.nodes.isEmpty { violations.append(.empty) }
@@ -33,7 +34,7 @@ extension PlanVerifier.WaveReplay {
         if verifier.policy.oneZoneAtATime, out.count > 1 { violations.append(.severalZones(out.keys.sorted())) }
         guard let perZone = verifier.policy.perZone else { return violations }
         for (zone, count) in out.sorted(by: { $0.key < $1.key }) {
-            // A node without a zone is in none.
+            // Skip nodes without a zone label. No zone limit applies to them.
             guard let size = verifier.groups.zones[zone] else { continue }
             let limit = MaintenancePolicy.limit(perZone, of: size)
             if count > limit { violations.append(.tooManyInZone(zone, count, limit: limit)) }
@@ -50,7 +51,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Of a service that goes down with its nodes, some must stay.
+    /// Checks the services that a drain does not evict, such as a DaemonSet. Enough nodes of each such service must
+    /// stay up.
     private func nodeBoundServiceViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
         if verifier.nodeBoundServices.isEmpty { return [] }
         let names = Set(members(of: wave).map { node($0).name })
@@ -61,8 +63,7 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// The waves of an upgrade name a minor on the way (`1.35`, or the patch of it that the campaign names) or the wanted
-    /// version; other waves name none.
+    /// Checks that an upgrade wave names the target or an intermediate version, and that other waves name none.
     private func versionViolations(_ wave: Wave) -> [PlanViolation.WaveViolation] {
         guard let wanted = verifier.request.targetVersion else {
             return wave.version.map { [.needlessVersion($0)] } ?? []

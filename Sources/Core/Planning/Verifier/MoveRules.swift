@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Pods that must not be evicted at all.
+    /// Finds evictions that are not allowed at all.
     func evictionViolations(_ evicted: [[Int]], wave: Int) -> [PlanViolation] {
         evicted.joined().flatMap { index -> [PlanViolation] in
             var problems: [PlanViolation.MoveViolation] = []
@@ -23,7 +23,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Every evicted pod has one move, from where it is to where it may run, and nothing else has one.
+    /// Checks that each evicted pod has exactly one move, from its node to a valid target, and that no other pod has
+    /// one.
     func moveViolations(_ wave: Wave, evicted: [[Int]], _ moves: WaveEvictions) -> [PlanViolation] {
         let isExpected = membership(evicted.joined())
         let ended = Set(moves.ended)
@@ -61,8 +62,8 @@ extension PlanVerifier.WaveReplay {
         return violations
     }
 
-    /// What the plugins NodeUnschedulable, TaintToleration, NodeAffinity and NodeDeclaredFeatures hold against a node, and
-    /// what its kubelet does.
+    /// Checks the target against the plugins NodeUnschedulable, TaintToleration, NodeAffinity and NodeDeclaredFeatures,
+    /// and against the pod's image requirements.
     private func targetViolation(
         of pod: Int,
         on name: String,
@@ -83,7 +84,7 @@ extension PlanVerifier.WaveReplay {
         return needs.areMet(by: node) ? nil : .images(needs.unmet(by: node))
     }
 
-    /// The plugin NodeResourcesFit: what stands on a node and all that comes there fit together, nothing preempted.
+    /// Checks the plugin NodeResourcesFit: existing and incoming pods fit on each node without preemption.
     func capacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
         var incoming: [Int: Resources] = [:]
         for arrival in moves.arrivals {
@@ -97,8 +98,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// The scheduler lets a pod come only if there is room, too, for those to which it has promised the node, unless the pod has
-    /// a higher priority than they.
+    /// Checks that incoming pods leave room for the Pending pods that have this node as `nominatedNodeName`. An
+    /// incoming pod with a higher priority may take that room.
     private func nominationShortage(on node: Int, _ free: Resources, _ moves: WaveEvictions) -> Resources.Shortage? {
         guard let nominated = verifier.nominatedPods[node] else { return nil }
         let arrivals = moves.arrivals.filter { $0.node == node }.map(\.pod)
@@ -124,7 +125,7 @@ extension PlanVerifier {
 }
 
 extension Pod {
-    /// The first taint that keeps the pod away; `PreferNoSchedule` keeps nobody away.
+    /// The first taint that the pod does not tolerate. Ignores `PreferNoSchedule`.
     func untoleratedTaint(of node: Node) -> Taint? {
         node.taints.first { taint in
             taint.effect != .preferNoSchedule && !tolerations.contains { $0.tolerates(taint) }
@@ -137,7 +138,7 @@ extension Pod {
         nodeAffinity.isEmpty || nodeAffinity.contains { $0.matches(node) }
     }
 
-    /// Whether taints, node selector and node affinity let the pod run there.
+    /// Whether the pod's tolerations, node selector and node affinity let it run on `node`.
     func matchesNode(_ node: Node, honoringTaints: Bool = true) -> Bool {
         (!honoringTaints || untoleratedTaint(of: node) == nil) && selectsByLabels(node) && selectsByAffinity(node)
     }

@@ -1,7 +1,8 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// Every node exists, is chosen, comes once, and is neither broken nor in somebody else's hands.
+    /// Checks every node of the wave. The node must exist, be selected by the request, occur only once, and be Ready.
+    /// No other user or tool may be maintaining it.
     func nodeViolations(_ wave: Wave) -> [PlanViolation] {
         var seen: Set<String> = []
         let version = version(of: wave)
@@ -12,14 +13,15 @@ extension PlanVerifier.WaveReplay {
         } + replacementViolations(wave)
     }
 
-    /// A node comes again only to be brought to a higher version than it has got.
+    /// Whether an earlier wave has already maintained the node. A node may appear in a second wave only for an upgrade
+    /// to a higher version.
     private func wasMaintained(_ name: String, to version: Version?) -> Bool {
         guard maintained.contains(name) else { return false }
         guard let version, let index = verifier.nodeIndices[name], let reached = versions[index] else { return true }
         return reached >= version
     }
 
-    /// A dead node may be replaced; for every other purpose it must be Ready.
+    /// The violations of one node. A node must be Ready, unless it is being replaced.
     private func violations(ofNode name: String) -> [PlanViolation.NodeViolation] {
         guard let index = verifier.nodeIndices[name] else { return [.unknown] }
         let node = node(index)
@@ -32,7 +34,8 @@ extension PlanVerifier.WaveReplay {
         return found + (externalViolation(of: node).map { [$0] } ?? [])
     }
 
-    /// Somebody else has the node.
+    /// The violation if another user or tool has cordoned the node or is maintaining it. Nil if the user has accepted
+    /// that with a waiver.
     func externalViolation(of node: Node) -> PlanViolation.NodeViolation? {
         let work = externalMaintenance(on: node)
         guard isCordonedByOthers(node) || work != nil else { return nil }
@@ -40,7 +43,8 @@ extension PlanVerifier.WaveReplay {
         return work.map { .externalMaintenance($0) } ?? .externalCordon(by: node.cordonOwner)
     }
 
-    /// A node that is only held stays in service.
+    /// Whether another tool or user has taken the node out of service. A hold annotation alone does not take a node out
+    /// of service.
     func isTakenOutByOthers(_ node: Node) -> Bool {
         externalViolation(of: node) != nil
             && (isCordonedByOthers(node) || externalMaintenance(on: node)?.takesNodeOut == true)
@@ -55,12 +59,13 @@ extension PlanVerifier.WaveReplay {
         return verifier.run == nil || verifier.run == owner
     }
 
-    /// By the run that asks, which waits for its pods already. Whoever else has cordoned it does not wait for them.
+    /// Whether the run for which the plan is verified has already cordoned the node. The drain of the node has then
+    /// begun.
     private func isBeingDrained(_ node: Node) -> Bool {
         node.unschedulable && node.cordonOwner != nil && node.cordonOwner == verifier.run
     }
 
-    /// The machine that takes a node's place is there and takes pods.
+    /// Checks that the replacement node exists and accepts pods.
     private func replacementViolations(_ wave: Wave) -> [PlanViolation] {
         guard case .replace(let replaced, let name?) = verifier.request.purpose else { return [] }
         func fault(_ fault: PlanViolation.NodeViolation) -> [PlanViolation] { [.node(name, fault, wave: wave.number)] }

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Rules of the plan as a whole.
+/// Rules that apply to the plan as a whole.
 extension PlanVerifier {
-    /// What is wrong with the order of the waves, by wave.
+    /// For each wave: the violations of the rules about the order of the waves.
     func orderViolations(_ waves: [Wave]) -> [[PlanViolation]] {
         let canary = canaryIndex(waves)
         var workers = 0
@@ -20,15 +20,17 @@ extension PlanVerifier {
         }
     }
 
-    /// The first wave with a worker is the canary, if the policy wants one.
+    /// The index of the first wave with a worker. That wave must be the canary: a small wave that is observed before
+    /// the others. Nil if the policy has no canary.
     private func canaryIndex(_ waves: [Wave]) -> Int? {
         policy.canary == nil ? nil : waves.firstIndex { !$0.nodes.allSatisfy(controlPlane.contains) }
     }
 
-    /// Later waves may be canaries too, until the policy's number of workers has left. They need not be: plans of earlier
-    /// releases have one canary wave, however small.
+    /// Checks the canary flag and the size of a wave. The first worker wave must be a canary (a small wave that is
+    /// observed first). Later waves may also be canaries, until the policy's number of canary nodes is reached. They do
+    /// not have to be, because plans of older versions have only one canary wave.
     ///
-    /// - Parameter workers: how many have left in the waves before.
+    /// - Parameter workers: The number of workers in earlier waves.
     private func canaryViolations(_ wave: Wave, isFirst: Bool, after workers: Int) -> [PlanViolation.WaveViolation] {
         guard wave.isCanary else { return isFirst ? [.noCanary] : [] }
         guard let canary = policy.canary, workers < canary.nodes, !wave.nodes.allSatisfy(controlPlane.contains) else {
@@ -38,7 +40,8 @@ extension PlanVerifier {
         return count > canary.nodes ? [.canaryTooBig(count, limit: canary.nodes)] : []
     }
 
-    /// A leader leaves after the other control-plane nodes that the plan brings to the same version.
+    /// Checks the node that runs the leading controller manager or scheduler. It must come after the other
+    /// control-plane nodes that are upgraded to the same version.
     private func leaderViolations(_ waves: [Wave], at index: Int) -> [PlanViolation] {
         guard let leader = leader(of: waves[index]) else { return [] }
         let later = waves[(index + 1)...].lazy.filter { $0.version == waves[index].version }
@@ -46,7 +49,7 @@ extension PlanVerifier {
         return follower.map { [.controlPlane(.leaderFirst(leader, before: $0), wave: waves[index].number)] } ?? []
     }
 
-    /// The last wave of a node in an upgrade brings it to the wanted version.
+    /// Checks that a node's last wave upgrades it to the target version.
     private func leftBehind(_ nodes: [String], in wave: Wave) -> [PlanViolation] {
         guard let wanted = request.targetVersion, let version = wave.version, version != wanted else { return [] }
         return nodes.map { .node($0, .leftBehind(at: version, wanted: wanted), wave: wave.number) }

@@ -1,16 +1,17 @@
 package import ClusterModel
 
 extension PlanVerifier {
-    /// Those of `candidates` that may leave now by every rule but that of room, each beside those before it.
+    /// The candidate nodes that may start their drain now, while other nodes are still out of service. Each accepted
+    /// candidate is counted when the next one is checked. Checks all rules except capacity.
     ///
-    /// A budget that pods on other nodes still need is to be enough for all of them at once: who only waits for it would
-    /// take somebody else's place among those that are out.
+    /// If a candidate shares a PDB with a draining node, the PDB must allow the evictions of both at once. Otherwise
+    /// the candidate would be out of service only to wait for the PDB.
     ///
     /// - Parameters:
-    ///   - out: all that are out already.
-    ///   - draining: those of them that pods have still to leave.
-    ///   - version: what an upgrade brings the nodes to; nil means the wanted version.
-    ///   - moment: when waivers must hold.
+    ///   - out: The nodes that are already out of service.
+    ///   - draining: The nodes of `out` that still have pods to evict.
+    ///   - version: The version for these nodes. Nil means the target version.
+    ///   - moment: The current time. Waivers (accepted findings) that have expired by then are ignored.
     package func admissible(
         among candidates: [String],
         beside out: [String],
@@ -39,14 +40,15 @@ extension PlanVerifier {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// What keeps nodes from leaving, whoever else is out.
+    /// The violations of these nodes that do not depend on other nodes.
     fileprivate func ownViolations(_ wave: Wave) -> [PlanViolation] {
         let evicted = evictions(of: wave)
         return nodeViolations(wave) + skewViolations(wave) + evictionViolations(evicted, wave: wave.number)
             + jobViolations(evicted, wave: wave.number)
     }
 
-    /// - Parameter spent: what others still need of the limit; nil where nobody does.
+    /// - Parameter spent: The evictions that other draining nodes still need under the same disruption limit, such as a
+    ///   PDB. Nil if they need none.
     fileprivate func allows(_ evictions: Int, of limit: Int, beside spent: Int?) -> Bool {
         guard allowed[limit] > 0 else { return false }
         guard let spent else { return true }

@@ -1,42 +1,44 @@
 package import ClusterModel
 
-/// The small checker that everything trusts: it takes no advice from the search, and believes nothing that it has not
-/// recounted from the cluster.
+/// Verifies a plan independently of the search, by recounting everything from the cluster.
 ///
-/// An empty answer means that the claims hold for the cluster as given. Not looked at are pods that wait for a node.
+/// An empty result means that the plan is valid for the given cluster. Unscheduled pods are not checked.
 package struct PlanVerifier: Sendable {
-    /// Its pods are what the controllers make in place of those that are evicted.
+    /// The cluster with each pod as its controller would recreate it.
     private(set) var cluster: Cluster
-    /// The pods as they stand.
+    /// The current pods.
     let currentPods: [Pod]
     private(set) var policy: MaintenancePolicy
     let request: PlanRequest
-    /// The run whose own cordons are no obstacle; nil lets every run of ours pass, and no other.
+    /// The ID of the run whose cordons are not reported as violations. If nil, the cordons of all Evenkeel runs are
+    /// accepted.
     let run: String?
-    /// See ``Policy/ownCordons(in:)``.
+    /// The waivers that let the plan include nodes that its author has already cordoned. See
+    /// `MaintenancePolicy.ownCordons(in:)`.
     var ownCordons: [Waiver]
     let nodeIndices: [String: Int]
-    /// By the label of the host: its nodes, ascending.
+    /// The node indices for each hostname label, in ascending order.
     let hosts: [String: [Int]]
-    /// By pod: a drain leaves it alone, it ends anyway, or it comes back to this node only.
+    /// For each pod: true if it needs no target node. Such a pod stays on its node like a DaemonSet pod, is
+    /// terminating, or is recreated only on its own node.
     let needsNoTarget: [Bool]
     private(set) var disruptionsAllowed: DisruptionsAllowed
     let controlPlane: ControlPlane
-    /// By node: who else is at work there.
+    /// The work that other users or tools are doing on each node, by node name.
     let externalMaintenance: [String: ExternalMaintenance]
     let groups: NodeGroupSizes
     let nodeBoundServices: [NodeBoundService]
     let interPodAffinity: InterPodAffinity
     let topologySpreads: PodTopologySpread
     let claimUsers: [ClaimID: [Int]]
-    /// Drivers of volumes that have registered on some node.
+    /// The CSI drivers that have registered on some node.
     let volumeDrivers: Set<String>
-    /// By node: pods to which the scheduler has promised a place there, and that do not run yet.
+    /// By node: the Pending pods that have it as their `nominatedNodeName`.
     let nominatedPods: [Int: [Int]]
     let soleNodeWebhookPods: Set<PodID>
     let riskFinder: EvictionRiskFinder
     let images: ImageRequirementsFinder
-    /// Of Jobs that count evictions as failures, and would end by another one.
+    /// The Jobs that one more eviction would make fail.
     let jobFailures: [WorkloadID: JobFailureCount]
 
     package init(cluster present: Cluster, policy: MaintenancePolicy, request: PlanRequest, run: String? = nil) {
@@ -79,7 +81,8 @@ package struct PlanVerifier: Sendable {
         jobFailures = failures.filter { $0.value.count >= $0.value.limit }
     }
 
-    /// For a plan that no run has begun: every cordon is foreign, except those that the policy accepts.
+    /// Creates a verifier for a plan whose run has not started. Every existing cordon is treated as another user's or
+    /// tool's, unless the policy accepts it.
     package init(beforeRunOn cluster: Cluster, policy: MaintenancePolicy, request: PlanRequest) {
         let accepted = policy.ownCordons(in: cluster)
         self.init(
@@ -90,7 +93,8 @@ package struct PlanVerifier: Sendable {
         ownCordons = accepted
     }
 
-    /// The same for whoever only asks for room: no budget holds anybody.
+    /// A copy of the verifier that ignores PDBs and the default limit for workloads without a PDB. Used to check only
+    /// the capacity.
     package var withoutBudgets: PlanVerifier {
         var other = self
         other.cluster = cluster.withoutBudgets
@@ -99,39 +103,43 @@ package struct PlanVerifier: Sendable {
         return other
     }
 
-    /// Replays all waves in order, each from where the one before left the pods and the versions.
+    /// Simulates all waves in order, and returns their violations.
     ///
-    /// The policy and the campaign are the verifier's, whatever the plan says of its own.
+    /// Uses the verifier's policy and request, not those stored in the plan.
     ///
-    /// - Parameter moment: when waivers must hold; nil means when the plan was made.
+    /// - Parameter moment: Waivers (accepted findings) that have expired by this time are ignored. Nil means the plan's
+    ///   creation time.
     package func violations(of plan: Plan, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment ?? plan.createdAt)
         let order = orderViolations(plan.waves)
         return zip(plan.waves, order).flatMap { wave, orderProblems in
-            // A copy costs something, and most waves let nobody wait.
+            // The state before the wave is needed only to check pods that stay Pending until their own node is back.
+            // Copy it only if the wave has such pods, because a copy is expensive.
             let before = wave.moves.contains { $0.to == $0.from } ? replay : nil
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
         }
     }
 
-    /// Checks one wave on the cluster as it is, after `settled` nodes have been serviced.
+    /// Checks one wave on the current cluster. `settled` names the nodes that are already maintained.
     ///
-    /// - Parameter moment: when waivers must hold; nil lets none count.
+    /// - Parameter moment: Waivers (accepted findings) that have expired by this time are ignored. Nil ignores all
+    ///   waivers.
     package func violations(of wave: Wave, settled: Set<String>, at moment: Instant? = nil) -> [PlanViolation] {
         var replay = WaveReplay(of: self, at: moment, settled: settled)
         return replay.perform(wave)
     }
 
-    /// Checks on the live cluster that `nodes` may leave together now, in at most `rounds` rounds.
+    /// Checks on the live cluster that `nodes` may be drained together now, in at most `rounds` rounds of evictions.
     ///
-    /// The names of pods have changed since the plan was made, so the caller brings a new witness for what stands on the
-    /// nodes now; nil checks only the rules that need none. Needing fewer rounds than planned refutes nothing.
+    /// Pod names have changed since planning, so the caller passes new pod placements. If the caller passes nil, only
+    /// the rules that need no placements are checked.
     ///
     /// - Parameters:
-    ///   - version: what an upgrade brings the nodes to in this wave; nil means the wanted version.
-    ///   - remaining: nodes whose waves are still to come, among which a leader of the control plane is to be the last.
-    ///   - moment: when waivers must hold; nil lets none count.
+    ///   - version: The version for this wave. Nil means the target version.
+    ///   - remaining: The nodes of later waves. The node with the leading controller manager or scheduler must come
+    ///     after the API server nodes among them.
+    ///   - moment: Waivers (accepted findings) that have expired by this time are ignored. Nil ignores all waivers.
     package func liveViolations(
         of nodes: [String],
         rounds: Int,

@@ -3,7 +3,7 @@ import ClusterModel
 extension PlanViolation: CustomStringConvertible {
     package var description: String { "wave \(waveNumber): \(text)" }
 
-    /// What does not hold, without its wave.
+    /// The description of the violation, without the wave number.
     package var text: String {
         switch self {
         case .node(let node, let violation, _): "node \(node) \(violation)"
@@ -173,7 +173,7 @@ extension PlanViolation.TopologyDomain: CustomStringConvertible {
 }
 
 extension LabelSelector {
-    /// As `kubectl --selector` takes it.
+    /// The selector in the syntax of `kubectl --selector`.
     var text: String {
         let labels = matchLabels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
         return (labels + matchExpressions.map(\.text)).joined(separator: ",")

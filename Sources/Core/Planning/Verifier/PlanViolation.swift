@@ -1,24 +1,25 @@
 package import ClusterModel
 
-/// A claim of a plan that does not hold, as `PlanVerifier` found it.
+/// A rule that a plan breaks, as found by `PlanVerifier`.
 package enum PlanViolation: Hashable, Sendable {
-    /// A node of the wave cannot be serviced there.
+    /// A node cannot be maintained in this wave.
     case node(String, NodeViolation, wave: Int)
-    /// The wave's size, place or number is wrong.
+    /// The wave's size, zones, number or version is wrong.
     case wave(WaveViolation, wave: Int)
-    /// The control plane is handled wrongly.
+    /// The wave endangers the control plane, or drains a control-plane node at the wrong point in the plan.
     case controlPlane(ControlPlaneViolation, wave: Int)
     /// The version skew policy forbids what the wave does to a node.
     case skew(String, SkewViolation, wave: Int)
-    /// A pod is not moved as it must be.
+    /// A pod's move is missing, wrong or forbidden.
     case move(PodID, MoveViolation, wave: Int)
-    /// A pod cannot run where its witness says.
+    /// A pod cannot run on its planned target.
     case target(PodID, to: String, DestinationNodeViolation, wave: Int)
-    /// A node lacks room for all that the wave sends there.
+    /// A node lacks the capacity for the pods that the wave moves to it.
     case capacity(String, Resources.Shortage, wave: Int)
-    /// The wave evicts more than a budget (or the policy's default for a workload) lets go.
+    /// The wave evicts more pods than a PDB allows, or than Evenkeel's default limit for a workload without a PDB
+    /// allows.
     case budget(String, evictions: Int, allowed: Int, rounds: Int, isDefault: Bool, wave: Int)
-    /// The neediest node needs more rounds than the wave claims.
+    /// A node needs more rounds of evictions than the plan states for the wave.
     case rounds(claimed: Int, needed: Int, wave: Int)
 
     package enum NodeViolation: Hashable, Sendable {
@@ -26,39 +27,42 @@ package enum PlanViolation: Hashable, Sendable {
         case notChosen
         case repeated
         case notReady
-        /// Somebody else has cordoned it; the run that did, where one says so.
+        /// The node is cordoned, but not by the current run. The value is the Evenkeel run that set the cordon, if
+        /// known.
         case externalCordon(by: String?)
         case externalMaintenance(ExternalMaintenance)
-        /// It has a pod that should have ended long ago, so it would never be empty.
+        /// The node has a pod that is stuck in Terminating, so the drain would never end.
         case stuckPod(PodID)
-        /// The node that is to take a replaced one's place is not there, or is the replaced one itself.
+        /// The replacement node is missing, or is the replaced node itself.
         case noReplacement
         case replacementNotReady
         case replacementCordoned
-        /// A taint that it takes over would end a pod that it runs, past every budget.
+        /// The replacement node gets the taints of the old node. One of those taints would evict this pod from the
+        /// replacement node, without respecting PDBs.
         case replacementTaintEvicts(PodID)
-        /// Its last wave does not bring it to the wanted version.
+        /// The node's last wave does not upgrade it to the target version.
         case leftBehind(at: Version, wanted: Version)
     }
 
     package enum WaveViolation: Hashable, Sendable {
         case empty
-        /// Waves are counted upwards.
+        /// The wave's number is not higher than that of the previous wave.
         case number(after: Int)
         case tooManyNodes(Int, limit: Int)
-        /// The zones of its nodes; "" stands for a node without a zone.
+        /// The wave has nodes of several zones, although the policy allows only one. The value lists the zones, with an
+        /// empty string for a node without a zone.
         case severalZones([String])
         case tooManyInZone(String, Int, limit: Int)
         case tooManyInPool(LabelSelector, Int, limit: Int)
-        /// Nodes of a DaemonSet or of static pods, which go down with them.
+        /// The wave takes down too many nodes of a service that a drain does not evict, such as a DaemonSet.
         case tooManyOfService(String, Int, limit: Int)
         case noCanary
         case needlessCanary
         case canaryTooBig(Int, limit: Int)
         case noVersion(wanted: Version)
-        /// Names a version though nothing is upgraded.
+        /// The wave has a version although the plan is not an upgrade.
         case needlessVersion(Version)
-        /// Neither the wanted version nor a minor below it.
+        /// The wave's version is neither the target nor an intermediate minor.
         case notOnUpgradePath(Version, wanted: Version)
     }
 
@@ -66,7 +70,7 @@ package enum PlanViolation: Hashable, Sendable {
         case several([String])
         case withWorkers(String)
         case afterWorkers(String)
-        /// Members of etcd in service, and how many there must be.
+        /// Too few etcd members would remain for a quorum.
         case quorum(ready: Int, needed: Int, members: Int)
         case noServer(besides: String)
         case leaderFirst(String, before: String)
@@ -80,7 +84,7 @@ package enum PlanViolation: Hashable, Sendable {
         case otherDistribution(from: Version, to: Version)
         case tooFar(from: Version, to: Version)
         case newerThanServer(target: Version, server: Version)
-        /// The API server behaves as an older version than its own.
+        /// The target is newer than the API server's `--emulated-version`.
         case newerThanEmulated(target: Version, emulated: Version)
         case tooOld(kubelet: Version, server: Version, limit: Int)
     }
@@ -89,26 +93,28 @@ package enum PlanViolation: Hashable, Sendable {
         case unknownPod
         case missing(node: String)
         case repeated
-        /// The pod is nothing that the wave evicts: it stands elsewhere, or the drain leaves it alone.
+        /// The pod has a move, but the wave does not evict it.
         case needless
         case wrongOrigin(claimed: String, actual: String)
         case bare(node: String)
         case twoBudgets([BudgetID])
-        /// A bare pod that a waiver lets go does not come up elsewhere: its move ends where it began.
+        /// The pod has no controller, and the user has accepted its eviction. It is not recreated, so its move must not
+        /// name another node.
         case notRecreated(to: String)
-        /// An annotation forbids to evict it.
+        /// A do-not-evict annotation forbids the eviction.
         case doNotEvict
-        /// Somebody has deleted this claim of it, or its volume: what it holds is out of reach once the pod has left.
+        /// This claim or its volume is being deleted. The data would be lost after the eviction.
         case losesVolume(ClaimID)
-        /// A pod of a Job, which the policy never lets evict.
+        /// The pod is a batch pod, and the policy never evicts those.
         case batchPod
-        /// Its Job takes evicted pods for failed ones, and bears no more than this limit in all.
+        /// The eviction would exceed this `backoffLimit` of the pod's Job.
         case endsJob(limit: Int)
-        /// It waits for its own node, and this pod leaves meanwhile though the same budget counts both.
+        /// The pod stays Pending until its own node is back. Meanwhile the wave evicts this other pod of the same PDB
+        /// or workload.
         case waitsDuringEviction(PodID)
-        /// It waits for its own node, and this one could have taken it.
+        /// The plan leaves the pod Pending until its own node is back, although the pod fits on this other node.
         case waitsNeedlessly(couldRunOn: String)
-        /// Nobody can tell where, or whether, what replaces it runs.
+        /// The verifier cannot tell whether the replacement pod will run, for example because of a scheduling gate.
         case unproven(EvictionRisk)
     }
 
@@ -120,14 +126,14 @@ package enum PlanViolation: Hashable, Sendable {
         case taint(Taint)
         case nodeSelector
         case nodeAffinity
-        /// The node has left for good.
+        /// The pod's target node was removed in an earlier wave.
         case replaced
-        /// The pod's own anti-affinity, to a pod in the domain.
+        /// The pod's own anti-affinity excludes a pod in the domain.
         case antiAffinity(to: PodID, in: TopologyDomain)
-        /// The anti-affinity of a pod in the domain.
+        /// The anti-affinity of a pod in the domain excludes this pod.
         case existingAntiAffinity(of: PodID, in: TopologyDomain)
         case affinityKey(String)
-        /// Nobody whom the pod must run beside stands in the domain before it.
+        /// The domain has no pod that satisfies the pod's affinity.
         case affinity(in: TopologyDomain)
         case spreadKey(String)
         case spread(in: TopologyDomain, pods: Int, least: Int, maxSkew: Int)
@@ -138,21 +144,21 @@ package enum PlanViolation: Hashable, Sendable {
         case takenVolume(ClaimID, by: PodID)
         case takenDisk(String, by: PodID)
         case hostPort(HostPort, with: PodID)
-        /// The driver would have to attach more volumes to the node than it can.
+        /// The node's volume attach limit for this driver would be exceeded.
         case volumeLimit(driver: String, volumes: Int, limit: Int)
         /// The node does not declare a feature that the pod needs.
         case feature(String)
-        /// Its images do not run there without these.
+        /// The node does not meet these requirements of the pod's images.
         case images(ImageRequirements)
     }
 
-    /// Nodes with one value of a label.
+    /// A topology domain: the nodes with one value of a label.
     package struct TopologyDomain: Hashable, Sendable {
         package var key: String
         package var value: String
     }
 
-    /// The number of the wave that makes the claim.
+    /// The number of the wave with the violation.
     package var waveNumber: Int {
         switch self {
         case .node(_, _, let wave), .wave(_, let wave), .controlPlane(_, let wave), .skew(_, _, let wave),

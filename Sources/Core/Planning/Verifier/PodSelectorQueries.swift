@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Which pods the selectors of other pods mean, each selector asked once, and a pod held against few of them.
+/// Evaluates many pod selectors in one pass. Each distinct selector is evaluated once, and only against likely pods.
 struct PodSelectorQueries {
     private struct Pair: Hashable {
         var label: String
@@ -9,7 +9,7 @@ struct PodSelectorQueries {
 
     private var numbers: [PodAffinityTerm: Int] = [:]
     private var queries: [PodAffinityTerm] = []
-    /// By question: the unfinished pods that it selects.
+    /// The unfinished pods that each query selects. Indexed by query.
     private(set) var pods: [[Int]] = []
     private var domainsOfKey: [String: TopologyLabelValueIndex] = [:]
 
@@ -21,7 +21,7 @@ struct PodSelectorQueries {
         return domains
     }
 
-    /// The number of a question; `pods` answers it once the selections are filled.
+    /// Registers a query, and returns its index. `pods` has the result after `fill(from:)`.
     mutating func register(_ term: PodAffinityTerm) -> Int {
         var query = term
         query.topologyKey = ""
@@ -50,7 +50,7 @@ struct PodSelectorQueries {
         }
     }
 
-    /// Questions by one label that their pods must have, and those that demand none.
+    /// Indexes the queries by one required label. Queries without such a label are listed separately.
     private func index() -> (byPair: [Pair: [Int]], general: [Int]) {
         var byPair: [Pair: [Int]] = [:]
         var general: [Int] = []
@@ -70,9 +70,9 @@ struct PodSelectorQueries {
     }
 }
 
-/// The values of a node label, by number.
+/// Numbers the values of a topology label, and maps each node to its value.
 struct TopologyLabelValueIndex: Sendable {
-    /// By node: the number of its value; nil where it lacks the label.
+    /// The number of each node's value. Nil if the node lacks the label.
     private(set) var ofNode: [Int?] = []
     private(set) var values: [String] = []
 

@@ -1,16 +1,16 @@
 import ClusterModel
 
-/// The topology spreads of the pods, each kind once.
+/// The distinct topology spread constraints of a cluster's pods.
 struct PodTopologySpread: Sendable {
-    /// What decides which nodes count for a constraint.
+    /// The settings that decide which nodes count for a constraint.
     struct NodeInclusionPolicies: Hashable, Sendable {
         var topologyKey: String
         /// The topology keys of all constraints of the pod: a node counts only if it has them all.
         var keys: [String]
-        /// Empty where the constraint ignores them.
+        /// The pod's node selector. Empty if the constraint ignores the node selector and the node affinity.
         var nodeSelector: Labels
         var nodeAffinity: [NodeSelectorTerm]
-        /// Nil where the constraint ignores taints.
+        /// The pod's tolerations. Nil if the constraint ignores taints.
         var tolerations: [Toleration]?
 
         init(_ spread: TopologySpread, of pod: Pod) {
@@ -31,13 +31,12 @@ struct PodTopologySpread: Sendable {
 
     private(set) var inclusionPolicies: [NodeInclusionPolicies] = []
     private(set) var rules: [Rule] = []
-    /// By pod: the rules of its constraints.
+    /// For each pod: the indices of its topology spread constraints.
     private(set) var ofPod: [[Int]]
-    /// By rule: the pods that it counts, none of which is finished or about to end.
+    /// For each topology spread constraint: the pods that it counts. Finished and terminating pods are left out.
     private(set) var selected: [[Int]] = []
-    /// By rule.
+    /// For each topology spread constraint: the index of its pod selector in `PodSelectorQueries`.
     private var queries: [Int] = []
-    /// By topology key.
     private(set) var domains: [String: TopologyLabelValueIndex] = [:]
 
     init(_ cluster: Cluster, _ selections: inout PodSelectorQueries) {
@@ -75,25 +74,27 @@ struct PodTopologySpread: Sendable {
         }
     }
 
-    /// Takes the answers over, once the selections are filled.
+    /// Reads the selected pods. Call it after `selections` is filled.
     mutating func fill(from selections: PodSelectorQueries, cluster: Cluster) {
         selected = queries.map { selections.pods[$0].filter { !cluster.pods[$0].terminating } }
     }
 }
 
 extension PodTopologySpread {
-    /// The nodes that count on a ground, and their domains.
+    /// The nodes that a topology spread constraint includes under its node inclusion policies, and the domains of those
+    /// nodes.
     struct EligibleDomains: Sendable {
-        /// By node; nil where the node does not count.
+        /// The topology domain of each node. Nil if the spread constraint does not include the node.
         private(set) var domain: [Int?]
-        /// How many domains there are, also those in which no node counts.
+        /// The number of domains, including those without an eligible node.
         let width: Int
-        /// By domain: how many nodes count.
+        /// The number of eligible nodes in each domain.
         private(set) var sizes: [Int: Int] = [:]
-        /// Whether a cordon takes a node out of the field.
+        /// True if the topology spread constraint leaves out cordoned nodes.
         let excludesCordoned: Bool
 
-        /// A cordoned node has a taint by which taints are honored; pods that tolerate it do not mind.
+        /// If the constraint has `nodeTaintsPolicy: Honor`, it includes a cordoned node only if the pod tolerates the
+        /// cordon taint.
         init(_ policies: NodeInclusionPolicies, nodes: [Node], domains: [String: TopologyLabelValueIndex]) {
             let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
             let mindsCordon = policies.tolerations.map { !$0.contains { $0.tolerates(cordon) } } ?? false

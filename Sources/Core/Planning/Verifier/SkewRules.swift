@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// The version skew policy of Kubernetes: <https://kubernetes.io/releases/version-skew-policy/>.
+/// Verifies the version skew policy: <https://kubernetes.io/releases/version-skew-policy/>.
 ///
-/// An API server is taken to be at the version of the kubelet beside it where its own pod tells of no other.
+/// If an API server's pod shows no version, the version of the node's kubelet is used.
 extension PlanVerifier.WaveReplay {
     func skewViolations(_ wave: Wave) -> [PlanViolation] {
         guard let target = version(of: wave) else { return [] }
@@ -13,7 +13,7 @@ extension PlanVerifier.WaveReplay {
         violations += members.compactMap { serverDowngrade(of: $0, wave: wave.number) }
         if members.contains(where: servesAPI) {
             violations += controlPlaneSkew(to: target, wave: wave.number)
-            // Who is too old for the present minor already may stay so: a patch changes nothing.
+            // Check for old kubelets only if the minor changes. A patch upgrade does not increase the skew.
             let raisesMinor = members.contains { index in
                 servesAPI(index) && servers[index].map(target.hasLaterMinor) ?? true
             }
@@ -30,13 +30,15 @@ extension PlanVerifier.WaveReplay {
         return .skew(node(index).name, .downgrade(from: version, to: target), wave: wave)
     }
 
-    /// By what the node says itself: the versions on the way need not name the distribution.
+    /// Checks that the target version belongs to the node's Kubernetes distribution. The distribution is recognized by
+    /// the version suffix, such as `+k3s1`. So the check uses the node's original version, because intermediate
+    /// versions may have no suffix.
     private func otherDistribution(of index: Int, than target: Version, wave: Int) -> PlanViolation? {
         guard let version = node(index).kubeletVersion, version.cannotBecome(target) else { return nil }
         return .skew(node(index).name, .otherDistribution(from: version, to: target), wave: wave)
     }
 
-    /// An API server may be newer than the kubelet beside it, and the campaign's own version older.
+    /// Checks for a downgrade of the API server, which may be newer than both its kubelet and the target.
     private func serverDowngrade(of index: Int, wave: Int) -> PlanViolation? {
         let stated = verifier.cluster.effectiveServerVersions[node(index).name] ?? verifier.cluster.serverVersion
         guard let wanted = verifier.request.targetVersion, let stated, servesAPI(index),
@@ -45,8 +47,8 @@ extension PlanVerifier.WaveReplay {
         return .skew(node(index).name, .downgrade(from: stated, to: wanted), wave: wave)
     }
 
-    /// API servers stay within one minor of each other, those too that the plan leaves alone: every one of them goes
-    /// through each minor before any goes on.
+    /// Checks that all API servers stay within one minor of the wave's version, including those that the plan does not
+    /// touch.
     private func controlPlaneSkew(to target: Version, wave: Int) -> [PlanViolation] {
         controlPlane.compactMap { index in
             guard let server = servers[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
@@ -55,25 +57,28 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Kubelets that an API server at `target` leaves too far behind; servers from 1.28 on allow three minors, and k0s one.
+    /// Finds kubelets that would be too far behind an API server at `target`. From Kubernetes 1.28 on, a kubelet may be
+    /// three minors behind. k0s allows only one minor.
     ///
-    /// Machines that are down run none, and virtual nodes have none.
+    /// NotReady and virtual nodes are ignored.
     private func laggingKubelets(behind target: Version, wave: Int) -> [PlanViolation] {
         let newest = (apiServers + [target]).max() ?? target
         let usual = (newest.major, newest.minor) >= (1, 28) ? 3 : 2
         let kubelets = versions.indices.filter { !servesAPI($0) && node($0).ready && !node($0).isVirtual }
         return kubelets.compactMap { index in
             guard let version = versions[index] else { return .skew(node(index).name, .unknownVersion, wave: wave) }
-            // The versions that a plan names need not have the vendor's part.
+            // Recognize k0s by the suffix of the node's original version, because the versions in a plan may lack the
+            // suffix.
             let limit = node(index).kubeletVersion?.isK0s == true ? 1 : usual
             if let behind = newest.minorsAhead(of: version), behind <= limit { return nil }
             return .skew(node(index).name, .tooOld(kubelet: version, server: newest, limit: limit), wave: wave)
         }
     }
 
-    /// An API server that behaves as an older version (`--emulated-version`) is of that version to its kubelets.
+    /// Checks that no kubelet becomes newer than the API server's `--emulated-version`.
     private func emulationViolations(_ members: [Int], _ target: Version, wave: Int) -> [PlanViolation] {
-        // To end that is what such a campaign is for; the workers come once every server is raised, as in any upgrade.
+        // Skip the check in the phase that confirms a reversible upgrade. That phase removes `--emulated-version` from
+        // all API servers before it upgrades any worker.
         if verifier.request.trialPhase?.kind == .confirm { return [] }
         guard let emulated = verifier.cluster.emulatedVersion, target.hasLaterMinor(than: emulated) else { return [] }
         return members.map {
@@ -83,7 +88,8 @@ extension PlanVerifier.WaveReplay {
 
     private func workerSkew(of index: Int, to target: Version, wave: Int) -> PlanViolation? {
         guard let oldest = apiServers.min() else {
-            // It is at least as new as every kubelet that it had before the campaign.
+            // The API server's version is unknown. Assume that it is at least as new as the newest kubelet before the
+            // plan.
             let newest = verifier.cluster.nodes.compactMap(\.kubeletVersion).max()
             if let newest, !target.hasLaterMinor(than: newest) { return nil }
             return .skew(node(index).name, .unknownServerVersion, wave: wave)
@@ -94,7 +100,7 @@ extension PlanVerifier.WaveReplay {
 
     private var controlPlane: [Int] { verifier.cluster.nodes.indices.filter(servesAPI) }
 
-    /// The versions of the API servers; what the snapshot's own one stated holds until a wave has raised one.
+    /// The versions of all API servers. Includes the snapshot's server version until a wave upgrades the control plane.
     private var apiServers: [Version] {
         let stated = hasUpgradedControlPlane ? nil : verifier.cluster.serverVersion
         return controlPlane.compactMap { servers[$0] } + (stated.map { [$0] } ?? [])

@@ -1,10 +1,11 @@
 import ClusterModel
 
-/// The plugin PodTopologySpread, for `DoNotSchedule`.
+/// Verifies the scheduler plugin PodTopologySpread, for constraints with `DoNotSchedule`.
 extension PlanVerifier.WaveReplay {
-    /// Every moved pod's domain exceeds the emptiest one by no more than the skew allows.
+    /// Checks that every moved pod's topology domain stays within `maxSkew` of the emptiest domain.
     ///
-    /// Pods that wait for their own node are nowhere while the others are placed, but for those that are the last to leave it.
+    /// Pods that stay Pending until their own node is back are not counted. The exception is such a pod that is evicted
+    /// last: it still runs while the others are placed.
     mutating func spreadViolations(
         _ moves: WaveEvictions
     ) -> [(arrival: (pod: Int, node: Int), fault: PlanViolation.DestinationNodeViolation)] {
@@ -55,7 +56,8 @@ extension PlanVerifier.WaveReplay {
         return eligible
     }
 
-    /// Those that still stand on their nodes when all others have found their places.
+    /// Among the pods that stay Pending until their own node is back: those that are evicted last. They still run on
+    /// their nodes while all other pods are placed.
     private func lastToLeave(_ moves: WaveEvictions) -> Set<Int> {
         if moves.waiting.isEmpty { return [] }
         let leaving = moves.arrivals.map(\.pod) + moves.waiting
@@ -92,12 +94,12 @@ extension PlanVerifier.WaveReplay {
     }
 }
 
-/// How the pods of a spread stand at one moment.
+/// The pod counts of one spread constraint at one moment.
 private struct SpreadCounts {
-    /// By domain: how many selected pods stand there.
+    /// The number of selected pods. Indexed by domain.
     var counts: [Int]
-    /// Domains that have a node which counts.
+    /// The number of domains that have an eligible node.
     var domains = 0
-    /// What the emptiest of them has.
+    /// The pod count of the emptiest eligible domain.
     var minCount = 0
 }

@@ -1,8 +1,7 @@
 import ClusterModel
 
-/// The plugins VolumeBinding (a volume's node affinity, claims bound or waiting for their pod), VolumeZone (its zone
-/// labels) and VolumeRestrictions (`ReadWriteOncePod`); that a `ReadWriteOnce` volume attaches to one node is the
-/// attach-detach controller's rule.
+/// Verifies the scheduler plugins VolumeBinding, VolumeZone and VolumeRestrictions. Also checks that a `ReadWriteOnce`
+/// volume is attached to one node, as the attach-detach controller requires.
 extension PlanVerifier.WaveReplay {
     func volumeViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let id = self.pod(pod).id
@@ -18,7 +17,7 @@ extension PlanVerifier.WaveReplay {
         } + volumeLimitViolations(of: pod, on: node) + diskViolations(of: pod, on: node)
     }
 
-    /// Disks that pods name themselves (VolumeRestrictions).
+    /// Checks inline disks that only one pod on a node may use (VolumeRestrictions).
     private func diskViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         verifier.cluster.pods[pod].exclusiveDisks.compactMap { disk in
             let other = podsOnNode[node].first { other in
@@ -28,15 +27,15 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// A claim that is deleted, or whose volume is, and that only its pods keep.
+    /// The pod's first PVC that is being deleted, or whose PersistentVolume is being deleted.
     func deletedClaim(of index: Int) -> ClaimID? {
         let pod = verifier.cluster.pods[index]
         return pod.claims.lazy.map { ClaimID(namespace: pod.id.namespace, name: $0) }
             .first { verifier.cluster.volumes[$0]?.deletion != nil }
     }
 
-    /// The plugin NodeVolumeLimits: a volume counts once, however many pods of the node use it. Where its driver has not
-    /// registered, nobody attaches it.
+    /// Checks the plugin NodeVolumeLimits. A volume counts once, however many pods use it. A node without the driver
+    /// can attach none.
     private func volumeLimitViolations(of pod: Int, on node: Int) -> [PlanViolation.DestinationNodeViolation] {
         let drivers = verifier.volumeDrivers
         let own = attached(by: pod).filter { drivers.contains($0.driver) }
@@ -67,7 +66,8 @@ extension PlanVerifier.WaveReplay {
             return [.takenVolume(volume.claim, by: self.pod(other).id)]
         }
         guard volume.attachesToOneNode else { return [] }
-        // A pod on another node than one that ends there has never got the volume: it waits for it, wherever it is.
+        // Ignore a pod that is terminating on another node. The volume stays attached there until that pod is gone. The
+        // moved pod must wait for that on any node, so its target is not wrong.
         let away = others.first { other in
             let isLeaving = self.pod(other).terminating && self.pod(other).node != self.pod(pod).node
             return !isLeaving && nodeOfPod[other] != nil && nodeOfPod[other] != node
@@ -77,7 +77,7 @@ extension PlanVerifier.WaveReplay {
     }
 }
 
-/// A volume that a driver attaches to a node; one for each claim that is not bound yet.
+/// A volume that a CSI driver attaches to a node. A PVC that is not yet bound is treated as a separate volume.
 private struct AttachedVolume: Hashable {
     var driver: String
     var name: String
@@ -90,7 +90,8 @@ private struct AttachedVolume: Hashable {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// A volume for one node stays attached as long as one of its pods is left there, so they can only leave at once.
+    /// Checks that the disruption limits allow evicting all pods that share a `ReadWriteOnce` volume at once. The
+    /// volume stays attached to the old node while any of the pods runs there.
     func detachmentViolations(_ moves: PlanVerifier.WaveReplay.WaveEvictions, wave: Int) -> [PlanViolation] {
         var users: [ClaimID: [(pod: Int, node: Int)]] = [:]
         for arrival in moves.arrivals {

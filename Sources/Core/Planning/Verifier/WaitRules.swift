@@ -1,14 +1,16 @@
 import ClusterModel
 
-/// Pods that wait for their own node without a waiver: somebody makes them again, the node takes them back, their budgets
-/// bear it, and nobody else could have taken them.
+/// Verifies the pods that stay Pending until their own node is back. Such a pod must be recreated, and must fit on its
+/// node after the maintenance. It must also stay within its PDBs, and fit on no other node. The user can lift some of
+/// these conditions with a waiver.
 extension PlanVerifier.WaveReplay {
     func mayWaitForNode(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && verifier.cluster.pods[pod].mayWaitForNode
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id) && !mayBeMisscheduled(pod)
     }
 
-    /// The scheduler may put it on a node that cannot run its images: it would stay there for good in place of waiting.
+    /// Whether the scheduler may put the pod on a node that cannot run its images. The pod would then be stuck on that
+    /// node, instead of staying Pending until its own node is back.
     private func mayBeMisscheduled(_ index: Int) -> Bool {
         let pod = self.pod(index)
         let needs = verifier.images.requirements(of: pod)
@@ -39,14 +41,15 @@ extension PlanVerifier.WaveReplay {
             }
     }
 
-    /// A waiver lets a pod be away as long as its node, and not for ever.
+    /// The violation if a pod is planned to return to its own node, but the node would not accept it again. The user
+    /// cannot override this violation with a waiver.
     private func lostReturn(of pod: Int, wave: Int) -> PlanViolation? {
         guard let node = nodeOfPod[pod].map(node) else { return nil }
         return returnViolation(of: pod, to: node).map { .target(self.pod(pod).id, to: node.name, $0, wave: wave) }
     }
 
-    /// Nodes without room for all pods that wait for them. A recreated pod may be larger than before, and a pod that waits for
-    /// another node may come first.
+    /// Finds drained nodes that lack room for the Pending pods that are planned to return to them. A replacement pod
+    /// may request more than the old pod. A Pending pod from another drained node may also take the room first.
     private func returnCapacityViolations(_ moves: WaveEvictions, wave: Int) -> [PlanViolation] {
         moves.members.sorted().compactMap { index in
             let own = podsOnNode[index].filter(moves.waiting.contains)
@@ -64,13 +67,14 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the scheduler may put a pod on the node once that is back, be it the pod's own or another one of the wave.
+    /// Whether the scheduler may put the pod on this node of the wave once the node is back.
     private func mayComeBack(_ pod: Int, to node: Node) -> Bool {
         returnViolation(of: pod, to: node) == nil && node.features.isSuperset(of: self.pod(pod).features)
             && verifier.images.requirements(of: self.pod(pod)).areMet(by: node)
     }
 
-    /// Whether the waiting pods can swap places: then each finds one, in any order.
+    /// Whether the pods that stay Pending during the wave can swap nodes. If so, each pod finds room, in whichever
+    /// order the nodes return.
     private func areInterchangeable(_ pods: [Int]) -> Bool {
         let request = requests(of: pods[0])
         let isOneSize = pods.allSatisfy { pod in
@@ -83,8 +87,8 @@ extension PlanVerifier.WaveReplay {
             }
     }
 
-    /// What would keep a pod from the node on which it ran; taints that tell of the node's state go when it is back, and somebody
-    /// else's cordon stays.
+    /// Why the node would reject the pod after the node's maintenance. The `node.kubernetes.io/` taints are gone by
+    /// then, but a cordon of another user or tool remains.
     private func returnViolation(of pod: Int, to node: Node) -> PlanViolation.DestinationNodeViolation? {
         if node.unschedulable, !isOwnCordon(node) { return .unschedulable }
         var back = node
@@ -105,7 +109,8 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// A pod of the same node that can never leave it while `pod` waits by a waiver, as a budget counts both.
+    /// Finds a pod on the same node whose eviction `pod` would block. The user has accepted that `pod` stays Pending
+    /// until its node is back. Meanwhile it uses up a disruption limit, such as a PDB, that covers both pods.
     private func blockedPod(keptBy pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         for limit in limitIndices(pod) where !toleratesNodeOutage(limit) {
             let matchingPods = leaving.filter { nodeOfPod[$0] == nodeOfPod[pod] && limitIndices($0).contains(limit) }
@@ -117,8 +122,9 @@ extension PlanVerifier.WaveReplay {
         return nil
     }
 
-    /// A pod that must not leave while `pod` waits: one of the same workload or budget that stands on another node, or one that is
-    /// one too many on this one.
+    /// Finds a pod that must not be evicted while `pod` stays Pending until its node is back. That is a pod on another
+    /// node with the same workload or disruption limit. It can also be a pod on the same node whose eviction would
+    /// exceed the limit.
     private func conflictingEviction(with pod: Int, among leaving: [Int], _ waiting: Set<Int>) -> Int? {
         if let workload = verifier.cluster.pods[pod].workload,
             let away = leaving.first(where: {
@@ -141,14 +147,15 @@ extension PlanVerifier.WaveReplay {
         max(allowed[limit], verifier.disruptionsAllowed.limits[limit].allowedOnNode)
     }
 
-    /// Whether all pods of one node that the limit counts may be away as long as the node.
+    /// Whether this disruption limit lets all its pods on one node stay down for that node's whole maintenance.
     private func toleratesNodeOutage(_ limit: Int) -> Bool {
         verifier.disruptionsAllowed.limits[limit].isPerNode
             || verifier.disruptionsAllowed.limits[limit].toleratesNodeOutage
     }
 
-    /// A budget that lets one pod go at a time leaves the one that waits for the end: its fellows, which are made from the same
-    /// template, have found their places by then.
+    /// Whether a pod that stays Pending until its node is back can be treated as the last one evicted. That needs a
+    /// disruption limit that allows one eviction at a time. The other pods under the limit must be interchangeable with
+    /// this pod, and must have other target nodes.
     func isLastEviction(_ pod: Int, after matchingPods: [Int], _ waiting: Set<Int>) -> Bool {
         let limits = limitIndices(pod)
         guard limits.count == 1, allowed[limits[0]] == 1 else { return false }
@@ -159,7 +166,8 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// Whether the volumes of two pods let each stand where the other one does: whichever is evicted first takes the only place.
+    /// Whether the volumes of two pods allow the same nodes. If so, the pods are interchangeable: whichever is evicted
+    /// first can take a free node.
     private func haveEquivalentVolumes(_ one: Int, _ other: Int) -> Bool {
         let (volumes, others) = (verifier.cluster.volumes(of: pod(one)), verifier.cluster.volumes(of: pod(other)))
         if volumes.isEmpty, others.isEmpty { return true }
@@ -169,7 +177,7 @@ extension PlanVerifier.WaveReplay {
             && Set(volumes.map(VolumeNodeConstraints.init)) == Set(others.map(VolumeNodeConstraints.init))
     }
 
-    /// The limits that count its eviction.
+    /// The disruption limits, such as PDBs, that the pod's eviction counts against.
     func limitIndices(_ pod: Int) -> [Int] {
         switch verifier.disruptionsAllowed.eviction(of: pod) {
         case .free: []
@@ -179,7 +187,7 @@ extension PlanVerifier.WaveReplay {
     }
 }
 
-/// What ties a volume to some of the nodes.
+/// The node affinity and topology of a volume.
 private struct VolumeNodeConstraints: Hashable {
     var nodes: [NodeSelectorTerm]
     var topology: [String: Set<String>]
@@ -188,12 +196,13 @@ private struct VolumeNodeConstraints: Hashable {
 }
 
 extension PlanVerifier.WaveReplay {
-    /// How many nodes are tried for each pod that waits.
+    /// How many other nodes the verifier tries for a pod that the plan leaves Pending until its own node is back.
     private static let maxCandidates = 4
 
-    /// Pods that wait though another node could take them, the rest of the wave being as it is.
+    /// Finds pods that the plan leaves Pending until their own node is back, although they fit on another node. The
+    /// other moves of the wave stay unchanged in this test.
     ///
-    /// Asked of the state before a wave that holds otherwise.
+    /// Call this method on the state before the wave, and only if the wave has no other violations.
     func needlessWaits(in wave: Wave) -> [PlanViolation] {
         wave.moves.indices.compactMap { index in
             let move = wave.moves[index]
@@ -214,19 +223,21 @@ extension PlanVerifier.WaveReplay {
         }
     }
 
-    /// A pod that waits misses one that it needs on its return. The scheduler places the needed one all the same.
+    /// Whether the violation is the unmet affinity of a pod that stays Pending until its own node is back. Such a
+    /// violation does not keep the needed pod in place: the scheduler would still put that pod on another node.
     private func isUnmetReturnAffinity(_ claim: PlanViolation, in wave: Wave) -> Bool {
         guard case .target(let pod, _, .affinity, _) = claim else { return false }
         return wave.moves.contains { $0.pod == pod && $0.to == $0.from }
     }
 
-    /// The first nodes that might take the pod.
+    /// The first few nodes that might accept the pod.
     private func candidates(for pod: Int, in wave: Wave) -> [Int] {
         let value = self.pod(pod)
         let (request, needs) = (self.requests(of: pod), verifier.images.requirements(of: value))
         var found: [Int] = []
         for index in verifier.nodes(namedBy: value) {
-            // Most pods that wait are let in by few nodes, so that is asked first.
+            // Check the node requirements first. For a pod that the plan could not move, they usually exclude most
+            // nodes.
             if value.matchesNode(verifier.cluster.nodes[index]), needs.areMet(by: verifier.cluster.nodes[index]),
                 mightTake(index, pod, asking: request, in: wave)
             {
@@ -239,14 +250,15 @@ extension PlanVerifier.WaveReplay {
 
     private func mightTake(_ index: Int, _ pod: Int, asking request: Resources, in wave: Wave) -> Bool {
         let node = self.node(index)
-        // Nobody is blamed for leaving a place to whom it is promised.
+        // Ignore a node that is the `nominatedNodeName` of a Pending pod. The scheduler reserves the node's free
+        // capacity for that pod.
         return node.ready && !node.unschedulable && !wave.nodes.contains(node.name) && !gone.contains(index)
             && verifier.nominatedPods[index] == nil
             && (verifier.cluster.totalAllocatable(of: node) - used[index]).firstShortage(of: request) == nil
             && antiAffinityViolations(of: pod, on: index).isEmpty
     }
 
-    /// Spares the trial of a wave that is refused for a volume in any case.
+    /// Whether the node can reach the pod's volumes. This avoids replaying a wave that would fail anyway.
     private func reachesVolumes(of index: Int, from node: Int) -> Bool {
         let pod = self.pod(index)
         return pod.claims.allSatisfy { name in
@@ -263,7 +275,8 @@ extension PlanVerifier {
         Dictionary(grouping: nodes.indices) { nodes[$0].labels[hostKey] ?? "" }
     }
 
-    /// All nodes, or those of the one host that the pod's selector or affinity names; other rules may exclude them.
+    /// If the pod's node selector or affinity requires one hostname: the nodes with that hostname label. Otherwise all
+    /// nodes.
     fileprivate func nodes(namedBy pod: Pod) -> [Int] {
         if let host = pod.nodeSelector[Self.hostKey] { return hosts[host, default: []] }
         let terms = pod.nodeAffinity

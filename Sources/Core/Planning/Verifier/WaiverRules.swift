@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// The waivers of a policy that hold at one moment.
+/// The policy's waivers that have not expired at a given time. With a waiver, the user accepts a finding that would
+/// block a drain.
 struct VerifierWaivers: Sendable {
     private let waivers: [Waiver]
-    /// Nodes whose present cordon is the one that the plan's author has accepted.
+    /// The nodes whose current cordon the plan's author has accepted.
     let ownCordons: Set<String>
 
     init(_ policy: MaintenancePolicy, ownCordons: [Waiver], at moment: Instant?) {
@@ -16,7 +17,8 @@ struct VerifierWaivers: Sendable {
         waivers.contains { rules.contains($0.rule) && subjects.contains($0.subject) }
     }
 
-    /// A waived limit lets one go at a time where it would let none.
+    /// The number of evictions that a disruption limit allows at once. If the user has overridden the limit with a
+    /// waiver, it allows at least one.
     func allowed(by limit: PlanVerifier.DisruptionsAllowed.BudgetAllowance) -> Int {
         waivers.isEmpty || !covers(Self.budgetRules, [limit.subject]) ? limit.allowed : max(limit.allowed, 1)
     }
@@ -24,32 +26,34 @@ struct VerifierWaivers: Sendable {
     private static let budgetRules: Set<Finding.Rule> = [
         .impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget,
     ]
-    /// Obstacles in the way of a place for a pod.
+    /// The rules for a pod that fits on no other node.
     fileprivate static let placementRules: Set<Finding.Rule> = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
     ]
 }
 
 extension PlanVerifier.WaveReplay {
-    /// The pod may end without being made again.
+    /// Whether a waiver allows evicting this bare pod, which is not recreated.
     func waivesBare(_ pod: Int) -> Bool {
         let nodeNames = nodeOfPod[pod].map { [node($0).name] } ?? []
         return waivers.covers([.barePod], ["\(self.pod(pod).id)"] + nodeNames)
     }
 
-    /// The pod may be evicted though somebody has forbidden it. Who has waived that for a node meant the pods that stood there.
+    /// Whether the user has accepted evicting this pod although its eviction is forbidden, for example by an
+    /// annotation. A waiver that names a node covers the pods that were on that node before the first wave.
     func waivesForbiddenEviction(_ pod: Int) -> Bool {
         let home = verifier.currentPods[pod].node.map { [$0] } ?? []
         return waivers.covers([.evictionForbidden], self.pod(pod).waiverSubjects + home)
     }
 
-    /// The pod may wait for its own node, if that comes back: without some pods nobody could uncordon it.
+    /// Whether the user has accepted that the pod stays Pending until its own node is back. Always false for the only
+    /// pod of a webhook that is needed to uncordon nodes.
     func waivesPlacement(_ pod: Int) -> Bool {
         verifier.request.letsPodsWait && waivers.covers(VerifierWaivers.placementRules, self.pod(pod).waiverSubjects)
             && !verifier.soleNodeWebhookPods.contains(self.pod(pod).id)
     }
 
-    /// The pod may be evicted though several budgets select it.
+    /// Whether a waiver allows the eviction although several PDBs select the pod.
     func waivesTwoBudgets(_ pod: Int, _ budgets: [BudgetID]) -> Bool {
         waivers.covers([.twoBudgets], self.pod(pod).waiverSubjects + budgets.map { "\($0)" })
     }

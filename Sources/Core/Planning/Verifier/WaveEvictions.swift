@@ -1,27 +1,27 @@
 import ClusterModel
 
 extension PlanVerifier.WaveReplay {
-    /// What becomes of the pods that a wave evicts.
+    /// The pods that a wave evicts, grouped by their outcome.
     struct WaveEvictions {
-        /// Made again on another node.
+        /// The pods that are recreated on another node, with that node.
         var arrivals: [(pod: Int, node: Int)] = []
-        /// By arrival: the node that the pod leaves.
+        /// The old node of each pod in `arrivals`.
         var origins: [Int] = []
-        /// Nowhere during the wave, and on their own node again after it.
+        /// The pods that are Pending during the wave, and then return to their own node.
         var waiting: Set<Int> = []
-        /// Bare pods that nobody makes again.
+        /// The bare pods, which are not recreated.
         var ended: [Int] = []
         /// The nodes of the wave.
         var members: Set<Int>
-        /// By move: its pod; nil where there is none of that name.
+        /// The pod index of each move. Nil if no pod has that name.
         var moved: [Int?]
     }
 
-    /// A move back to where the pod stands is a claim of its own, that of a wait is judged by itself; what may not stay is left
-    /// out here, and refused with the moves.
+    /// Groups the wave's pod moves by outcome. A move to the pod's own node means that the pod stays Pending until that
+    /// node is back. If the pod is not allowed to do that, it is left out here, and `moveViolations` reports it.
     func classifyMoves(of wave: Wave, evicted: [[Int]]) -> WaveEvictions {
         var isUnclassified = membership(evicted.joined())
-        // Most moves are those of the evicted pods, and looking through all pods of a big cluster takes longer.
+        // Look among the evicted pods first. That is faster than searching all pods of a large cluster.
         let names = Dictionary(
             evicted.joined().map { (self.pod($0).id.name, $0) },
             uniquingKeysWith: { first, _ in first }
@@ -50,7 +50,7 @@ extension PlanVerifier.WaveReplay {
         return result
     }
 
-    /// By pod: whether it is among these. A set would take longer, as a wave may move thousands.
+    /// A flag for each pod that says whether it is in `pods`. This is faster than a set for thousands of moves.
     func membership(_ pods: some Sequence<Int>) -> [Bool] {
         var flags = Array(repeating: false, count: verifier.cluster.pods.count)
         for pod in pods { flags[pod] = true }

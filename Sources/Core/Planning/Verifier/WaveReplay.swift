@@ -1,30 +1,32 @@
 import ClusterModel
 
 extension PlanVerifier {
-    /// Where pods stand and what versions run, wave after wave.
+    /// The verifier's state while it replays the waves: the node of each pod, and the version of each node.
     struct WaveReplay {
         let verifier: PlanVerifier
         let waivers: VerifierWaivers
         private let moment: Instant?
-        /// By limit: how many pods may be down at once, waivers included.
+        /// For each disruption limit, such as a PDB: the evictions that it allows at once. At least one if the user has
+        /// overridden the limit with a waiver.
         let allowed: [Int]
-        /// By pod: the node it stands on.
+        /// The node of each pod. Nil if the pod has none.
         private(set) var nodeOfPod: [Int?]
-        /// By node: the unfinished pods there.
+        /// The unfinished pods on each node.
         private(set) var podsOnNode: [[Int]]
-        /// By node: what those pods request in all.
+        /// The total requests of the pods on each node.
         private(set) var used: [Resources]
-        /// By node.
+        /// The kubelet version of each node.
         private(set) var versions: [Version?]
-        /// By node: the version of its API server; that of its kubelet where nothing tells of another.
+        /// The API server version of each node. Falls back to the kubelet version.
         private(set) var servers: [Version?]
         private(set) var maintained: Set<String>
-        /// Nodes that have left for good.
+        /// The nodes that have been removed.
         private(set) var gone: Set<Int> = []
         private(set) var hasUpgradedControlPlane = false
         private(set) var previousWave = 0
         private(set) var matchCounts: InterPodAffinity.MatchCounts
-        /// By ground: what has been found out of the spreads met so far.
+        /// A cache of the nodes and domains that topology spread constraints include. The key is the index of a
+        /// constraint's `NodeInclusionPolicies`.
         var eligibleDomainsCache: [Int: PodTopologySpread.EligibleDomains] = [:]
 
         init(of verifier: PlanVerifier, at moment: Instant?, settled: Set<String> = []) {
@@ -47,7 +49,7 @@ extension PlanVerifier {
             }
         }
 
-        /// Checks the wave, then carries it out.
+        /// Checks the wave, then applies it to the state.
         mutating func perform(_ wave: Wave, hasPlacements: Bool = true) -> [PlanViolation] {
             var found =
                 nodeViolations(wave) + limitViolations(wave) + controlPlaneViolations(wave) + skewViolations(wave)
@@ -67,12 +69,13 @@ extension PlanVerifier {
             return found
         }
 
-        /// Who else has the node at this moment.
+        /// The maintenance that another user or tool is doing on the node now. Nil if it is only suspected, or is
+        /// already over.
         func externalMaintenance(on node: Node) -> ExternalMaintenance? {
             verifier.externalMaintenance[node.name].flatMap { $0.isCertain && !$0.isOver(at: moment) ? $0 : nil }
         }
 
-        /// The pod is long past its grace, and nobody has answered for that.
+        /// Whether the pod is stuck in Terminating, and the user has not accepted that with a waiver.
         func isStuck(_ pod: Int) -> Bool {
             guard verifier.cluster.pods[pod].terminating, let moment else { return false }
             return verifier.cluster.terminationDelay(of: self.pod(pod), at: moment) != nil
@@ -88,18 +91,18 @@ extension PlanVerifier {
             return wave.nodes.compactMap { verifier.nodeIndices[$0] }.filter { seen.insert($0).inserted }
         }
 
-        /// What a drain evicts, by node of the wave; it leaves alone what a DaemonSet or a file on the node keeps there,
-        /// and what ends anyway.
+        /// The pods that the wave evicts, grouped by node. Excludes terminating pods, and pods that a drain leaves on
+        /// the node, such as DaemonSet pods.
         func evictions(of wave: Wave) -> [[Int]] {
             members(of: wave).map { node in podsOnNode[node].filter { !verifier.needsNoTarget[$0] } }
         }
 
-        /// What an upgrade brings the nodes of the wave to.
+        /// The version to which the wave upgrades its nodes. Nil if the plan is not an upgrade.
         func version(of wave: Wave) -> Version? {
             verifier.request.targetVersion.map { wave.version ?? $0 }
         }
 
-        /// What the pod asks for once it has been made anew.
+        /// The requests of the pod's replacement.
         func requests(of pod: Int) -> Resources { verifier.cluster.totalRequests(of: verifier.cluster.pods[pod]) }
 
         private mutating func place(_ pod: Int, on node: Int, asking demand: Resources) {
@@ -109,7 +112,7 @@ extension PlanVerifier {
             matchCounts.add(1, pod, on: node, of: verifier.interPodAffinity)
         }
 
-        /// Brings every moved pod to its target and takes away those that nobody makes again.
+        /// Moves each pod to its target, and removes the pods that are not recreated.
         private mutating func apply(_ moves: WaveEvictions) {
             for pod in moves.arrivals.map(\.pod) + moves.ended {
                 if let from = nodeOfPod[pod] { matchCounts.add(-1, pod, on: from, of: verifier.interPodAffinity) }
@@ -118,7 +121,7 @@ extension PlanVerifier {
             for arrival in moves.arrivals { place(arrival.pod, on: arrival.node, asking: requests(of: arrival.pod)) }
         }
 
-        /// Lets terminating pods of the wave's nodes end, and raises the versions.
+        /// Removes the terminating pods from the wave's nodes, and updates the versions of those nodes.
         private mutating func finish(_ wave: Wave) {
             for node in members(of: wave) {
                 for pod in podsOnNode[node] where nodeOfPod[pod] == node && verifier.cluster.pods[pod].terminating {

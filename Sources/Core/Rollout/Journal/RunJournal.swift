@@ -1,30 +1,36 @@
 package import ClusterModel
 
-/// Where a run writes down what it is about to do and what came of it.
+/// The write-ahead log of a run: records each action before it starts, and its outcome afterwards.
 ///
-/// What these calls have returned from is on the disk, except for samples, which may be written a little later.
+/// When a call returns, its data is on disk. Only health samples may be written a little later.
 package protocol RunJournal: Sendable {
     func begin(_ run: RunRecord) async throws
-    /// Writes the intent before its effect.
+    /// Records that the run is about to execute `effect`.
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws
-    /// Writes an outcome.
+    /// Records the outcome of an action.
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws
-    /// Writes what was seen of the workloads' health.
+    /// Records samples of the workloads' health.
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws
 
-    /// The runs there are, the one that was begun here last first; those of other machines follow, the newest first.
+    /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
+    /// computers.
     func runs() async throws -> [RunRecord]
-    /// A run's events in the order they were written, as the one who writes here goes on from them.
+    /// Returns the events that Evenkeel on this computer needs to resume the run, in the order in which they were
+    /// written.
     func events(of run: String) async throws -> [RecordedEvent]
-    /// The same as all machines tell that had the run, one after another.
+    /// Returns all events of the run. If several computers have executed the run in turn, their events follow each
+    /// other.
     func fullHistory(of run: String) async throws -> [RecordedEvent]
-    /// What this record's part in the run is called where others speak of it; nil where it has no name.
+    /// A run can move between computers. Returns the ID of the period in which this journal's computer executes the
+    /// run. Other computers refer to the period by this ID. Nil if there is no such period.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
-    /// The run's intents to evict or delete a pod, the earliest first; empty if the journal keeps no intents.
+    /// Returns the eviction and deletion requests that the run recorded before it sent them, the earliest first. Empty
+    /// if the journal does not record requests in advance.
     func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
-    /// Whether there is only room left to finish what has begun: the outcomes of a few steps, and the run's end.
+    /// True if the journal's disk is almost full. The space is only enough to record the outcomes of a few started
+    /// steps, and the end of the run.
     var isLowOnSpace: Bool { get async }
 }
 
@@ -35,7 +41,7 @@ extension RunJournal {
     package var isLowOnSpace: Bool { get async { false } }
 }
 
-/// When a run asked for a pod to leave. The event with the answer can be much later, or missing.
+/// A run's request to evict or delete a pod. The journal may record the API server's response much later, or never.
 package struct EvictionRequest: Hashable, Sendable {
     package var node: String
     package var pod: PodID
@@ -47,13 +53,13 @@ package struct EvictionRequest: Hashable, Sendable {
     }
 }
 
-/// Who runs what, since when.
+/// The basic data of a run: its ID, its plan, and who started it when.
 package struct RunRecord: Hashable, Sendable, Codable {
     package var id: String
     package var startedAt: Instant
-    /// USER@HOST that began it.
+    /// The user who started the run, as `USER@HOST`.
     package var startedBy: String
-    /// The cluster's name, for people.
+    /// The display name of the cluster.
     package var cluster: String
     /// The plan file's content.
     package var plan: String
@@ -77,7 +83,7 @@ package struct RecordedEvent: Hashable, Sendable, Codable {
     }
 }
 
-/// What was seen of a workload, or of a budget, from a moment on.
+/// The health of a workload or a PDB from a given time on.
 package struct RunHealthSample: Hashable, Sendable, Codable {
     package enum Subject: Hashable, Sendable, Codable {
         case workload(WorkloadID)
@@ -86,13 +92,13 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
 
     package var at: Instant
     package var subject: Subject
-    /// Pods that are Ready and not on their way out.
+    /// The number of pods that are Ready and not terminating.
     package var healthy: Int
-    /// What a workload wants to have, or a budget wants to keep.
+    /// The desired replicas of a workload, or the number of healthy pods that a PDB requires.
     package var wanted: Int
-    /// The workloads whose pods a budget selects; empty for a workload.
+    /// The workloads whose pods a PDB selects; empty for a workload.
     package var workloads: [WorkloadID]
-    /// False from the moment on at which nobody could look; the numbers then say nothing.
+    /// False if the cluster could not be watched from this time on. `healthy` and `wanted` then have no meaning.
     package var observed: Bool
 
     package init(

@@ -1,15 +1,17 @@
 package import ClusterModel
 
-/// A record of runs that other machines may have had before, or after.
+/// A journal that lets Evenkeel on one computer take over a run that another computer has started.
 package protocol TransferableRunJournal: RunJournal {
-    /// Takes a run over: its story so far, as the cluster has kept it, and from here on a part of this record's own.
+    /// Takes a run over from another computer. Saves the run's events that were stored in the cluster. Then begins a
+    /// new period in which this computer executes the run.
     ///
     /// - Parameters:
-    ///   - term: the part of another record that the story tells of; nil where the machine before did not say.
-    ///   - instant: up to when it tells.
+    ///   - term: the ID of the period in which the previous computer executed the run; nil if that computer stored no
+    ///     ID.
+    ///   - instant: the time up to which `events` is complete.
     func takeOver(_ run: RunRecord, events: [RecordedEvent], from term: String?, until instant: Instant) async throws
 
-    /// Writes down how another machine has ended a run that this record had.
+    /// Records the end of a run that this computer executed first, and that another computer then took over and ended.
     func recordRemoteEnd(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -17,8 +19,9 @@ package protocol TransferableRunJournal: RunJournal {
         until instant: Instant
     ) async throws
 
-    /// The run that was begun or taken over here last, whatever the clock said then; nil where there is none.
+    /// Returns the run that was last started or taken over on this computer, regardless of timestamps. Nil if there is
+    /// none.
     ///
-    /// One that was imported is another machine's, however new it is.
+    /// A run that was only imported into the journal is never returned, even if it is newer.
     func lastRun() async throws -> RunRecord?
 }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Giving a campaign up: nodes that it owns go back to service where that is safe.
+/// Aborts a run: the nodes that it has cordoned are uncordoned where that is safe.
 extension RunStateMachine {
     mutating func beginAbort(by who: String, at instant: Instant) {
         let idleNodes = nodesBetweenSteps
@@ -15,13 +15,13 @@ extension RunStateMachine {
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for name in nodes.keys {
             nodes[name]?.remark = nil
-            // A process that died may have cordoned it without a word.
+            // A crashed process may have cordoned the node without recording it.
             if nodes[name]?.phase == .admitted { nodes[name]?.isCordoned = true }
         }
     }
 
-    /// Whether the last step on the node has ended, and nobody has begun the next one: a run that is hurried halts only then,
-    /// and an abort begins none.
+    /// True if the node's latest step has ended, and the next one has not started. This is only certain in two cases in
+    /// which no new step starts. Either the run was told to halt after the current steps, or it is being aborted.
     package func isBetweenSteps(_ node: String) -> Bool {
         let hasHalted = if case .halted = conclusion { isHurried } else { false }
         guard hasHalted || isAborting, let progress = nodes[node] else { return false }
@@ -30,7 +30,8 @@ extension RunStateMachine {
 
     var nodesBetweenSteps: Set<String> { Set(nodes.keys.filter(isBetweenSteps)) }
 
-    /// A process that died in a step has left no word of it: whatever was being serviced may have begun the next one.
+    /// Assumes that the next step has started on every node in maintenance, because a process that crashed during a
+    /// step recorded nothing.
     mutating func assumeStepsStarted(except idleNodes: Set<String>) {
         for (name, progress) in nodes where progress.isCordoned && !idleNodes.contains(name) {
             let phase = progress.failure?.phase ?? progress.phase
@@ -41,7 +42,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Until its outcome is known, the step counts as half done: whoever goes on does it again, or takes it back again.
+    /// Marks the step as half done until the outcome of its undo is known. If this process crashes during the undo, the
+    /// next process runs the step again, or undoes it again.
     mutating func beginUndo(of step: Int, on node: String) {
         nodes[node]?.changedSteps.removeAll { $0 == step }
         nodes[node]?.stepsDone = step
@@ -54,7 +56,7 @@ extension RunStateMachine {
         if report.outcome != .failed { nodes[node]?.stepBegan = false }
     }
 
-    /// What is left to do before the campaign is over for good.
+    /// Returns the effects that remain before the abort is complete.
     func abortEffects(_ context: inout WaveContext?) -> [RunEffect] {
         if context == nil { return [] }
         let owned = cordonedNodes.filter { nodes[$0]?.remark == nil }
@@ -82,18 +84,19 @@ extension RunStateMachine {
     }
 
     private func isMaintained(_ node: String, _ progress: NodeProgress) -> Bool {
-        // One that is still to be emptied is as it was, even where nothing is done on its machine.
+        // A node that is not drained yet does not count as maintained. Without this check, a playbook with no steps
+        // would count as done.
         let phase = progress.failure?.phase ?? progress.phase
         if [.pending, .admitted, .draining].contains(phase) { return false }
         return !progress.stepBegan && progress.stepsDone >= spec.steps[node, default: []].count
     }
 
-    /// Steps that have or may have changed the node.
+    /// Returns the steps that have changed the node, or may have.
     func stepsToUndo(_ progress: NodeProgress) -> [Int] {
         progress.stepBegan ? progress.changedSteps + [progress.stepsDone] : progress.changedSteps
     }
 
-    /// Why the node cannot go back to service as it is; nil where it can, perhaps once its steps are taken back.
+    /// Returns why an abort cannot uncordon the node. Nil if it can, possibly after undoing its steps.
     func obstacleToReturn(of node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> String? {
         if !spec.returnsNodes, isMaintained(node, progress) { return "it has left service for good" }
         guard let liveNode = cluster.node(node) else { return nil }

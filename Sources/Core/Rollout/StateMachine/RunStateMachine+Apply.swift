@@ -2,7 +2,7 @@ package import ClusterModel
 import Planning
 
 extension RunStateMachine {
-    /// The fold: what an event means for the state. Replaying a journal is calling this for each of its events.
+    /// Updates the state for one event. Replaying a journal calls this method for each of its events.
     package mutating func apply(_ event: RunEvent, at instant: Instant) {
         inFlight.remove(completedBy: event)
         if !event.isEvictionEvent { invalidateCounts() }
@@ -53,13 +53,14 @@ extension RunStateMachine {
         }
     }
 
-    /// A node that could not be emptied goes back to service as it is, and the campaign goes on with the others; several
-    /// of them have a cause in common.
+    /// True if so many nodes have failed that the run must stop. Failed drains have their own limit: such a node is
+    /// uncordoned, and the run continues. But several failed drains point to a common cause, so they stop the run too.
     private var hasFailedTooOften: Bool {
         let failures = nodes.values.filter { $0.phase == .failed && $0.skippedBy == nil }.compactMap(\.failure)
         if let leader = spec.leader, nodes[leader]?.phase == .failed { return true }
         let undrained = failures.count { [.pending, .admitted, .draining].contains($0.phase) }
-        // A mirror that is away for a night must not make an unattended run wait for a person.
+        // In an unattended run, failed preparation steps do not count toward the failure limit. Otherwise a package
+        // mirror that is down for one night would stop the run until a user resumes it.
         let unprepared = spec.isUnattended ? failures.count { $0.phase == .pending } : 0
         return failures.count - undrained >= spec.maxFailures
             || undrained - unprepared >= max(spec.maxFailures, Self.maxFailedDrains)
@@ -76,7 +77,7 @@ extension RunStateMachine {
             nodes[node]?.isCordoned = true
             nodes[node]?.mayBeCordoned = false
             confirmedCordons.remove(node)
-            // Between two steps somebody may have given it back, and pods have come.
+            // The node may have been uncordoned between two steps and may have new pods, so drain it again.
             if [.admitted, .inMaintenance].contains(nodes[node]?.phase) { nodes[node]?.enter(.draining, at: instant) }
             workloadsToRecover[node] = cluster.map {
                 Set($0.pods(on: node).filter(\.isEvictable).compactMap(\.workload))
@@ -97,7 +98,8 @@ extension RunStateMachine {
             undo(step, on: node, report)
             endStep(on: node, hasChangedNode: true, at: instant)
         case .left(let node, let reason):
-            // What somebody else had cordoned before is through all the same; what could not be taken back is not.
+            // The node stays cordoned. If it only keeps a cordon that a user or another tool set earlier, treat it as
+            // if the run had uncordoned it. Do not do so for a failed node whose steps could not be undone.
             let isHalfMaintained =
                 nodes[node].map { $0.phase == .failed && (!$0.isUntouched || $0.podStartCheck == .probeIsDue) } ?? false
             if !isAborting, !isHalfMaintained { applyUncordon(of: node, at: instant) }
@@ -138,9 +140,9 @@ extension RunStateMachine {
         }
     }
 
-    /// Everything from the present wave on is replaced.
+    /// Replaces the current wave and all later waves.
     ///
-    /// Nodes of it that an interrupted run has begun with go on beside those that come first now.
+    /// Nodes of the current wave that an interrupted run has already started join the new first wave.
     private mutating func replan(_ waves: [PlannedWave]) {
         var waves = waves
         let done = spec.waves.prefix(waveIndex)
@@ -161,16 +163,19 @@ extension RunStateMachine {
                 )
             }
         resetNodesForNextVersion(except: begun)
-        // Whatever comes first now has its own time, where that of the wave before was over.
+        // A wave has a timeout for passing its validation against the live cluster. If the replaced wave has used up
+        // that timeout, restart it for the new first wave.
         if let since = waitingSince, now > watchGaps.deadline(for: spec.timeouts.recover, since: since) {
             waitingSince = nil
         }
         postponements += 1
     }
 
-    /// A node that comes again, for a further version, starts from the beginning.
+    /// In an upgrade through several versions, a node is maintained once for each version. Resets the progress of the
+    /// current wave's nodes that were finished for an earlier version.
     ///
-    /// - Parameter settled: nodes that are in the wave since before, and may be done.
+    /// - Parameter settled: the nodes that keep their progress, because they were already in this wave before the
+    ///   replanning.
     private mutating func resetNodesForNextVersion(except settled: [String] = []) {
         for node in wave?.nodes ?? [] where nodes[node]?.phase == .recovered && !settled.contains(node) {
             nodes[node] = NodeProgress()
@@ -221,7 +226,8 @@ extension RunStateMachine {
         if hasChangedNode { nodes[node]?.boot?.orderedAt = nil }
     }
 
-    /// A node that was serviced is returned; one that never was waits for its turn again.
+    /// Updates the state after an uncordon. A maintained node becomes `returned`. Any other node waits for its wave
+    /// again.
     private mutating func applyUncordon(of node: String, at instant: Instant) {
         openGates = openGates.filter { $0.place != .node(node) }
         resetEarlyStartDelay()
@@ -234,7 +240,7 @@ extension RunStateMachine {
         nodes[node]?.refusals = [:]
         nodes[node]?.remark = nil
         switch nodes[node]?.phase {
-        // One that is through comes back by hand, once the run is over.
+        // A node that is already finished can be uncordoned manually after the run. Its phase stays.
         case .failed, .returned, .recovered: break
         case .verifying, .returning: nodes[node]?.enter(.returned, at: instant)
         default:
@@ -244,7 +250,7 @@ extension RunStateMachine {
             let who = nodes[node]?.skippedBy
             nodes[node] = fresh
             if let who { return requestSkip(of: node, by: who) }
-            // Whoever waits again needs another proof.
+            // The node is pending again, so its wave must be validated against the live cluster again.
             if stopReason == nil, wave?.nodes.contains(node) == true { isAdmitted = false }
         }
     }
@@ -254,7 +260,8 @@ extension RunStateMachine {
         if stopReason == nil { (stopReason, stopsOnRequest) = ("interrupted", true) }
     }
 
-    /// Takes up a halted run: what failed is tried again from where it stood, and what was given back waits anew.
+    /// Resumes a halted run. Failed nodes are retried from the phase in which they failed, and uncordoned nodes wait
+    /// for their wave again.
     private mutating func resume(at instant: Instant) {
         let settled = nodesBetweenSteps
         stopReason = nil
@@ -281,14 +288,15 @@ extension RunStateMachine {
             nodes[name]?.skippedBy = nil
             guard let failure = progress.failure else { continue }
             if failure.phase == .returned {
-                // Its maintenance is over: it only has to be Ready.
+                // The node's maintenance is over, so it only has to become Ready.
                 nodes[name]?.failure = nil
                 let phase: NodePhase = wave?.nodes.contains(name) == true ? .returned : .recovered
                 nodes[name]?.enter(phase, at: instant)
                 continue
             }
             if failure.phase == .returning, progress.isCordoned, isUnmaintained(name, progress) {
-                // It was to go back before its turn. Somebody else may have it by now, so it is cordoned once more.
+                // The run failed to uncordon this node, which has not had its maintenance yet. The node's cordon may
+                // belong to a user or another tool by now, so start again with the cordon.
                 nodes[name] = NodeProgress()
                 nodes[name]?.enter(.admitted, at: instant)
                 continue
@@ -299,21 +307,21 @@ extension RunStateMachine {
             nodes[name]?.enter(phase, at: instant)
         }
         assumeStepsStarted(except: settled)
-        // While no process was at work, no deadline ran.
+        // Restart the timeouts: the time in which no process executed the run does not count toward them.
         for (name, progress) in nodes where progress.phase != .pending && progress.phase != .recovered {
             nodes[name]?.since = instant
             nodes[name]?.leavingSince = progress.leavingSince.mapValues { _ in instant }
         }
         uncheckedCordons = Set(nodes.filter(\.value.isCordoned).map(\.key))
         for (name, progress) in nodes where [.admitted, .draining].contains(progress.phase) {
-            // A process that died may have cordoned it without a word.
+            // A crashed process may have cordoned the node without recording it.
             if !progress.isCordoned { nodes[name]?.mayBeCordoned = true }
             if progress.isUntouched, !progress.isPoweredOff { nodes[name]?.needsProof = true }
         }
         if waveToProve?.nodes.isEmpty == false { isAdmitted = false }
     }
 
-    /// Where a cordoned node goes on: steps that were taken back since it failed are done again first.
+    /// Returns the phase in which a failed node resumes. Steps that were undone after the failure run again first.
     private func resumePhase(of node: String, after failure: NodeProgress.Failure) -> NodePhase {
         let isMaintained = nodes[node].map { $0.stepsDone >= spec.steps[node, default: []].count } ?? true
         return failure.phase == .verifying && !isMaintained ? .inMaintenance : failure.phase
@@ -323,14 +331,14 @@ extension RunStateMachine {
         progress.isUntouched && progress.stepsDone < spec.steps[node, default: []].count
     }
 
-    /// It failed, or somebody else had it and may have given it back.
+    /// True if a resumed run retries the node: it has failed, or it was skipped and still needs maintenance.
     private func needsRetry(_ node: String) -> Bool {
         guard let progress = nodes[node] else { return false }
         if progress.phase == .skipped { return progress.skipCode?.leavesNothingToDo != true }
         return progress.phase == .failed && progress.failure?.phase != .returned
     }
 
-    /// Nodes that failed in waves which the campaign has gone past come once more, after all others.
+    /// Appends a last wave with the nodes of finished waves that have to be retried.
     private mutating func appendRetryWave() {
         let passed = spec.waves.prefix(waveIndex).flatMap(\.nodes)
         let coming = Set(spec.waves.dropFirst(waveIndex).flatMap(\.nodes))

@@ -1,16 +1,19 @@
 import ClusterModel
 import Planning
 
-/// The canary: no wider wave starts before that many nodes were maintained and watched.
+/// Handles canary waves: small waves that test the playbook first. No larger wave starts until enough canary nodes were
+/// maintained and then watched for problems.
 extension RunStateMachine {
-    /// Nodes that were skipped or have failed tell nothing about the maintenance.
+    /// Returns the nodes of the wave that completed their maintenance. Skipped and failed nodes prove nothing about the
+    /// playbook.
     func maintainedNodes(of wave: Wave) -> [String] {
         wave.nodes.filter { [.returned, .recovered].contains(nodes[$0]?.phase) }
     }
 
-    /// Puts a new canary wave first if the planned one has maintained too few nodes, or was lost in a new plan.
+    /// Inserts a new canary wave (a small wave that tests the playbook first). This is needed if the planned canary
+    /// wave maintained too few nodes, or if replanning has removed it.
     ///
-    /// - Returns: nil if the wave may start.
+    /// - Returns: nil if `wave` may start.
     func replaceCanary(before wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         guard let size = canarySizes[wave.version], !hasBegun(wave) else { return nil }
         let past = spec.waves.prefix(waveIndex).filter { $0.version == wave.version }.drop { !$0.isCanary }
@@ -22,7 +25,8 @@ extension RunStateMachine {
             wave.nodes.filter { ![.skipped, .failed].contains(nodes[$0]?.phase) }
         }
         let controlPlane = cluster.snapshot.controlPlane
-        // The nodes come from one wave, because the plan has proven that they can leave together.
+        // Take all nodes for the canary (test) wave from one planned wave. The planner has already checked that the
+        // nodes of one wave can be drained together.
         guard let source = coming.first(where: { candidates($0).contains { !controlPlane.contains($0) } }) else {
             return nil
         }
@@ -35,7 +39,8 @@ extension RunStateMachine {
         return [.record(.replanned(reason: "\(reason)\(canary.count == 1 ? "es" : "") first", waves: [first] + rest))]
     }
 
-    /// Nil once the canary has been watched long enough and the cluster is as well as before it.
+    /// Waits for the end of the soak time, in which the cluster is watched after a canary (test) wave. Returns nil once
+    /// that time is over and the cluster is as healthy as before.
     mutating func soak(until end: Instant, _ cluster: LiveCluster) -> [RunEffect]? {
         guard let problem = canaryProblem(in: cluster) else {
             waitingSince = nil

@@ -1,12 +1,16 @@
 package import ClusterModel
 import Planning
 
-/// Whose a node is that the run had: somebody may give it back, or take it, at any time.
+/// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool may uncordon or
+/// cordon a node at any time.
 extension RunStateMachine {
-    /// A node that an earlier process of the run has half done, and that is no longer as this run had left it, is somebody
-    /// else's by now. Only the first look after that process tells, and a host that is down says nothing.
+    /// Finds half-maintained nodes that a user or another tool has uncordoned, or cordoned anew, while the run was
+    /// stopped. The run skips these nodes.
+    ///
+    /// Only the first snapshot after a resume is checked, and nodes that are not Ready are ignored.
     mutating func checkCordonOwners() {
-        // Its cordons had been answered: what is open now was opened since, perhaps by its own last request.
+        // The previous process of this run has recorded these cordons as done. So if one of these nodes is schedulable
+        // now, it was uncordoned later. The previous process itself may have done that just before it ended.
         confirmedCordons.formUnion(uncheckedCordons)
         defer { uncheckedCordons = [] }
         for node in uncheckedCordons {
@@ -21,18 +25,19 @@ extension RunStateMachine {
         }
     }
 
-    /// - Returns: nil where all nodes that the run had are still its own.
+    /// Returns the effects that record the skip of each node in `pendingSkips`. Nil if no node is about to be skipped.
     func pendingSkipEffects() -> [RunEffect]? {
         pendingSkips.isEmpty
             ? nil : pendingSkips.sorted { $0.key < $1.key }.map { .record(.skipped(node: $0.key, because: $0.value)) }
     }
 
-    /// It is cordoned, and this run did it.
+    /// True if this run has cordoned the node.
     package func ownsCordon(_ node: Node) -> Bool {
         node.unschedulable && (node.cordonOwner.map { $0 == spec.run ?? $0 } ?? false)
     }
 
-    /// True if a valid `foreign-cordon` or `foreign-work` waiver accepts any cordon or hold of this node.
+    /// True if the user has accepted any external cordon or hold annotation (`evenkeel.io/hold`) on this node. This
+    /// needs an unexpired waiver for the finding `foreign-cordon` or `foreign-work`.
     package func isWaived(_ node: String) -> Bool {
         spec.waivers.contains {
             [.externalCordon, .externalMaintenance].contains($0.rule) && $0.subject == node && now < $0.expires
@@ -40,17 +45,18 @@ extension RunStateMachine {
         }
     }
 
-    /// True if a valid waiver accepts the cordon that `owner` has on this node.
+    /// True if the user has accepted the cordon that `owner` has set on this node, with a waiver that has not expired.
     package func acceptsCordon(of node: String, by owner: String?) -> Bool {
         isWaived(node) || spec.waivers.contains { $0.isForCordon(of: node, by: owner) && now < $0.expires }
     }
 
-    /// True if the node is cordoned, and a valid waiver accepts that cordon.
+    /// True if the node is cordoned, and the user has accepted that cordon with a waiver that has not expired.
     package func hasAcceptedCordon(_ node: Node) -> Bool {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// Notes which nodes of the run the cluster has shown closed: only those can have been opened since.
+    /// Records which of the run's nodes the watch has shown as cordoned. Only for these nodes can a later uncordon be
+    /// detected.
     mutating func watchCordons() {
         for node in nodes.keys { watchCordon(node) }
     }
@@ -59,10 +65,10 @@ extension RunStateMachine {
         if nodes[node]?.isCordoned == true, cluster?.node(node)?.unschedulable == true { confirmedCordons.insert(node) }
     }
 
-    /// No pod is evicted from a node that takes new ones: it is cordoned again first. Whoever gives it back a second time
-    /// means it.
+    /// Cordons a node again if a user or another tool uncordoned it during its drain. No more pods are evicted until
+    /// then. If this happens to the node a second time, the run skips the node.
     ///
-    /// - Returns: nil where it is closed.
+    /// - Returns: nil if the node is still cordoned.
     func cordonAgain(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect]? {
         guard confirmedCordons.contains(node), cluster.node(node)?.unschedulable == false else { return nil }
         if hasEffectInFlight(node) { return [] }
@@ -71,9 +77,10 @@ extension RunStateMachine {
         return [.record(.skipped(node: node, because: .takenOver(by: nil, progress.stepsDone, of: steps)))]
     }
 
-    /// Nodes that an earlier process had begun to empty go back to service while nothing proves that they may leave.
+    /// After a resume, partly drained nodes must be validated against the live cluster again. Uncordons these nodes,
+    /// unless their validation is already in progress.
     ///
-    /// - Parameter start: what is done so that the wave can begin.
+    /// - Parameter start: the effects that lead to the start of the wave.
     func uncordonUnprovenNodes(while start: [RunEffect]) -> [RunEffect] {
         let present = Set(wave?.nodes ?? [])
         let isBeingProven = (start + inFlight.globalEffects).contains(where: \.leadsToProof)

@@ -1,13 +1,14 @@
 import ClusterModel
 
-/// Nodes whose machine is off, by a proof that the journal holds.
+/// Handles nodes whose machine is known to be powered off. The evidence for the power-off is recorded in the journal.
 extension RunStateMachine {
-    /// A machine that reports again has to be drained like any other.
+    /// True if the node's machine was declared powered off and the node is not Ready. A node that becomes Ready again
+    /// is drained normally.
     func isDead(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> Bool {
         progress.isPoweredOff && cluster.node(node)?.ready != true
     }
 
-    /// Whether emptying the node without its machine is still what the run wants.
+    /// True if the run still wants to remove the pods from this powered-off node.
     package func isEvacuating(_ node: String) -> Bool {
         guard stopReason == nil, let progress = nodes[node], [.admitted, .draining].contains(progress.phase) else {
             return false

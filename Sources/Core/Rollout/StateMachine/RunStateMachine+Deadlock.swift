@@ -1,15 +1,17 @@
 import ClusterModel
 import Planning
 
-/// Pods without a place, which only the run's own nodes could give them.
+/// Handles unschedulable pods that only fit on a node that the run has cordoned.
 extension RunStateMachine {
-    /// So long such a pod waits, as nodes come back and others move.
+    /// How long the run waits for an unschedulable pod before it uncordons a node. Capacity may become free in the
+    /// meantime.
     static let deadlockTimeout: Duration = .seconds(60)
-    /// More often than that it is no matter of room.
+    /// The maximum number of times that the run uncordons a node so that an unschedulable pod can start. If more
+    /// uncordons are needed, a lack of capacity is not the cause.
     private static let maxDeadlockUncordons = 5
 
-    /// Lets a node that drains go back where nothing else is going on: budgets wait for a pod that has no place, and the
-    /// nodes for these budgets.
+    /// Breaks a deadlock: PDBs block all drains until a Pending pod starts, but no schedulable node has room for that
+    /// pod. Uncordons one of the draining nodes, so that the pod can start on it.
     mutating func uncordonBlockedNode(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
         let out = wave.nodes.filter { nodes[$0]?.isCordoned == true }
         let isBlocked = !out.isEmpty && out.allSatisfy { waitsForBudgets($0) }
@@ -26,7 +28,7 @@ extension RunStateMachine {
         }
         blockedSince = nil
         deadlockUncordons += 1
-        // The scheduler is to have its turn before the node is asked for again.
+        // Give the scheduler time to place the pod before the node is cordoned again.
         proofDue = max(proofDue, now + .seconds(10))
         return [.uncordon(node: node)]
     }
@@ -35,7 +37,7 @@ extension RunStateMachine {
         nodes[node].map { [.admitted, .draining].contains($0.phase) && $0.leaving.isEmpty && $0.isUntouched } ?? false
     }
 
-    /// Of a workload that misses it.
+    /// Returns a Pending pod without a node, from a workload that lacks healthy pods.
     private func unschedulablePod(_ cluster: LiveCluster) -> Pod? {
         let missing = Set(shortfalls(in: cluster, nodesAreOut: true).map(\.workload))
         return cluster.pods(on: "").first { pod in

@@ -2,7 +2,8 @@ import ClusterModel
 import Planning
 
 extension RunStateMachine {
-    /// What is to be done now, given the state and the latest look; what is in flight already is not asked for again.
+    /// Returns the effects to perform now, given the state and the live cluster. Effects that are already in flight are
+    /// not repeated.
     mutating func decide() -> [RunEffect] {
         guard conclusion == nil else { return [] }
         var wanted = (stopReason == nil ? advance() : windDown()).filter { !inFlight.contains($0) }
@@ -29,7 +30,8 @@ extension RunStateMachine {
         }
         guard isAdmitted else {
             let start = awaitWindow(for: wave, cluster) ?? awaitGates(before: wave) ?? awaitProof(of: wave)
-            // An interrupted run has begun with some of the nodes, which do not wait for the others.
+            // An interrupted run may have started some nodes of the wave. These nodes continue at once, even if the
+            // rest of the wave may not start yet.
             return start + uncordonUnprovenNodes(while: start) + (hasBegun(wave) ? work(on: wave, cluster) : [])
         }
         var rest = wave
@@ -72,7 +74,8 @@ extension RunStateMachine {
 
     private mutating func awaitProof(of wave: Wave) -> [RunEffect] {
         if let cluster, let skip = skips(in: wave, cluster) { return skip }
-        // What kept an earlier wave says nothing of this one.
+        // This wave has just begun to wait. So forget why an earlier wave failed its validation against the live
+        // cluster.
         if waitingSince == nil { proofFailure = nil }
         let began = waitingSince ?? now
         waitingSince = began
@@ -82,12 +85,15 @@ extension RunStateMachine {
         return now < due ? [.wake(at: due)] : [.prove(wave: wave.number), .wake(at: now + .seconds(2))]
     }
 
-    /// The others go on first, where there are some and that is any use.
+    /// Handles a wave that did not pass its validation against the live cluster in time. Postpones the wave until after
+    /// the other waves with the same target version, at most twice in a row. Halts the run if the wave cannot be
+    /// postponed.
     private func postponeOrHalt(_ wave: Wave) -> RunEvent {
         let reason = "wave \(wave.number) could not be proven safe in \(DurationFormatter.text(spec.timeouts.recover))"
         let why = proofFailure.map { ": \($0)" } ?? ""
         let later = spec.waves.dropFirst(waveIndex + 1)
-        // What goes to a further version stands on all that come before.
+        // A wave that upgrades to a later version can only start after all waves of earlier versions. So postpone this
+        // wave only behind waves with the same target version.
         let others = later.prefix { $0.version == wave.version }
         let isFree = !wave.isCanary && !hasBegun(wave) && !upgradesControlPlane(wave)
         guard isFree, !others.isEmpty, !spec.haltsOnDrift, postponements < Self.maxPostponements else {
@@ -101,13 +107,14 @@ extension RunStateMachine {
         )
     }
 
-    /// The workers of an upgrade come after it.
+    /// True if the wave upgrades a control plane node. The workers must come after such a wave.
     func upgradesControlPlane(_ wave: Wave) -> Bool {
         guard wave.version != nil, let cluster else { return false }
         return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
     }
 
-    /// So many waves are put off one after another, before their trouble is taken for that of the whole cluster.
+    /// The maximum number of waves that are postponed in a row. After that, the cause is assumed to affect the whole
+    /// cluster.
     private static let maxPostponements = 2
 
     private func finishWaveIfDone(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
@@ -118,14 +125,17 @@ extension RunStateMachine {
         return [.record(.waveFinished(wave: wave.number))]
     }
 
-    /// What workloads miss after a wave; where its nodes stay away, so do the pods that wait for them.
+    /// Returns a workload that still lacks pods after the wave. If the wave's nodes are removed permanently, pods that
+    /// can only run on those nodes do not count as missing.
     func shortfallAfterWave(in cluster: LiveCluster) -> MissingReplicas? {
         shortfall(in: cluster, nodesAreOut: !spec.returnsNodes)
     }
 
-    /// A workload that has fewer healthy pods than when the wave was admitted, or than it wants by now.
+    /// Returns a workload with fewer healthy pods than at the start of the wave. A workload that was scaled down only
+    /// needs its new size.
     ///
-    /// - Parameter nodesAreOut: pods that wait for their own node are not missed then.
+    /// - Parameter nodesAreOut: if true, pods that stay Pending until their own node is uncordoned do not count as
+    ///   missing.
     func shortfall(in cluster: LiveCluster, nodesAreOut: Bool = false) -> MissingReplicas? {
         shortfalls(in: cluster, nodesAreOut: nodesAreOut).min { $0.workload < $1.workload }
     }
@@ -146,9 +156,9 @@ extension RunStateMachine {
 
     // MARK: A node's way
 
-    /// What is to be done with the node now.
+    /// Returns the effects to perform for the node now.
     ///
-    /// - Parameter look: nil while the cluster cannot be seen.
+    /// - Parameter context: nil while the watch on the cluster is down.
     func nextEffects(for node: String, in mode: RunMode, _ context: inout WaveContext?) -> [RunEffect] {
         guard let progress = nodes[node], stopReason == nil || progress.needsUncordon else { return [] }
         if mode != .abort, let effects = skipOnRequest(node, progress) { return effects }
@@ -171,7 +181,8 @@ extension RunStateMachine {
         }
     }
 
-    /// Every node of the wave is cordoned before the first pod leaves, so that none lands on a node about to drain.
+    /// Cordons and drains a node. All nodes of the wave are cordoned before the first eviction, so that no pod moves to
+    /// a node that is about to drain.
     private func drain(_ node: String, _ progress: NodeProgress, _ sharedContext: inout WaveContext?) -> [RunEffect] {
         guard var context = sharedContext else { return [] }
         defer { sharedContext = context }
@@ -179,7 +190,7 @@ extension RunStateMachine {
         guard isDead || context.cluster.node(node) != nil else {
             return hasEffectInFlight(node) ? [] : [.record(.skipped(node: node, because: .gone))]
         }
-        // Its pods may only run where the labels and taints are that they ask for.
+        // Copy the metadata first: the evicted pods may need these labels and taints on the replacement node.
         if let replacementNode = spec.replacementNode, !progress.isMetadataCopied {
             return [.inherit(node: node, heir: replacementNode)]
         }
@@ -190,15 +201,16 @@ extension RunStateMachine {
         guard context.isFullyCordoned else { return [] }
         if isDead { return [.evacuate(node: node)] }
         let pods = context.cluster.pods(on: node)
-        // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Only a volume is
-        // a reason to wait. See https://github.com/kubernetes/kubernetes/issues/139428
+        // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Treat such a pod as
+        // gone, unless it has a PersistentVolumeClaim. See https://github.com/kubernetes/kubernetes/issues/139428
         let present = Set(pods.filter { !($0.isBatch && $0.isFinished && $0.claims.isEmpty) }.map(\.uid))
         let gone = progress.leaving.filter { !present.contains($0.key) }.sorted { $0.value < $1.value }
         if !gone.isEmpty { return gone.map { .record(.podGone(node: node, pod: $0.value, uid: $0.key)) } }
         let evictable = pods.filter { $0.isEvictable && !staysWithNode($0) }
         if evictable.isEmpty, progress.leaving.isEmpty {
             guard mayGoDown(pods.filter(staysWithNode), progress, &context) else { return [] }
-            // What has left may wait for room that an empty node only gives by coming back.
+            // If the node returns to service, do not wait for its replacement pods: they may need this node's capacity.
+            // If the node is removed permanently, the replacement pods must run on other nodes first.
             let mayGo = spec.returnsNodes || shortfall(in: context.cluster, nodesAreOut: true) == nil
             return mayGo && volumesToDetach(from: node, context.cluster) == nil ? [.record(.drained(node: node))] : []
         }
@@ -206,7 +218,8 @@ extension RunStateMachine {
         return evictions(of: evictable.filter { !$0.terminating }, on: node, progress, &context)
     }
 
-    /// Whether pods that came back may be down with their node: by their budgets, and by what the policy says of Jobs.
+    /// Pods that tolerate the cordon can be scheduled back to the node, and are then unavailable during its
+    /// maintenance. True if their disruption budgets and the policy for Jobs allow that now.
     private func mayGoDown(_ pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         if pods.isEmpty { return true }
         if pods.contains(where: { isAwaitedJob($0, progress) }) { return false }
@@ -218,18 +231,19 @@ extension RunStateMachine {
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
-        // What waits here takes no room from pods that could leave other nodes.
+        // Keep the reserved disruptions only if all pods got one. Otherwise this node must wait anyway, and pods on
+        // other nodes can use those disruptions.
         context.budgetTracker = mayAll ? trial : tracker
         return mayAll
     }
 
-    /// Work of a Job or the like that the policy lets end by itself.
+    /// True for a batch pod, such as that of a Job, that the policy allows to finish before the drain continues.
     private func isAwaitedJob(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         guard pod.isBatch else { return false }
         return spec.jobs == .never || jobDeadline(for: progress).map { now < $0 } ?? false
     }
 
-    /// What a drain of the node lets end before it goes on; nil where it waits for nothing.
+    /// Describes the batch pods that the node's drain waits for. Nil if there are none.
     package func jobWaitMessage(on node: String) -> String? {
         let pods = cluster?.pods(on: node).filter { $0.isEvictable && $0.isBatch && !$0.terminating } ?? []
         guard spec.jobs.waitsForJobs, let first = pods.map(\.id).min() else { return nil }
@@ -245,7 +259,7 @@ extension RunStateMachine {
         return fitness.isEmpty ? [] : [.record(.measured(node: node, fitness: fitness))]
     }
 
-    /// How many volumes a machine would take along that nothing on it uses any more; nil where none.
+    /// Returns the number of unused volumes that are still attached to the node. Nil if there are none.
     func volumesToDetach(from node: String, _ cluster: LiveCluster) -> Int? {
         guard let liveNode = cluster.node(node), liveNode.ready, liveNode.attachedVolumes > 0 else { return nil }
         return cluster.pods(on: node).allSatisfy(\.claims.isEmpty) ? liveNode.attachedVolumes : nil
@@ -280,15 +294,18 @@ extension RunStateMachine {
             )
         }
         guard progress.leaving.isEmpty, inFlight.effects(on: node).isEmpty else { return [] }
-        // Those that were refused a moment ago are still here, too.
+        // Also check the pods that cannot be evicted right now, such as pods that wait for a retry after a refused
+        // eviction.
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.1) + rest).allSatisfy(\.isBlocked) else { return [] }
         return answers.compactMap { lastResort(for: $0, $1, on: node, progress) }
     }
 
-    /// While a returned node is unproven, other pods go first and test it. If none of them comes to that node, the last
-    /// healthy pods leave too, because no other proof will come.
+    /// True if the last healthy pod of each workload must not be evicted yet. This applies while a maintained,
+    /// uncordoned node has not started any pod, and so may be broken. Other pods are evicted first, so that their
+    /// replacements test that node. If no replacement is scheduled to that node, waiting cannot help, and the last pods
+    /// are evicted too.
     private func keepsLastPods(among pods: [Pod], _ progress: NodeProgress, _ context: inout WaveContext) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         let lastPods =
@@ -300,7 +317,9 @@ extension RunStateMachine {
         return isEvicting || hasOthers && now < max(progress.since, podChecks.lastEviction) + Self.schedulingTimeout
     }
 
-    /// Only pods are left for which the budgets have no room: their operators are asked, and a waiver deletes them last.
+    /// Handles a pod when PDBs block all pods that are left on the node. Requests the eviction anyway, so that a
+    /// Kubernetes operator that manages the pod can react. In the end, deletes the pod if the user has allowed that
+    /// with a waiver.
     private func lastResort(
         for pod: Pod,
         _ permission: EvictionBudgetTracker.EvictionDecision,
@@ -320,23 +339,23 @@ extension RunStateMachine {
         }
     }
 
-    /// So long an operator has to move a pod, or to lift its budget, once the node is cordoned and the eviction asked for;
-    /// only then a waiver lets the pod be deleted.
+    /// The time that a Kubernetes operator (a controller) gets to move a pod or relax its PDB, after the first refused
+    /// eviction. Only after this time is the pod deleted, if the user has allowed that with a waiver.
     static let operatorGracePeriod: Duration = .seconds(60)
 
-    /// Until when the pods of Jobs on a node are waited for; nil where they are not.
+    /// Returns the time until which the drain waits for the pods of Jobs. Nil if the policy sets no such time.
     func jobDeadline(for progress: NodeProgress) -> Instant? {
         if case .wait(let limit) = spec.jobs { progress.since + limit } else { nil }
     }
 
-    /// How many more pods may be told to leave.
+    /// Returns how many more evictions may start, under the limit for concurrent evictions.
     private func freeEvictionSlots() -> Int {
         guard let limit = spec.maxConcurrentEvictions else { return .max }
         let asked = inFlight.nodeEffects.count { if case .evict = $0 { true } else { false } }
         return max(0, limit - asked - nodes.values.reduce(0) { $0 + $1.leaving.count })
     }
 
-    /// The pods by UID whose eviction this run has asked for, and those that are down with their nodes.
+    /// Returns, by UID, the pods that this run is evicting, and the pods that stay on a node during its maintenance.
     private func leavingPods(_ cluster: LiveCluster) -> [String: PodID] {
         var leaving = podsDownWithNodes(cluster)
         for progress in nodes.values { leaving.merge(progress.leaving) { first, _ in first } }
@@ -360,7 +379,7 @@ extension RunStateMachine {
         )
     }
 
-    /// By node that is out: how many pods of a workload can only come back there.
+    /// By cordoned node and workload: the number of pods that stay Pending until this node is back.
     private var waitingByNode: [String: [WorkloadID: Int]] {
         if waitingForNode.isEmpty { return [:] }
         return nodes.filter { $0.value.isCordoned }.reduce(into: [:]) { found, node in
@@ -378,7 +397,8 @@ extension RunStateMachine {
 
     func verify(_ node: String, _ cluster: LiveCluster) -> [RunEffect] {
         guard spec.returnsNodes else { return [.record(.verified(node: node))] }
-        // A process may have died between the failure of a returned node and its cordon.
+        // The node failed after its uncordon, and must be cordoned again. The previous process may have crashed before
+        // it did that.
         if nodes[node]?.hasFailedInService == true, nodes[node]?.isCordoned == false { return [.cordon(node: node)] }
         switch uncordonBlocker(of: node, cluster) {
         case nil: return [.record(.verified(node: node))]
@@ -387,10 +407,11 @@ extension RunStateMachine {
         }
     }
 
-    /// What the node must have ready: where nothing was measured, it is still to have no taint that says otherwise.
+    /// Returns the components that must be ready on the node. If none were recorded, the node only has to be free of
+    /// startup taints.
     func requiredReadiness(of node: String) -> NodeReadiness { nodes[node]?.readiness ?? NodeReadiness() }
 
-    /// The kubelet version that the nodes of the present wave must have afterwards.
+    /// The kubelet version that the nodes of the current wave must have afterwards.
     var wantedVersion: Version? { wave?.version ?? spec.targetVersion }
 
     func finalEffect(for node: String) -> RunEffect {
@@ -399,28 +420,31 @@ extension RunStateMachine {
     }
 }
 
-/// What the nodes of a wave have in common at one look, reckoned once.
+/// The values that all nodes of a wave share during one decision, so that they are computed only once.
 struct WaveContext {
     let cluster: LiveCluster
-    /// Every node is cordoned, or through.
+    /// True if every node of the wave is cordoned or finished.
     var isFullyCordoned = false
-    /// One account for the whole wave, as two of its nodes may have pods of one workload; nil before the first pod.
+    /// Tracks how many more pods of each workload may be evicted. All nodes of the wave share the tracker, because two
+    /// nodes may have pods of the same workload. Nil until it is needed.
     var budgetTracker: EvictionBudgetTracker?
-    /// A maintained node may be broken: no pod is evicted, and no node gets its first step.
+    /// True if a maintained node may be broken. No pod is evicted then, and no node starts its first step.
     var blocksEvictions = false
-    /// A pod is about to test an unproven node: no node gets its first step.
+    /// True if a pod is about to start that can show whether an already maintained node works. Until then, no other
+    /// node starts its first step.
     var isFirstPodExpected = false
-    /// One count for the whole wave; nil until it is needed.
+    /// Counts the healthy pods of each workload, so that the last one can be protected from eviction. Nil until it is
+    /// needed.
     var lastPods: LastHealthyPodEvictionGuard?
-    /// How many more nodes may be serviced; nil before the first that asks.
+    /// How many more nodes may start their playbook. Nil until it is needed.
     private var maintenanceSlots: Int?
 
-    /// How many more pods may be told to leave; nil before the first.
+    /// How many more evictions may start. Nil until it is needed.
     private var evictionSlots: Int?
 
     init(_ cluster: LiveCluster) { self.cluster = cluster }
 
-    /// As many of them as there is still room for at this look.
+    /// Returns as many of the pods as the limit for concurrent evictions still allows, and reserves their slots.
     mutating func takeEvictionSlots<Pod>(for pods: [Pod], of count: () -> Int) -> ArraySlice<Pod> {
         let left = evictionSlots ?? count()
         let chosen = pods.prefix(left)
@@ -436,7 +460,7 @@ struct WaveContext {
 }
 
 extension RunEffect {
-    /// Is done at once by whoever drives the machine, or may be asked for any number of times.
+    /// True if the executor handles the effect at once, so that it is never in flight and may be requested repeatedly.
     fileprivate var isImmediate: Bool {
         switch self {
         case .wake, .conclude: true
@@ -444,7 +468,7 @@ extension RunEffect {
         }
     }
 
-    /// Its outcome belongs to the present wave.
+    /// True if the current wave cannot finish while this effect is in flight.
     fileprivate var blocksWaveEnd: Bool {
         switch self {
         case .prepare, .cordon, .evict, .delete, .perform, .undo, .uncordon, .proveEarlyStart, .inherit, .evacuate,

@@ -1,9 +1,9 @@
 import ClusterModel
 import Planning
 
-/// Nodes with which something happened that is not of this run's making.
+/// Handles nodes that were changed from outside the run.
 extension RunStateMachine {
-    /// Nothing more is to be done with the node in this wave.
+    /// True if nothing more has to be done with the node in this wave.
     func isFinished(_ node: String) -> Bool {
         switch nodes[node]?.phase {
         case .returned, .recovered, .skipped: true
@@ -16,7 +16,8 @@ extension RunStateMachine {
         hasEffectInFlight(node) || (cluster.map { !cleanUpFailedNode(node, progress, $0).isEmpty } ?? true)
     }
 
-    /// Nodes of a wave that has not begun and on which nothing is to be done any more, by somebody else's doing.
+    /// Skips the wave's pending nodes that a user or another tool has deleted, upgraded or cordoned. Also skips nodes
+    /// with a hold annotation (`evenkeel.io/hold`). Nil if there is nothing to skip.
     func skips(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         let skips: [RunEffect] = wave.nodes.compactMap { node in
             guard let progress = nodes[node], progress.phase == .pending, !progress.isCordoned else { return nil }
@@ -35,21 +36,24 @@ extension RunStateMachine {
         if let wantedVersion, cluster.isExactly(at: wantedVersion, liveNode), liveNode.ready, !liveNode.unschedulable {
             return SkipReason.alreadyAt(version: wantedVersion)
         }
-        // As long as there are others, its turn may still come.
+        // Do not skip the node while the run has other nodes to maintain. The external cordon or the hold annotation
+        // (`evenkeel.io/hold`) may end before those nodes are done.
         guard isBlockedExternally(node, cluster), !hasOtherNodesToMaintain(cluster) else { return nil }
         return activeHold(liveNode, cluster).map { SkipReason.held(until: $0.until) } ?? SkipReason.cordoned(by: nil)
     }
 
-    /// Somebody's wish that the node stays in service for now.
+    /// Returns an unexpired hold: an annotation such as `evenkeel.io/hold` that asks to keep the node in service. The
+    /// annotation can be on the node or on one of its pods.
     private func activeHold(_ node: Node, _ cluster: LiveCluster) -> ExternalMaintenance? {
         let holds = [node.externalMaintenance] + cluster.pods(on: node.name).map(\.maintenanceHold)
         return holds.compactMap(\.self).first { $0.state == .holding && !$0.isOver(at: wallTime) }
     }
 
-    /// A colleague has cordoned the node or holds it in service, and no waiver lets it take part all the same. Our own cordons
-    /// bear a name.
+    /// True if a user or another tool has cordoned the node, or has set a hold annotation (`evenkeel.io/hold`). False
+    /// if the user has accepted that with a waiver. The run recognizes its own cordons by their owner annotation.
     func isBlockedExternally(_ node: String, _ cluster: LiveCluster) -> Bool {
-        // Whoever drains a node for good means it, cordoned or not.
+        // A node that is removed permanently is drained even if it has an external cordon or a hold annotation
+        // (`evenkeel.io/hold`).
         guard spec.returnsNodes, let liveNode = cluster.node(node) else { return false }
         let isCordonedByOthers = liveNode.unschedulable && !ownsCordon(liveNode) && !hasAcceptedCordon(liveNode)
         return (isCordonedByOthers || activeHold(liveNode, cluster) != nil) && !isWaived(node)
@@ -63,13 +67,14 @@ extension RunStateMachine {
         }
     }
 
-    /// A failed node goes back to service where nothing of its playbook has begun, or where all of it can be taken back
-    /// and the policy says so; else it stays as it is, for somebody to look at.
+    /// Uncordons a failed node if no step has changed it. If steps have changed the node, undoes them first. That
+    /// requires an undo script for each of these steps, and `undoesFailures`. In all other cases the node stays
+    /// cordoned for inspection.
     func cleanUpFailedNode(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
         guard progress.failure?.phase != .returning, progress.remark == nil, !hasEffectInFlight(node) else { return [] }
         if progress.hasFailedInService { return isolate(node, progress, cluster) }
         guard progress.isCordoned else { return [] }
-        // Where its service has begun, only the policy gives it back.
+        // If a step has run and was undone, uncordon the node only if the policy says so.
         if progress.isUntouched {
             if progress.isStepUndone, !spec.undoesFailures { return [] }
             guard needsProbe(progress) else { return [.uncordon(node: node)] }
@@ -77,14 +82,16 @@ extension RunStateMachine {
         }
         let steps = stepsToUndo(progress)
         guard spec.undoesFailures, let step = steps.last else { return [] }
-        // A step without an undo would count as taken back, and a broken node would return to service.
+        // Undo only if each of the steps has an undo script. Otherwise a step without one would be recorded as undone,
+        // and a broken node would be uncordoned.
         guard steps.allSatisfy(spec.undoableSteps[node, default: []].contains) else { return [] }
         return obstacleToReturn(of: node, progress, cluster) == nil ? [.undo(node: node, step: step)] : []
     }
 }
 
 extension LiveCluster {
-    /// Whether nothing is left to do to bring the node there; where only a minor is wanted, a newer patch may be.
+    /// True if the node needs no upgrade to reach `version`. Always false for a version without a patch number, because
+    /// a newer patch may exist.
     func isExactly(at version: Version, _ node: Node) -> Bool {
         version.patch != nil && snapshot.satisfies(version, on: node)
     }

@@ -1,15 +1,17 @@
 import ClusterModel
 package import Planning
 
-/// The eager pace: nodes of waves to come start beside those that are out, each as soon as it may.
+/// Implements `NextWaveStartPolicy.eager`: nodes of later waves start as soon as it is safe, while other nodes are
+/// still in maintenance.
 ///
-/// A node that starts so joins the present wave, which ends once all that joined it are back.
+/// A node that starts early joins the current wave. That wave ends when all its nodes are back in service.
 extension RunStateMachine {
     static let minEarlyStartDelay: Duration = .seconds(2)
     private static let maxEarlyStartDelay: Duration = .seconds(30)
-    /// Holds and waivers end by the clock, whatever else happens.
+    /// The maximum time between two searches for nodes that can start before their wave. A timer is needed, because
+    /// hold annotations (`evenkeel.io/hold`) and waivers expire without any event from the cluster.
     private static let maxIdleTime: Duration = .seconds(60)
-    /// How many nodes are named in one go.
+    /// The maximum number of nodes that one request checks for whether they can start before their wave.
     private static let maxCandidates = 100
 
     mutating func earlyStarts(during wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
@@ -33,8 +35,8 @@ extension RunStateMachine {
         return awaitGates(before: next) ?? [.proveEarlyStart(nodes: candidates, wave: next.number)]
     }
 
-    /// A node has recovered once each workload that it had carried has been whole again, whatever the rest of its wave
-    /// does.
+    /// Marks an uncordoned node as recovered once each workload that had pods on it has been healthy again. A node does
+    /// not have to wait for the other nodes of its wave.
     mutating func recoveries(in wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
         let back = wave.nodes.filter { nodes[$0]?.phase == .returned }
         if spec.pace != .eager || back.isEmpty { return [] }
@@ -49,17 +51,19 @@ extension RunStateMachine {
         return back.filter { workloadsToRecover[$0]?.isEmpty == true }.map { .record(.recovered(node: $0)) }
     }
 
-    /// Whether the limit lets another node out.
+    /// True if the limit on unavailable nodes allows one more node to start.
     private mutating func hasFreeNodeSlot(_ cluster: LiveCluster) -> Bool {
         guard let maxOut = spec.maxOut else { return true }
         let ahead = spec.drainAhead.map { MaintenancePolicy.limit($0, of: cluster.nodes.count) } ?? 0
         return nodeCounts().unavailable < MaintenancePolicy.limit(maxOut, of: cluster.nodes.count) + ahead
     }
 
-    /// How many more nodes may be serviced now: those that were drained ahead wait for others to return.
+    /// Returns how many more nodes may start their playbook now, under the `maxOut` limit. Nodes that were drained in
+    /// advance (`drainAhead`) wait until other nodes are back in service.
     func freeMaintenanceSlots(_ cluster: LiveCluster) -> Int {
         guard spec.drainAhead != nil, let maxOut = spec.maxOut else { return .max }
-        // One that failed is not worked on, and may stay out for days.
+        // Failed nodes do not count toward the limit on nodes in maintenance. No step runs on them, and they may stay
+        // cordoned for days.
         let inMaintenance = nodes.count { name, progress in
             progress.isCordoned && ![.admitted, .draining, .failed].contains(progress.phase)
                 && (!progress.awaitsFirstStep || isPerforming(on: name))
@@ -71,7 +75,8 @@ extension RunStateMachine {
         inFlight.effects(on: node).contains { if case .perform = $0 { true } else { false } }
     }
 
-    /// The waves to come that may run beside the present one; where gates stand before waves, only the next.
+    /// Returns the later waves whose nodes may start during the current wave. If user-defined checks (gates) must pass
+    /// before each wave, only the next wave qualifies.
     private func wavesToJoin(_ wave: Wave) -> ArraySlice<Wave> {
         let last = spec.lastWave ?? .max
         let coming = spec.waves.dropFirst(waveIndex + 1).prefix {
@@ -80,7 +85,8 @@ extension RunStateMachine {
         return spec.gates.waves.isEmpty ? coming : coming.prefix(1)
     }
 
-    /// Nodes that might start in place of the present wave, which cannot, in the plan's order; none where the order matters.
+    /// Returns the nodes that could start instead of the blocked current wave, in the plan's order. Empty if the order
+    /// of the waves matters.
     package func alternativeNodes(for wave: Wave) -> [String] {
         guard spec.pace == .eager, stopReason == nil, !wave.isCanary, !hasBegun(wave), !spec.haltsOnDrift,
             spec.gates.waves.isEmpty, spec.lastWave == nil, !upgradesControlPlane(wave), let cluster
@@ -90,7 +96,7 @@ extension RunStateMachine {
         }
     }
 
-    /// The waves that are still to come, with these nodes before all others.
+    /// Returns the remaining waves, with the given nodes moved into a new first wave.
     package func waves(beginningWith first: [String]) -> [PlannedWave] {
         guard let wave else { return [] }
         let sameVersion = waves(withVersionOf: wave)
@@ -104,15 +110,15 @@ extension RunStateMachine {
         return [PlannedWave(rounds: wave.rounds, nodes: first, version: version)] + others + rest
     }
 
-    /// The present wave and those behind it that bring their nodes to the same version.
+    /// Returns the current wave and the following waves that have the same target version.
     private func waves(withVersionOf wave: Wave) -> ArraySlice<Wave> {
         spec.waves.dropFirst(waveIndex).prefix { !$0.isCanary && $0.version == wave.version }
     }
 
-    /// In the plan's order, but first the machines that have been slow before, the slowest of all at the head: whoever starts
-    /// them late waits for them.
+    /// Returns the nodes of later waves that might start now, in the plan's order. Nodes that were slow in earlier runs
+    /// come first, the slowest at the front, because starting them late delays the run.
     ///
-    /// - Returns: also what keeps the others, as far as they were looked at.
+    /// - Returns: in `holds`, the disruption limit (such as a PDB) that blocks each other node that was checked.
     private func earlyStartCandidates(
         _ waves: ArraySlice<Wave>,
         _ cluster: LiveCluster
@@ -140,7 +146,9 @@ extension RunStateMachine {
         return (selected, holds)
     }
 
-    /// Forgets what kept nodes from starting, where that may have changed with more than the room of budgets.
+    /// `blockingLimits` caches which disruption limit, such as a PDB, keeps each node from starting before its wave.
+    /// Clears the entries that this cluster change may have made invalid. A change of only a PDB's status clears
+    /// nothing.
     mutating func invalidateBlockingLimits(after change: ClusterChange) {
         if blockingLimits.isEmpty { return }
         switch change {
@@ -162,13 +170,15 @@ extension RunStateMachine {
         return BudgetPrecheck(cluster, defaultBudget: spec.defaultBudget, healthyBefore: baseline, draining: draining)
     }
 
-    /// What is gone, or at its version already, is dealt with when its wave comes.
+    /// True if the node may start before its own wave. False for a node that is deleted or already at the target
+    /// version: it is skipped when its own wave comes.
     private func mayStartEarly(_ node: String, _ cluster: LiveCluster) -> Bool {
         guard let liveNode = cluster.node(node), !isBlockedExternally(node, cluster) else { return false }
         return wantedVersion.map { !cluster.isExactly(at: $0, liveNode) } ?? true
     }
 
-    /// A workload has missed pods for longer than a wave may take to recover: until it is whole, nobody else starts.
+    /// True if a workload has lacked pods for longer than the recovery timeout. Until that workload is healthy again,
+    /// no node starts before its own wave.
     private mutating func hasLongShortfall(_ cluster: LiveCluster) -> Bool {
         let missing = shortfalls(in: cluster, nodesAreOut: true).map(\.workload)
         shortfallSince = missing.reduce(into: [:]) { since, workload in
@@ -177,23 +187,26 @@ extension RunStateMachine {
         return shortfallSince.values.contains { now > watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
-    /// What is asked in vain is asked less and less often, until something happens.
+    /// Doubles the delay before the next attempt to start a node before its own wave. Called after a failed attempt.
     mutating func backOffEarlyStarts() {
         inFlight.remove(where: \.isEarlyStartProof)
         earlyStartDue = now + earlyStartDelay
         earlyStartDelay = min(earlyStartDelay * 2, Self.maxEarlyStartDelay)
     }
 
-    /// A node is empty or back: there may be room at once.
+    /// Allows an immediate new attempt to start a node before its own wave, for example after a node was drained or
+    /// uncordoned.
     mutating func resetEarlyStartDelay() {
         earlyStartDue = Instant(milliseconds: 0)
         earlyStartDelay = Self.minEarlyStartDelay
     }
 
-    /// A pod has become healthy: its budget may let others go.
+    /// Shortens the delay before the next attempt to start a node before its own wave. Called when a pod has become
+    /// healthy, because its PDB may now allow more evictions.
     mutating func shortenEarlyStartDelay() { earlyStartDue = min(earlyStartDue, now + Self.minEarlyStartDelay) }
 
-    /// A run that was told to stop meanwhile lets the node wait for another proof.
+    /// Moves a node of a later wave into the current wave, and starts the node. If the run is stopping by now, the node
+    /// stays pending, and must be validated against the live cluster again.
     mutating func join(_ node: String, _ healthy: [WorkloadHealth], at instant: Instant) {
         guard spec.waves.indices.contains(waveIndex) else { return }
         startProofCooldown()
@@ -207,7 +220,7 @@ extension RunStateMachine {
         resetEarlyStartDelay()
     }
 
-    /// From its own wave to the present one.
+    /// Moves the node from its own wave to the current wave.
     private mutating func moveToCurrentWave(_ node: String) {
         let later = spec.waves.indices.dropFirst(waveIndex + 1)
         guard let index = later.first(where: { spec.waves[$0].nodes.contains(node) }) else { return }
@@ -218,7 +231,7 @@ extension RunStateMachine {
 }
 
 extension ExpectedDurations {
-    /// Those that took half as long again as most, by their own history.
+    /// The nodes whose past maintenance took more than 1.5 times the median.
     fileprivate var slowNodes: [String: Duration] {
         let times = maintenanceByNode.values.sorted()
         if times.isEmpty { return [:] }

@@ -1,6 +1,7 @@
 import Planning
 
-/// Which gates stand where.
+/// The names of the gates at each point of a run. A gate is a user-defined check that must pass before the run
+/// continues.
 package struct GateNames: Hashable, Sendable {
     package var start: [String]
     package var waves: [String]
@@ -16,13 +17,13 @@ package struct GateNames: Hashable, Sendable {
 }
 
 extension RunStateMachine {
-    /// A gate that is open here.
+    /// Identifies a gate (a user-defined check) together with the point of the run at which it is checked.
     package struct GateAtRunPoint: Hashable, Sendable {
         var gate: String
         var place: GatePointInRun
     }
 
-    /// Nil where all gates before the wave are open.
+    /// Runs the gates (user-defined checks) that must pass before the wave starts. Nil if all of them have passed.
     func awaitGates(before wave: Wave) -> [RunEffect]? {
         let first = waveIndex == 0 ? spec.gates.start.map { GateAtRunPoint(gate: $0, place: .campaign) } : []
         return checkGates(first + spec.gates.waves.map { GateAtRunPoint(gate: $0, place: .wave(wave.number)) })
@@ -34,7 +35,7 @@ extension RunStateMachine {
 
     func awaitGatesAtEnd() -> [RunEffect]? { checkGates(spec.gates.end.map { GateAtRunPoint(gate: $0, place: .end) }) }
 
-    /// All gates of a place are looked at together.
+    /// Runs, in parallel, all gates (user-defined checks) that have not passed yet. Nil if all have passed.
     private func checkGates(_ gates: [GateAtRunPoint]) -> [RunEffect]? {
         let closed = gates.filter { !openGates.contains($0) }
         return closed.isEmpty ? nil : closed.map { .checkGate(gate: $0.gate, place: $0.place) }
@@ -53,7 +54,8 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// Only looks, or can be done again at any time, so that nothing has to be waited for when the run ends.
+    /// True if the effect only reads, or can be repeated at any time. So a run may end without waiting for such an
+    /// effect.
     var isCancellable: Bool {
         switch self {
         case .checkGate, .prove, .proveEarlyStart, .prepare, .rebalance: true

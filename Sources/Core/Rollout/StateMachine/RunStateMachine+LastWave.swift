@@ -1,8 +1,8 @@
 import Planning
 
-/// Ending after a wave that somebody has named, while others are still to come.
+/// Ends a run after the wave that the user has named, although more waves remain.
 extension RunStateMachine {
-    /// Nil where the wave is one of those to be carried out.
+    /// Halts the run if the wave comes after the last requested wave. Nil if the wave should be executed.
     func haltAfterLastWave(before wave: Wave) -> [RunEffect]? {
         guard let last = spec.lastWave, wave.number > last, !hasBegun(wave) else { return nil }
         let end = "wave \(last) is done, and the run was to end there"
@@ -13,10 +13,11 @@ extension RunStateMachine {
         return [.record(.halted(reason: reason))]
     }
 
-    /// The run is unattended, and has ended its process until the next maintenance window.
+    /// True if an unattended run has halted to wait for the next maintenance window. A new process resumes the run in
+    /// that window.
     package var awaitsWindow: Bool { isDoneForNow && haltCode == .awaitsWindow }
 
-    /// The run has done all that it was to do, and a later one goes on with the next wave.
+    /// True if the run has halted as requested, without a failure. A later process continues with the next wave.
     package var isDoneForNow: Bool {
         if case .halted = conclusion { haltCode == .lastWave || haltCode == .awaitsWindow } else { false }
     }

@@ -1,22 +1,24 @@
 import ClusterModel
 import Planning
 
-/// A node is back only when a pod has started on it since its last step.
+/// Checks that a node can start pods after its maintenance. The node counts as working only when a pod has started on
+/// it since its last step.
 ///
-/// A probe pod shows this while the node is still cordoned. Without one, the node is uncordoned, and the first pod that
-/// comes to it is the proof.
+/// Normally Evenkeel starts a test pod (the probe pod) while the node is still cordoned. If that is not possible, the
+/// node is uncordoned, and the first regular pod on it serves as the test.
 extension RunStateMachine {
-    /// No other node starts while a probe pod has been waiting for longer than this.
+    /// A probe pod tests that a maintained node can start pods. While a probe pod has been waiting for longer than
+    /// this, no other node starts its maintenance.
     static let slowProbeThreshold: Duration = .seconds(30)
     /// How long after an eviction the run waits for the replacement pod to get a node.
     static let schedulingTimeout: Duration = .seconds(30)
 
-    /// True if the node needs a probe pod before it is uncordoned.
+    /// True if a probe pod (a test pod that Evenkeel creates) must start on the node before it is uncordoned.
     func needsProbe(_ progress: NodeProgress) -> Bool {
         spec.podCheck != nil && spec.returnsNodes && progress.podStartCheck == .probeIsDue
     }
 
-    /// True while the result of the node's probe pod is of use.
+    /// True while the run still needs the result of the node's probe pod.
     package func wantsProbe(on node: String) -> Bool {
         guard let progress = nodes[node], progress.isCordoned, needsProbe(progress) else { return false }
         if isAborting { return true }
@@ -24,7 +26,8 @@ extension RunStateMachine {
         return progress.phase == .verifying || progress.phase == .failed && progress.isUntouched
     }
 
-    /// Records the pods that prove nodes without a probe pod.
+    /// Looks at the maintained nodes that have not yet shown that they can start pods. Records each node on which a
+    /// regular pod has started by now. Such a pod replaces Evenkeel's test pod where none could be created.
     func startedFirstPods(_ cluster: LiveCluster) -> [RunEffect] {
         podChecks.unprovenNodes.sorted().compactMap { node in
             guard let progress = nodes[node], let pod = cluster.pods(on: node).first(where: { proves($0, progress) })
@@ -35,18 +38,21 @@ extension RunStateMachine {
 
     private func proves(_ pod: Pod, _ progress: NodeProgress) -> Bool {
         if pod.isInHostNetwork { return false }
-        // A reboot starts every pod again. The node's clock is trusted here only to the length of the reboot.
+        // A reboot restarts every pod. So a pod that became Ready after the reboot command shows that the node can
+        // start pods. This comparison tolerates clock skew up to the length of the reboot.
         if let orderedAt = progress.boot?.orderedAt, pod.isHealthy, let readySince = pod.readySince,
             readySince + spec.windows.clockOffset > orderedAt
         {
             return true
         }
-        // The drain removed all such pods, so this one came after the maintenance.
+        // The drain removed all evictable pods that do not tolerate the cordon. So if the node has such a pod now, the
+        // pod came after the maintenance.
         let isNew = !progress.isCordoned && pod.isEvictable && !pod.toleratesCordon
         return isNew && (pod.phase == .running || pod.isPendingWithAddress)
     }
 
-    /// Notes which unproven nodes have a pod that should start now.
+    /// Looks at the uncordoned nodes that have not started any pod since their maintenance. Tracks which of them have a
+    /// Pending pod that should start now.
     mutating func watchFirstPods(_ cluster: LiveCluster) {
         for node in podChecks.unprovenNodes {
             guard [.returned, .recovered].contains(nodes[node]?.phase) else { continue }
@@ -54,7 +60,8 @@ extension RunStateMachine {
                 let since = podChecks.firstPods[node]?.since ?? now
                 podChecks.firstPods[node] = PodStartTracker.PendingFirstPod(pod: pod.id, since: since)
             } else if podChecks.firstPods[node] != nil, shortfall(in: cluster, nodesAreOut: true) == nil {
-                // Swarm and ECS replace a task that cannot start, so the wait ends only when no workload misses a pod.
+                // The Pending pod is gone, but that does not mean that it started: Swarm and ECS replace a task that
+                // cannot start. So stop waiting for this node only when no workload lacks a pod.
                 podChecks.firstPods[node] = nil
             }
         }
@@ -70,7 +77,7 @@ extension RunStateMachine {
         watchGaps.deadline(for: spec.timeouts.nodeReady, since: first.since)
     }
 
-    /// Fails the nodes whose first pod has not started in time.
+    /// Marks a node as failed if the first pod that was scheduled to it after its maintenance has not started in time.
     func overdueFirstPods() -> [RunEffect] {
         podChecks.firstPods.sorted { $0.key < $1.key }.map { node, first in
             if now < deadline(of: first) { return .wake(at: deadline(of: first)) }
@@ -81,7 +88,8 @@ extension RunStateMachine {
         }
     }
 
-    /// A node that fails after its uncordon moves to the present wave, because only that wave's nodes get effects.
+    /// Records that a node has failed verification. An already uncordoned node moves to the current wave, because the
+    /// run acts only on that wave's nodes.
     mutating func failVerification(of node: String) {
         guard let progress = nodes[node] else { return }
         nodes[node]?.hasFailedVerification = true
@@ -97,7 +105,8 @@ extension RunStateMachine {
         spec.waves[waveIndex].nodes.append(node)
     }
 
-    /// Cordons a node that failed after its uncordon, and evicts the pods that hang there so that they start elsewhere.
+    /// Cordons a node that failed after its uncordon. Evicts the pods that are stuck in Pending on that node, so that
+    /// they start elsewhere.
     func isolate(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> [RunEffect] {
         if !progress.isCordoned { return progress.mayBeCordoned ? [.cordon(node: node)] : [] }
         return podsWithoutNetwork(on: node, cluster)
@@ -105,7 +114,8 @@ extension RunStateMachine {
             .map { .evict(node: node, pod: $0.id, uid: $0.uid) }
     }
 
-    /// True while a pod that is about to start can still show that an unproven node is broken.
+    /// True while an uncordoned node has not started any pod since its maintenance, and a new pod may soon test it.
+    /// That pod can still show that the node is broken.
     func isFirstPodExpected(_ cluster: LiveCluster) -> Bool {
         guard hasUnprovenNodesInService else { return false }
         if !podChecks.firstPods.isEmpty { return true }
@@ -164,7 +174,8 @@ extension RunStateMachine {
         }
     }
 
-    /// The moments at which a check changes what the run may do.
+    /// The deadlines of the checks that maintained nodes can start pods. At each of these times, the run must decide
+    /// again.
     var podCheckDeadlines: [Instant] {
         let probes = podChecks.probes.values.map { watchGaps.deadline(for: Self.slowProbeThreshold, since: $0.since) }
         let reopenings = cluster.map(reopeningDeadlines) ?? []
@@ -173,7 +184,8 @@ extension RunStateMachine {
     }
 }
 
-/// Keeps the last healthy pod of each workload while a returned node is not proven to start pods.
+/// Protects the last healthy pod of each workload from eviction. Used while an uncordoned node has not started any pod
+/// since its maintenance, and so may be broken.
 struct LastHealthyPodEvictionGuard {
     private var healthy: [WorkloadID: Int]
 

@@ -1,20 +1,21 @@
 import ClusterModel
 import Planning
 
-/// What is done on all nodes before the first of them leaves service.
+/// Runs the playbook's preparation steps on all nodes before the first node is cordoned.
 extension RunStateMachine {
-    /// So many nodes are prepared at once: they may all fetch the same images.
+    /// The maximum number of nodes that are prepared at the same time. The number is limited, because all nodes may
+    /// pull the same images.
     private static let maxConcurrentPreparations = 16
 
-    /// Nil where all nodes that are still to come are prepared.
+    /// Returns the effects that prepare the next nodes. Nil if all remaining nodes are prepared.
     func preparation(_ cluster: LiveCluster) -> [RunEffect]? {
         if spec.nodesToPrepare.isEmpty { return nil }
-        // On the way through several versions a node stands there more than once.
+        // In an upgrade through several versions, a node appears in more than one wave.
         var seen: Set<String> = []
         let waiting = spec.waves.dropFirst(waveIndex).flatMap(\.nodes).filter { node in
             seen.insert(node).inserted && spec.nodesToPrepare.contains(node) && !prepared.contains(node)
                 && nodes[node]?.phase == .pending
-                // One that is gone is skipped when its wave comes.
+                // Do not prepare a node that was deleted from the cluster. The run skips that node when its wave comes.
                 && cluster.node(node) != nil
         }
         let busy = inFlight.nodeEffects.count { if case .prepare = $0 { true } else { false } }
@@ -22,7 +23,8 @@ extension RunStateMachine {
         return waiting.isEmpty ? nil : next.map { .prepare(node: $0) }
     }
 
-    /// Why nothing goes on without the node that the others follow; nil where it is not that one.
+    /// Returns the reason to stop the run if the skipped node is the one that must be upgraded first. Nil for any other
+    /// node.
     func stopReason(forSkipped node: String, because reason: String) -> String? {
         node == spec.leader ? "\(node), which the other nodes follow, \(reason)" : nil
     }

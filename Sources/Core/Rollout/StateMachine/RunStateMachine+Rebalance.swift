@@ -1,30 +1,30 @@
 package import ClusterModel
 import Planning
 
-/// A pod that is to move to an emptier node.
+/// The move of one pod to an emptier node.
 package struct PodRelocation: Hashable, Sendable, Codable {
     package var pod: PodID
     package var uid: String
     package var node: String
     package var workload: WorkloadID
-    /// How many healthy pods its workload had.
+    /// The number of healthy pods of the workload before the move.
     package var healthy: Int
-    /// How many of them stood on the node.
+    /// The number of pods of the workload on the source node before the move.
     package var onNode: Int
 }
 
-/// How far the moves of pods to emptier nodes are.
+/// The progress of moving pods to emptier nodes.
 struct RebalanceProgress: Sendable {
-    /// The one at work; the next follows once its workload is whole again.
+    /// The move in progress. The next move starts when this workload is healthy again.
     var relocation: PodRelocation?
-    /// Since when it is at work.
+    /// The time when the current move started.
     var since = Instant(milliseconds: 0)
-    /// Its eviction was agreed to.
+    /// True if the eviction of the moving pod was accepted.
     var isLeaving = false
     var moved = 0
-    /// How full the nodes were at first.
+    /// How full the nodes were before the first move.
     var before: NodeUtilizationRange?
-    /// Workloads whose pods cannot leave, or come back to where they were.
+    /// The workloads that are not moved again: an eviction was refused, or the pod came back to the same node.
     var excludedWorkloads: Set<WorkloadID> = []
     var isOver = false
 
@@ -47,9 +47,9 @@ struct RebalanceProgress: Sendable {
     }
 }
 
-/// Moving pods to emptier nodes once the last node is back.
+/// Moves pods to emptier nodes after the last node is back.
 extension RunStateMachine {
-    /// Nil where no pod is to move any more.
+    /// Returns the next effects of the rebalancing. Nil if no more pods have to move.
     func rebalance() -> [RunEffect]? {
         guard spec.rebalances, !rebalanceProgress.isOver else { return nil }
         guard let cluster else { return [] }
@@ -77,7 +77,8 @@ extension RunStateMachine {
         return [.record(.halted(reason: "\(reason) after \(DurationFormatter.text(limit))"))]
     }
 
-    /// The answer to ``Effect/rebalance(mayMove:)``; nil while the cluster is not seen.
+    /// Chooses the next pod to move to an emptier node, or ends the rebalancing. This is the outcome of
+    /// ``RunEffect/rebalance(mayMove:)``. Nil while the watch on the cluster is down.
     package func nextRelocation(mayMove: Bool) -> RunEvent? {
         guard let cluster else { return nil }
         var rebalancing = Rebalancer(
@@ -102,6 +103,6 @@ extension RunStateMachine {
         return .relocating(relocation, fullness)
     }
 
-    /// The pod moves to an emptier node, and its own node stays in service.
+    /// True if the pod is being evicted for rebalancing, not for a drain.
     package func isRelocating(_ uid: String) -> Bool { rebalanceProgress.relocation?.uid == uid }
 }

@@ -3,14 +3,16 @@ import Planning
 
 /// Watches the nodes that this run has maintained. While one of them may be broken, no other node gets the same steps.
 extension RunStateMachine {
-    /// How long a returned node may be NotReady before it fails. Its agents may restart it once more.
+    /// How long an uncordoned node may be NotReady before it counts as failed. A short time is tolerated, because
+    /// software on the node may restart the node once more.
     static let notReadyTimeout: Duration = .seconds(60)
 
     mutating func watchReturned() {
         for node in nodes.keys { watchReturned(node) }
     }
 
-    /// A node that a person has cordoned since is that person's work, and does not stop the run.
+    /// Tracks since when a maintained node has been NotReady. A node with an external cordon is ignored, because a user
+    /// is working on it.
     mutating func watchReturned(_ node: String) {
         guard [.returned, .recovered].contains(nodes[node]?.phase), spec.returnsNodes,
             let liveNode = cluster?.node(node),
@@ -22,7 +24,7 @@ extension RunStateMachine {
         if notReadySince[node] == nil { notReadySince[node] = now }
     }
 
-    /// Why no pod may be evicted now; nil if no maintained node shows signs of damage.
+    /// The reason why no pod may be evicted now. Nil if no maintained node seems broken.
     var evictionBlock: WaitDescription? {
         if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
             let limit = watchGaps.deadline(for: Self.notReadyTimeout, since: since)
@@ -41,7 +43,7 @@ extension RunStateMachine {
         )
     }
 
-    /// Why no node may be admitted or get its first step now; nil if nothing speaks against it.
+    /// The reason why no further node may start its drain or its first playbook step now. Nil if there is none.
     var startBlock: WaitDescription? {
         if let evictionBlock { return evictionBlock }
         return podChecks.firstPods.min { ($0.value.since, $0.key) < ($1.value.since, $1.key) }.map { node, first in
@@ -53,13 +55,14 @@ extension RunStateMachine {
         }
     }
 
-    /// What to do while a maintained node may be broken; nil if the run may go on as planned.
+    /// Returns the effects to perform while a maintained node may be broken. Nil if the run may continue as planned.
     mutating func awaitReturnedNodes(_ cluster: LiveCluster) -> [RunEffect]? {
         let started = startedFirstPods(cluster)
         if !started.isEmpty { return started }
         watchFirstPods(cluster)
         guard startBlock != nil else { return nil }
-        // Between two maintenance windows the run does not hold the Lease, and people may work on the nodes.
+        // Check the maintenance window first. Between two windows the run does not hold the cluster's Lease, and users
+        // may work on the nodes. So a NotReady node must not count as failed then.
         if let wave, !isAdmitted, !hasBegun(wave), let waiting = awaitWindow(for: wave, cluster) { return waiting }
         if !isAdmitted { waitingSince = nil }
         let failures = failNotReadyNodes() + overdueFirstPods()
@@ -68,7 +71,7 @@ extension RunStateMachine {
         return failures + uncordonUnprovenNodes(while: []) + work(on: wave, cluster)
     }
 
-    /// Fails the returned nodes that have been NotReady for too long.
+    /// Fails the uncordoned nodes that have been NotReady for too long.
     private func failNotReadyNodes() -> [RunEffect] {
         notReadySince.sorted { $0.key < $1.key }.map { node, since in
             let due = watchGaps.deadline(for: Self.notReadyTimeout, since: since)

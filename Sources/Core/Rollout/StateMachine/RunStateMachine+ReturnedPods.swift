@@ -1,13 +1,15 @@
 import ClusterModel
 import Planning
 
-/// Pods that the scheduler has brought to a cordoned node, as they tolerate that: evicted again, they would come again.
+/// The pods that the scheduler has placed on a cordoned node, because they tolerate the cordon. If evicted again, they
+/// would come back again.
 ///
-/// From then on they stay with their node as those of DaemonSets do: they go down and come up with it, within their budgets.
+/// Such pods stay on the node like DaemonSet pods, and are unavailable during its maintenance. The maintenance starts
+/// only when their disruption budgets allow that.
 struct ReturnedPods: Sendable {
-    /// UIDs of all that was ever seen there.
+    /// The UIDs of all evictable pods that were seen on the node.
     var seen: Set<String>
-    /// UIDs of those that came after the cordon and tolerate it.
+    /// The UIDs of the pods that arrived after the cordon and tolerate it.
     var staying: Set<String> = []
 }
 
@@ -15,13 +17,13 @@ struct ReturnedPods: Sendable {
 struct EvictedPod: Sendable {
     var pod: PodID
     var at: Instant
-    /// When the node was given back after that; nil while it is cordoned.
+    /// The time when the node was uncordoned after the eviction. Nil while it is cordoned.
     var uncordonedAt: Instant?
 
-    /// The cluster's clock and ours may differ a little.
+    /// The tolerance for clock skew between the cluster and the computer that runs Evenkeel.
     private static let clockTolerance: Duration = .seconds(5)
 
-    /// Whether the other pod took its place while the node was cordoned, as far as names and times tell.
+    /// True if `other` replaced this pod while the node was cordoned, judging by names and times.
     func isReplaced(by other: Pod) -> Bool {
         guard other.id.namespace == pod.namespace, Self.namePrefix(of: other.id) == Self.namePrefix(of: pod) else {
             return false
@@ -30,7 +32,7 @@ struct EvictedPod: Sendable {
         return since + Self.clockTolerance >= at && uncordonedAt.map { since <= $0 } ?? true
     }
 
-    /// Controllers put a part of its own behind the name that their pods share.
+    /// Returns the pod's name without the unique suffix that its controller has added.
     private static func namePrefix(of pod: PodID) -> Substring {
         pod.name.lastIndex(of: "-").map { pod.name[..<$0] } ?? pod.name[...]
     }
@@ -47,11 +49,13 @@ extension RunStateMachine {
             returnedPods[node] = nil
             return
         }
-        // What came while nobody could look is new all the same.
+        // Keep the known pods while the watch on the cluster is down, so that pods that arrive meanwhile are later
+        // recognized as new.
         guard let cluster else { return }
         let pods = cluster.pods(on: node).filter(\.isEvictable)
         guard returnedPods[node] != nil else {
-            // An earlier process of the run may have seen some come: the journal knows whom it evicted here.
+            // Before this process resumed the run, replacements of evicted pods may have been scheduled back to this
+            // node. Find them by comparing the node's pods with the evictions in the journal.
             let staying = pods.filter { hasComeBack($0, to: node) }
             returnedPods[node] = ReturnedPods(seen: Set(pods.map(\.uid)), staying: Set(staying.map(\.uid)))
             return
@@ -66,7 +70,7 @@ extension RunStateMachine {
             && evictedPods[node, default: []].contains { $0.isReplaced(by: pod) }
     }
 
-    /// Remembers who was evicted from a node until its service is over.
+    /// Remembers the pods that were evicted from a node, until its maintenance is verified.
     mutating func trackEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
@@ -80,18 +84,21 @@ extension RunStateMachine {
         }
     }
 
-    /// Whether the pod is no longer evicted from its node. One that ends already is waited for.
+    /// True if the pod was scheduled to the cordoned node because it tolerates the cordon. The drain does not evict
+    /// such a pod. False for a terminating pod, which the drain waits for.
     func staysWithNode(_ pod: Pod) -> Bool {
         guard !pod.terminating, let node = pod.node else { return false }
         return returnedPods[node]?.staying.contains(pod.uid) == true
     }
 
-    /// How many pods have still to leave the node before it is serviced; nil while nobody can look.
+    /// Returns how many pods still have to leave the node before its maintenance. Nil while the watch on the cluster is
+    /// down.
     package func podsToLeave(_ node: String) -> Int? {
         cluster?.pods(on: node).count { $0.isEvictable && !staysWithNode($0) }
     }
 
-    /// Pods that go down with nodes that are in service now, by UID, though the cluster may still show them healthy.
+    /// Returns, by UID, the pods that tolerate the cordon and have stayed on nodes in maintenance. These pods count as
+    /// unavailable, although the cluster may still show them as healthy.
     func podsDownWithNodes(_ cluster: LiveCluster) -> [String: PodID] {
         var pods: [String: PodID] = [:]
         for (node, progress) in nodes where progress.isCordoned {

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Nodes that a person wants the run to do without, while it continues with the others.
+/// Skips nodes at a user's request, while the run continues with the other nodes.
 extension RunStateMachine {
-    /// Whether the node can still be left out: it is neither back in service nor given up.
+    /// True if the node can still be skipped: it is not finished, failed or already skipped.
     package func maySkip(_ node: String) -> Bool {
         switch nodes[node]?.phase {
         case .pending, .admitted, .draining, .inMaintenance, .verifying, .returning: true
@@ -18,9 +18,10 @@ extension RunStateMachine {
         }
     }
 
-    /// A node on which no step has begun returns to service as it is. Any other one stays cordoned, for a person to look at.
+    /// Skips a node at a user's request. The node is uncordoned if no step has started there. Otherwise it stays
+    /// cordoned for inspection.
     ///
-    /// - Returns: nil where the run is not to do without the node.
+    /// - Returns: nil if the node is not to be skipped.
     func skipOnRequest(_ node: String, _ progress: NodeProgress) -> [RunEffect]? {
         guard let who = progress.skippedBy, maySkip(node) else { return nil }
         if hasEffectInFlight(node) { return [] }

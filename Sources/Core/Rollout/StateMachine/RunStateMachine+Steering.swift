@@ -1,10 +1,13 @@
 import Planning
 
-/// Marking the nodes that are still to come, so that pods land where they may stay.
+/// Puts a `PreferNoSchedule` taint (the steering taint) on nodes that still await maintenance. Replacement pods then
+/// prefer nodes from which they need not be evicted again.
 extension RunStateMachine {
-    /// What is to be done by now, where marks have to be set or taken away before some of `effects` are.
+    /// Updates the `PreferNoSchedule` taints on nodes that await maintenance, and returns the effects to perform now.
+    /// An effect that needs the updated taints is delayed until the update is done.
     ///
-    /// They are set right before a wave's proof, and gone before the run ends in whatever way, or waits for a window.
+    /// The taints are set just before a wave is validated against the live cluster. They are removed before the run
+    /// ends in any way, or waits for a maintenance window.
     func steering(before effects: [RunEffect]) -> [RunEffect] {
         let taintEffects: [RunEffect]?
         if effects.contains(where: \.needsTaintsRemoved) || (awaitedWindowStart != nil && stopReason == nil) {
@@ -17,7 +20,8 @@ extension RunStateMachine {
         return taintEffects.map { $0 + effects.filter { !$0.needsTaintsRemoved && !$0.isProof } } ?? effects
     }
 
-    /// The journal first: a mark that a killed run leaves behind is known to the one that goes on.
+    /// Puts Evenkeel's `PreferNoSchedule` taint on exactly the nodes in `wanted`. The journal is written first, so that
+    /// a resumed run knows the taints that a killed process left behind.
     private func steer(to wanted: Set<String>) -> [RunEffect]? {
         if areTaintsConfirmed, taintedNodes == wanted { return nil }
         if inFlight.contains(where: \.isSteering) { return [] }
@@ -35,7 +39,8 @@ extension RunStateMachine {
 }
 
 extension RunEffect {
-    /// Ends the run, or looks where the scheduler would put pods.
+    /// True if Evenkeel's `PreferNoSchedule` taints must be removed before this effect. Such an effect either ends the
+    /// run, or predicts where the scheduler would put pods.
     fileprivate var needsTaintsRemoved: Bool {
         switch self {
         case .record(.halted), .record(.finished), .record(.aborted), .conclude, .rebalance: true

@@ -1,11 +1,11 @@
 package import ClusterModel
 import Planning
 
-/// What a run or one of its nodes waits for, in words that name it.
+/// Describes what a run or one of its nodes is waiting for.
 package struct WaitDescription: Hashable, Sendable, Codable {
     package var reason: String
     package var since: Instant
-    /// When the run gives up on it; nil where it does not.
+    /// The time when the run stops waiting. Nil if there is no timeout.
     package var until: Instant?
 
     package init(_ reason: String, since: Instant, until: Instant? = nil) {
@@ -14,7 +14,7 @@ package struct WaitDescription: Hashable, Sendable, Codable {
 }
 
 extension RunStateMachine {
-    /// What keeps the node from its next phase; nil where it waits for its wave, or nothing more is to be done.
+    /// Returns what the node waits for before its next phase. Nil if it waits for its wave, or is finished.
     package func wait(of node: String) -> WaitDescription? {
         guard conclusion == nil, let progress = nodes[node], let cluster else { return nil }
         switch progress.phase {
@@ -50,8 +50,8 @@ extension RunStateMachine {
         }
     }
 
-    /// What keeps the present wave from its start, or from its end: a node that is lost again, or missing pods once all
-    /// nodes are back. Nil where its nodes are at work.
+    /// Returns what keeps the current wave from starting or ending, such as a NotReady node or missing pods. Nil while
+    /// its nodes are in maintenance.
     package func wait() -> WaitDescription? {
         guard conclusion == nil, let wave, let cluster else { return nil }
         if awaitedWindowStart == nil, let startBlock { return startBlock }
@@ -120,7 +120,7 @@ extension RunStateMachine {
         return wait("its last pods")
     }
 
-    /// Why the run does not ask for the pod's eviction now.
+    /// Returns why the run does not evict the pod now.
     private func obstacle(to pod: Pod, _ progress: NodeProgress, _ cluster: LiveCluster) -> String {
         if pod.isBatch, let end = jobDeadline(for: progress), now < end {
             return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(now)))"
@@ -130,7 +130,8 @@ extension RunStateMachine {
         return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" } ?? "\(pod.id) has to leave"
     }
 
-    /// The wave goes on without the node once the workloads of its pods are healthy again.
+    /// Returns what an uncordoned node waits for. The node is done once the workloads that had pods on it are healthy
+    /// again.
     private func returnedWait(_ node: String, _ progress: NodeProgress, _ cluster: LiveCluster) -> WaitDescription? {
         if let since = notReadySince[node] { return WaitDescription("not Ready again", since: since) }
         let workloads = workloadsToRecover[node] ?? []

@@ -1,9 +1,10 @@
 import ClusterModel
 import Planning
 
-/// Deadlines, and the way to a safe halt.
+/// Enforces timeouts, and brings a stopping run to a safe halt.
 extension RunStateMachine {
-    /// Nodes of the wave that took longer than they may, as failures; none while the cluster cannot be seen.
+    /// Marks the nodes of the wave that have exceeded a timeout as failed. Does nothing while the watch on the cluster
+    /// is down.
     func overdue(in wave: Wave) -> [RunEffect] {
         guard let cluster else { return [] }
         if let late = recoveryTimeout(of: wave) { return [late] }
@@ -24,10 +25,11 @@ extension RunStateMachine {
             if now > drainDeadline(progress) { return drainTimeoutReason(on: node, progress) }
             return overduePod(progress)
         case .verifying where now > verificationDeadline(progress):
-            // What is well by now is not late, whatever the clock says.
+            // A node that is healthy by now does not fail, even if its timeout has expired.
             let blocker = uncordonBlocker(of: node, cluster)
             if case .staleReady = blocker { return nil }
-            // The probe pod may have been created only now, so it gets the time that a slow one has.
+            // The probe pod (Evenkeel's test pod on the node) may have just been created. So give it up to
+            // `slowProbeThreshold` to start, although the node's timeout has expired.
             if case .probePod = blocker, now < probeDeadline(of: node, progress) { return nil }
             return blocker?.text(after: spec.timeouts.nodeReady)
         default: return nil
@@ -41,7 +43,7 @@ extension RunStateMachine {
         return late.min().map { "\($0) is still there \(DurationFormatter.text(limit)) after it was told to go" }
     }
 
-    /// Jobs that are waited for have their own time on top.
+    /// Returns the deadline of a drain. The time for waiting for Jobs is added to the drain timeout.
     func drainDeadline(_ progress: NodeProgress) -> Instant {
         watchGaps.deadline(for: spec.timeouts.drain, since: jobDeadline(for: progress) ?? progress.since)
     }
@@ -78,8 +80,10 @@ extension RunStateMachine {
         return "not drained in \(DurationFormatter.text(spec.timeouts.drain))"
     }
 
-    /// - Parameter rest: the present wave, perhaps without the nodes that have recovered. They count here: a workload may
-    ///   have lost pods for another reason since.
+    /// Halts the run if all nodes of the wave are finished, but a workload still lacks pods after the recovery timeout.
+    ///
+    /// - Parameter rest: the current wave, possibly without its recovered nodes. The timeout is still computed from all
+    ///   nodes of the wave, because a workload may lose pods again after a node has recovered.
     private func recoveryTimeout(of rest: Wave) -> RunEffect? {
         guard rest.nodes.allSatisfy({ isFinished($0) }), let wave else { return nil }
         guard let last = wave.nodes.compactMap({ nodes[$0]?.since }).max() else { return nil }
@@ -89,7 +93,7 @@ extension RunStateMachine {
         return .record(.halted(reason: "after wave \(wave.number) \(Self.text(short))"))
     }
 
-    /// When to look again although nothing happened: the next retry or deadline.
+    /// Returns an effect that wakes the state machine up at the next retry or deadline.
     func wakeUp(for wave: Wave) -> RunEffect {
         var moments = podCheckDeadlines
         for node in wave.nodes {
@@ -118,7 +122,8 @@ extension RunStateMachine {
         return .wake(at: next + .milliseconds(1))
     }
 
-    /// Nothing new starts: nodes whose service has begun end it, the others are given back, failed ones stay cordoned.
+    /// Brings a stopping run to a halt. Nodes whose playbook has started finish it, untouched nodes are uncordoned, and
+    /// failed nodes stay cordoned.
     mutating func windDown() -> [RunEffect] {
         var context = cluster.map(WaveContext.init)
         if isAborting { return abortEffects(&context) }
@@ -135,12 +140,13 @@ extension RunStateMachine {
         return busy ? [wakeUp(for: wave)] : [halt]
     }
 
-    /// Its gates have not opened, and are not waited for any more.
+    /// True if the node must stay cordoned because of a gate (a user-defined check before the uncordon). Either a gate
+    /// has failed, or the run must halt at once and the node's gates have not passed.
     func isHeldByGate(_ node: String) -> Bool {
         failedGate != nil || isHurried && awaitGates(beforeReturnOf: node) != nil
     }
 
-    /// Something is in flight that would clash with giving the node back.
+    /// True if an effect is in flight on the node that would conflict with an uncordon.
     func hasEffectInFlight(_ node: String) -> Bool {
         inFlight.effects(on: node).contains { if case .uncordon = $0 { false } else { true } }
     }

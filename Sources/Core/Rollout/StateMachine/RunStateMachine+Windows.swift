@@ -1,9 +1,9 @@
 package import ClusterModel
 import Planning
 
-/// Waiting for the maintenance window.
+/// Waits for maintenance windows.
 extension RunStateMachine {
-    /// Nil where the wave may start now; else what to do until it may.
+    /// Returns the effects that wait for the maintenance window. Nil if the wave may start now.
     mutating func awaitWindow(for wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         awaitedWindowStart = nil
         if spec.startsNoWave { return haltUntilWindow(wave, "wave \(wave.number) does not start now") }
@@ -23,7 +23,8 @@ extension RunStateMachine {
         return (pauseReason == reason ? [] : [.record(.held(reason: reason))]) + [.wake(at: start)]
     }
 
-    /// An unattended run ends its process instead of sleeping. Nodes that are out of service are finished first.
+    /// Halts an unattended run until the next maintenance window: the process ends instead of sleeping. Nodes in
+    /// maintenance are finished first.
     private func haltUntilWindow(_ wave: Wave, _ reason: String) -> [RunEffect] {
         let isFinishing = wave.nodes.contains { node in
             (nodes[node]?.needsUncordon == true || nodes[node]?.phase == .admitted) && !isFinished(node)
@@ -31,9 +32,11 @@ extension RunStateMachine {
         return isFinishing || !hasOnlyCancellableEffects ? [] : [.record(.halted(reason: reason, code: .awaitsWindow))]
     }
 
-    /// An unattended run does not watch a healthy canary past the closing. The process that continues it looks again.
+    /// After a canary (test) wave, the cluster is watched until `end`. Halts an unattended run if the cluster is
+    /// healthy and the maintenance window closes before `end`. The process that resumes the run checks the canary nodes
+    /// again.
     ///
-    /// - Returns: nil where the run may wait for the end of the soak.
+    /// - Returns: nil if the run may wait until `end`.
     func haltInSoak(until end: Instant, _ wave: Wave, _ cluster: LiveCluster) -> [RunEffect]? {
         guard spec.isUnattended, now < end, canaryProblem(in: cluster) == nil else { return nil }
         let endsInWindow = spec.windows.isAlwaysOpen || spec.windows.closing(after: now).map { end < $0 } == true
@@ -43,7 +46,8 @@ extension RunStateMachine {
 
     private var hasOnlyCancellableEffects: Bool { !inFlight.contains { !$0.isCancellable } }
 
-    /// Whether the run does nothing, and nothing of it is left in the cluster, for so long from this moment on.
+    /// True if the run only waits for a maintenance window that opens more than `time` after `instant`. The run must
+    /// also have no cordons or taints in the cluster.
     package func isIdle(at instant: Instant, for time: Duration) -> Bool {
         guard let awaitedWindowStart, instant + time < awaitedWindowStart, stopReason == nil, conclusion == nil else {
             return false
@@ -51,30 +55,32 @@ extension RunStateMachine {
         return inFlight.isEmpty && taintedNodes.isEmpty && areTaintsConfirmed && cordonedNodes.isEmpty
     }
 
-    /// How long the wave takes at most, by what earlier ones took and by the pods that stand on its nodes now.
+    /// Estimates the maximum duration of the wave, from earlier runs and from the pods that are on its nodes now.
     private func expectedTime(of wave: Wave, _ cluster: LiveCluster) -> Duration {
         let pods = wave.nodes.flatMap { cluster.pods(on: $0) }
         let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
         var time = (maintenanceTimes.max() ?? spec.expected.maintenance) + spec.expected.round * max(1, wave.rounds)
-        // The first half minute of a pod's end is part of a round, and no drain waits longer than its limit.
+        // The time for a round of evictions already includes 30 seconds of termination grace period, so add only the
+        // rest. Cap the grace period at the drain timeout, because no drain waits longer.
         let grace = min(.seconds(pods.lazy.map(\.gracePeriod).max() ?? 0), spec.timeouts.drain)
         time += max(.zero, grace - .seconds(30))
         if case .wait(let limit) = spec.jobs, pods.contains(where: \.isBatch) { time += limit }
         return time
     }
 
-    /// The next moment at which something that takes so long may start; nil where no window is long enough.
+    /// Returns the next time at which work of this duration fits into a maintenance window. Nil if no window is long
+    /// enough.
     func nextWindowStart(for duration: Duration) -> Instant? {
         spec.windows.isAlwaysOpen ? now : spec.windows.start(for: duration, from: now)
     }
 
-    /// The window has closed on nodes that are out, and the policy is to pause then.
+    /// True if the maintenance window is closed, and the policy is to pause in that case.
     var isPausedByWindow: Bool {
         spec.onWindowClose == .pause && !spec.windows.isAlwaysOpen && spec.windows.closing(after: now) == nil
     }
 
-    /// Nodes on which nothing has been done yet go back to service, those that are done as well; the others stay behind
-    /// their present step until the next window.
+    /// Pauses the wave until the next maintenance window. Nodes that no step has changed, and finished nodes, are
+    /// uncordoned. The other nodes stop after their current step.
     func pause(_ wave: Wave, _ cluster: LiveCluster) -> [RunEffect] {
         var context: WaveContext? = WaveContext(cluster)
         let effects = wave.nodes.flatMap { nextEffects(for: $0, in: .pause, &context) }

@@ -1,102 +1,124 @@
 package import ClusterModel
 package import Planning
 
-/// A campaign as a value machine: told what happened and what the cluster looks like, it answers with what to do next.
+/// The state machine of a run. It receives events and changes of the cluster, and returns the effects to perform next.
 ///
-/// It does nothing itself and has no clock. Its state is the fold of `apply` over the journal's events; what it sees of
-/// the cluster is never state, so a run that died goes on from its journal and the next look.
+/// The state machine does no I/O and has no clock. Replaying the journal's events through `apply` restores its durable
+/// state. The live cluster is never stored, so a crashed run resumes from its journal and a new snapshot.
 package struct RunStateMachine: Sendable {
     package internal(set) var spec: RunSpec
     package internal(set) var nodes: [String: NodeProgress]
-    /// The wave that is admitted and not finished, or the next one; the number of waves when all are done.
+    /// The index of the current wave, or of the next one between waves. Equals the number of waves when all are done.
+    /// Restored from the journal.
     package internal(set) var waveIndex = 0
-    /// Healthy pods of each workload when the present wave was admitted.
+    /// The number of healthy pods of each workload at the start of the current wave. Restored from the journal.
     package internal(set) var baseline: [WorkloadID: Int] = [:]
-    /// Pods of each workload that wait for their own node's return.
+    /// The number of pods of each workload that can run only on the node that they were evicted from. They stay Pending
+    /// until that node is uncordoned. Restored from the journal.
     package internal(set) var waitingForNode: [WorkloadID: Int] = [:]
-    /// Until when the canary wave before the present one is watched.
+    /// The time until which the run watches the cluster after a canary wave (a small test wave). The next wave waits
+    /// until then. Restored from the journal.
     package internal(set) var soakEnd: Instant?
-    /// How many nodes the plan has in canary waves, by the version of these waves.
+    /// The number of nodes that the plan has in canary waves (small waves that test the playbook first), by target
+    /// version.
     let canarySizes: [Version?: Int]
     package internal(set) var isAdmitted = false
-    /// Nodes on which everything is done that the playbook does before they leave service.
+    /// The nodes whose preparation steps are done. Restored from the journal.
     package internal(set) var prepared: Set<String> = []
-    /// Nodes that carry the steering mark, or may do so while `marksAreCertain` is false.
+    /// The nodes that have Evenkeel's `PreferNoSchedule` taint, because they await maintenance. While
+    /// `areTaintsConfirmed` is false, some of them may not have the taint. Restored from the journal.
     package internal(set) var taintedNodes: Set<String> = []
     var areTaintsConfirmed = true
-    /// Why nothing new starts any more.
+    /// The reason why the run is stopping. While it is set, no further node starts its maintenance. Restored from the
+    /// journal.
     package internal(set) var stopReason: String?
     /// True if the cause in `stopping` is a request to stop, and no failure.
     package internal(set) var stopsOnRequest = false
-    /// Nodes at work come to a stop after their present step.
+    /// True if nodes in maintenance stop after their current step. Restored from the journal.
     package internal(set) var isHurried = false
-    /// The campaign is being given up.
+    /// True if the run is being aborted. Restored from the journal.
     package internal(set) var isAborting = false
     package internal(set) var openGates: Set<GateAtRunPoint> = []
-    /// The gate that stopped the run, and why.
+    /// The name of the gate (a user-defined check) whose failure stopped the run, with the reason. Restored from the
+    /// journal.
     package internal(set) var failedGate: String?
-    /// When something was last done to a node, in a wave that has not ended.
+    /// The time of the last event about a node in the unfinished wave. Restored from the journal.
     var lastNodeEventAt: Instant?
-    /// Why the present wave does not start yet, as said last.
+    /// The last reported reason why the current wave has to wait. Restored from the journal.
     package internal(set) var pauseReason: String?
     package internal(set) var conclusion: RunConclusion?
-    /// The code of the last halt.
+    /// The machine-readable reason why the run last halted. Restored from the journal.
     var haltCode: HaltCode?
-    /// Pods that move to emptier nodes after the last wave.
+    /// The progress of moving pods to emptier nodes after the last wave. Restored from the journal.
     var rebalanceProgress = RebalanceProgress()
 
-    /// The cluster as it is; nil before the first look and while changes may have been missed.
+    /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down. Not
+    /// restored from the journal.
     package internal(set) var cluster: LiveCluster?
-    /// When the maintenance window opens that the present wave waits for; nil where it waits for none.
+    /// The start of the maintenance window that the current wave waits for; nil if it waits for none. Not restored from
+    /// the journal.
     var awaitedWindowStart: Instant?
-    /// Since when the present wave waits for its proof or for its workloads.
+    /// The time since which the current wave has waited to pass its validation against the live cluster, or for
+    /// workloads to become healthy. Not restored from the journal.
     var waitingSince: Instant?
-    /// How often the remaining waves were reordered or replanned since a wave last started.
+    /// How often the remaining waves were reordered or replanned since a wave last started. A resume resets the count.
     var postponements = 0
-    /// A proof that failed is not asked for again before this.
+    /// The earliest time to validate the wave against the live cluster again, after a failed validation. Not restored
+    /// from the journal.
     var proofDue = Instant(milliseconds: 0)
-    /// When the latest proof was asked for, of a wave or a guest, and before when there is to be no other.
+    /// The time at which the last validation against the live cluster was requested. `proofCooldownEnd` is the earliest
+    /// time for the next validation. Neither is restored from the journal.
     var proofRequestedAt = Instant(milliseconds: 0)
     var proofCooldownEnd = Instant(milliseconds: 0)
-    /// The next invitation is not worth its proof before this, and how long the pause after it is.
+    /// The earliest time for the next attempt to start a node before its own wave. `earlyStartDelay` is the delay after
+    /// a failed attempt. Neither is restored from the journal.
     var earlyStartDue = Instant(milliseconds: 0)
     var earlyStartDelay = RunStateMachine.minEarlyStartDelay
-    /// Nobody could be invited at the last look: until something changes, there is no other before this.
+    /// After a search has found no node that can start before its own wave, the next search waits until this time. A
+    /// change in the cluster or in the run ends the wait. Not restored from the journal.
     var idleUntil = Instant(milliseconds: 0)
-    /// What kept nodes from starting at the last look.
+    /// For each node: the disruption limit, such as a PDB, that last kept the node from starting before its own wave.
+    /// Not restored from the journal.
     var blockingLimits: [String: BudgetPrecheck.BlockingDisruptionLimit] = [:]
-    /// Whether nodes have recovered is not looked at again before this.
+    /// The earliest time to check again whether nodes have recovered. Not restored from the journal.
     var recoveryDue = Instant(milliseconds: 0)
-    /// By node: the workloads of the pods that it had when it was cordoned, but for those that have been whole since its
-    /// return.
+    /// For each node: the workloads that must become healthy again before the node counts as recovered. At first these
+    /// are all workloads that had pods on the node when it was cordoned. Not restored from the journal.
     var workloadsToRecover: [String: Set<WorkloadID>] = [:]
-    /// Since when a workload has missed pods, as seen whenever somebody might start.
+    /// The time since which each workload has lacked pods. Updated before each attempt to start a node before its own
+    /// wave. Not restored from the journal.
     var shortfallSince: [WorkloadID: Instant] = [:]
-    /// Since when all nodes that are out have waited for pods without a place, and how often one went back for that.
+    /// The time since which an unschedulable pod has blocked the drains of all cordoned nodes. `deadlockUncordons`
+    /// counts how often a node was uncordoned to make room for such a pod. Neither is restored from the journal.
     var blockedSince: Instant?
     var deadlockUncordons = 0
-    /// Of workloads that nobody reads.
+    /// The estimated replica counts of workloads whose controller objects Evenkeel does not read, such as a CloneSet.
+    /// Not restored from the journal.
     var replicas = LastKnownReplicas()
-    /// Nil where the nodes are to be looked through anew.
+    /// The cached node counts. Nil if they have to be computed again.
     private var cachedCounts: NodeCounts?
-    /// What has come to cordoned nodes, by node.
+    /// The pods that were scheduled to cordoned nodes, by node. Rebuilt from the live cluster and `evictedPods` after a
+    /// resume.
     var returnedPods: [String: ReturnedPods] = [:]
-    /// Since when a node that had come back has not been Ready.
+    /// The time since which each maintained node has been NotReady. Not restored from the journal.
     var notReadySince: [String: Instant] = [:]
-    /// This tracks the maintained nodes that have not started a pod yet.
+    /// Tracks the maintained nodes that have not started a pod yet. Partly restored from the journal.
     var podChecks = PodStartTracker()
-    /// Nodes of the run that the cluster has shown cordoned since the run did that.
+    /// The run's nodes that the watch has shown as cordoned since the run cordoned them. Not restored from the journal.
     var confirmedCordons: Set<String> = []
-    /// Nodes that an earlier process of the run had, until it is known whose they are.
+    /// The nodes that the run had cordoned before it was resumed or aborted. The next snapshot must show whether they
+    /// still have this run's cordon; the set is then cleared. Derived from the journal.
     var uncheckedCordons: Set<String> = []
-    /// Those that turned out to be somebody else's, each with what is to be said of it.
+    /// The nodes that are about to be skipped, each with the reason. Either a user or another tool has changed the
+    /// node's cordon, or a user has asked to skip the node. Only the skip requests of users are restored from the
+    /// journal.
     var pendingSkips: [String: SkipReason] = [:]
-    /// Whom the run has evicted, by node.
+    /// The pods that the run has evicted, by node. Restored from the journal.
     var evictedPods: [String: [EvictedPod]] = [:]
     var inFlight = InFlightEffects()
     var watchGaps = WatchGaps()
     var now = Instant(milliseconds: 0)
-    /// Why the wave that is next had no proof when it was last asked for.
+    /// The reason why the next wave failed its last validation against the live cluster. Not restored from the journal.
     var proofFailure: String?
 
     package init(_ spec: RunSpec) {
@@ -111,36 +133,38 @@ package struct RunStateMachine: Sendable {
     }
 
     package enum Input: Sendable {
-        /// An event that the journal holds by now.
+        /// An event that has been written to the journal.
         case recorded(RunEvent)
-        /// The wave's proof does not hold at the moment, and why.
+        /// The wave has failed its validation against the live cluster, for this reason. It is not safe to start at the
+        /// moment.
         case unproven(wave: Int, reason: String? = nil)
-        /// None of the nodes may start beside those that are out at the moment.
+        /// None of the checked nodes of later waves can safely start before its own wave at the moment.
         case noEarlyStart
-        /// The node's next step begins on its machine: from here on it may be half done.
+        /// The next playbook step starts on the node. From now on, the step may be half done.
         case stepStarted(node: String)
-        /// The node's probe pod has not started yet, for this reason.
+        /// The probe pod, which tests that the node can start pods, has not started yet, for this reason.
         case probeWaits(node: String, reason: String)
-        /// The effect was given up, and nothing came of it.
+        /// The effect was abandoned without an outcome.
         case dropped(RunEffect)
         case observed(Cluster)
-        /// What is different since.
+        /// The cluster has changed since the last input.
         case changed(ClusterChange)
-        /// Changes of the cluster may have been missed since then.
+        /// The watch is down: changes of the cluster may have been missed since this time.
         case watchLost(since: Instant)
         case tick
     }
 
-    /// Takes in what happened and says what to do next.
+    /// Applies an input, and returns the effects to perform next.
     package mutating func handle(_ input: Input, at instant: Instant) -> [RunEffect] {
         receive(input, at: instant)
         return decide()
     }
 
-    /// What a big cluster takes seconds to prove is not to keep this machine busy all the time.
+    /// Delays the next validation against the live cluster by four times the duration of the last one. On a large
+    /// cluster a validation takes seconds, and Evenkeel must not use the CPU all the time.
     mutating func startProofCooldown() { proofCooldownEnd = now + now.since(proofRequestedAt) * 4 }
 
-    /// Takes in what happened, where more of it is to come before the next decision.
+    /// Applies an input, but does not compute the next effects. Use this method when more inputs follow at once.
     package mutating func receive(_ input: Input, at instant: Instant) {
         now = max(now, instant)
         switch input {
@@ -188,24 +212,27 @@ package struct RunStateMachine: Sendable {
         expireLostPods()
     }
 
-    /// What the clock on the wall says, by which the cluster and people date things.
+    /// The wall-clock time, which the cluster and the users use. The run's internal clock (`now`) never goes backwards,
+    /// so it may be ahead of the wall clock.
     var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
 
-    /// When the next pod counts as available, in the run's own time.
+    /// The next time at which a Ready pod begins to count as available. Converted to the run's internal clock, which
+    /// may be ahead of the wall clock.
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
-    /// The present wave; nil when all are done.
+    /// The current wave. Nil when all waves are done.
     package var wave: Wave? { waveIndex < spec.waves.count ? spec.waves[waveIndex] : nil }
 
-    /// The number of the present wave, or of the last one when all are done, and that of the last.
+    /// The numbers of the current wave and of the last wave. When all waves are done, both are the last number.
     ///
-    /// A wave whose nodes have all started earlier is gone, and the others keep their numbers.
+    /// The numbers can have gaps. A wave is removed if all its nodes have started with earlier waves, and the other
+    /// waves keep their numbers.
     package var waveNumbers: (present: Int, last: Int) {
         let last = spec.waves.last?.number ?? 0
         return (wave?.number ?? last, last)
     }
 
-    /// What is known of all nodes together.
+    /// Returns the counts of all nodes by state, from the cache if possible.
     package mutating func nodeCounts() -> NodeCounts {
         if let cachedCounts { return cachedCounts }
         let fresh = NodeCounts(
@@ -222,28 +249,30 @@ package struct RunStateMachine: Sendable {
         idleUntil = now
     }
 
-    /// The present wave as it is still to be proven: without the nodes that an interrupted run has begun or served.
+    /// The current wave, reduced to the nodes that still must be validated against the live cluster.
     package var waveToProve: Wave? {
         guard var wave else { return nil }
         wave.nodes = wave.nodes.filter { nodes[$0]?.phase == .pending || nodes[$0]?.needsProof == true }
         return wave
     }
 
-    /// When the run halts if the present wave cannot be proven before; nil where none waits for its proof.
+    /// The deadline for the current wave to pass its validation against the live cluster. Nil if no wave waits for its
+    /// validation.
     package var proofDeadline: Instant? {
         isAdmitted ? nil : waitingSince.map { watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
     }
 
-    /// Nodes of the run that it has taken from the scheduler and not given back, as far as it knows.
+    /// The nodes that the run has cordoned, or may have cordoned, and has not uncordoned.
     package var cordonedNodes: [String] { nodes.filter(\.value.needsUncordon).map(\.key).sorted() }
 }
 
-/// A look through all nodes, kept until one of them gets further: in a big campaign a decision is to cost what is at work.
+/// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
+/// not scan all nodes.
 package struct NodeCounts: Sendable {
-    /// Nodes of the present wave about which something may still have to be decided.
+    /// The nodes of the current wave that have not recovered yet.
     package var unrecovered: [String]
-    /// How many nodes are out, or about to be.
+    /// The number of nodes that are cordoned, or about to be.
     package var unavailable: Int
-    /// How many are back for good, or left out.
+    /// The number of nodes that are finished or skipped.
     package var done: Int
 }

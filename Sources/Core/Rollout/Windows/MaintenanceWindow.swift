@@ -1,16 +1,16 @@
 package import ClusterModel
 
-/// When maintenance is allowed: on some days of the week, from one time of day to another, by a zone's clocks.
+/// A weekly period in which maintenance is allowed: days of the week, a start and an end time, and a time zone.
 ///
-/// Where clocks are put back, a time that comes twice opens the window at its second coming and closes it at its first;
-/// where they are put forward, a time that never comes counts as the moment of the jump. So a window is never longer
-/// than its owner could have meant.
+/// Daylight saving never makes a window longer than the user intended. When clocks are put back, a local time can occur
+/// twice. A start time then means the second occurrence, and an end time means the first. When clocks are put forward,
+/// a skipped time counts as the moment of the jump.
 package struct MaintenanceWindow: Hashable, Sendable {
-    /// 0 is Sunday.
+    /// The days of the week, where 0 is Sunday.
     package var days: Set<Int>
-    /// Minutes from midnight.
+    /// The start time, in minutes after midnight.
     package var start: Int
-    /// Minutes from midnight; at or before `start` it is on the next day.
+    /// The end time, in minutes after midnight. A value at or before `start` means the next day.
     package var end: Int
     package var zone: TimeZoneTable
 
@@ -21,7 +21,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
         self.zone = zone
     }
 
-    /// One opening, its end excluded.
+    /// One occurrence of the window. The end is exclusive.
     package struct Span: Hashable, Sendable {
         package var start: Instant
         package var end: Instant
@@ -32,7 +32,7 @@ package struct MaintenanceWindow: Hashable, Sendable {
         }
     }
 
-    /// Openings that begin on the day before the instant's day or later, in the order of time, over two weeks.
+    /// Returns the occurrences of the window in order, from the day before `instant` to two weeks after it.
     func spans(around instant: Instant) -> [Span] {
         let today = zone.local(at: instant).floored(by: 86_400)
         return (today - 1...today + 14).compactMap(span)
@@ -50,10 +50,11 @@ package struct MaintenanceWindow: Hashable, Sendable {
     }
 }
 
-/// All windows of a site; none means that maintenance is always allowed.
+/// All maintenance windows of a cluster. Without any window, maintenance is always allowed.
 package struct WindowSchedule: Hashable, Sendable {
     package var windows: [MaintenanceWindow]
-    /// How far the moments that are given and answered here are ahead of the clock on the wall.
+    /// The offset of the run's internal clock, which may be ahead of the wall clock. All times that this type takes and
+    /// returns include this offset.
     var clockOffset = Duration.zero
 
     package init(_ windows: [MaintenanceWindow] = []) {
@@ -62,14 +63,14 @@ package struct WindowSchedule: Hashable, Sendable {
 
     package var isAlwaysOpen: Bool { windows.isEmpty }
 
-    /// When it closes, if it is open now; windows that touch or overlap count as one.
+    /// Returns when the currently open window closes; nil if none is open. Windows that touch or overlap count as one.
     package func closing(after now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)
         return openings(around: now).first { $0.start <= now && now < $0.end }.map { $0.end + clockOffset }
     }
 
-    /// The next moment at which something that takes `duration` may start and is done before the closing; nil where no
-    /// opening of the next two weeks is long enough.
+    /// Returns the next time at which work of this duration can start and finish within one window. Nil if no window in
+    /// the next two weeks is long enough.
     package func start(for duration: Duration, from now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)
         for span in openings(around: now) {
@@ -79,16 +80,16 @@ package struct WindowSchedule: Hashable, Sendable {
         return nil
     }
 
-    /// When the next window opens, later than now; nil if none does within two weeks.
+    /// Returns when the next window opens after `now`. Nil if none opens within two weeks.
     package func nextOpening(after now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)
         return openings(around: now).first { $0.start > now }.map { $0.start + clockOffset }
     }
 
-    /// The moment's day as `2027-01-02`, by the clocks of the first window's zone.
+    /// Formats the day of `instant` as `2027-01-02`, in the time zone of the first window.
     package func day(of instant: Instant) -> String { zone.day(at: instant + (.zero - clockOffset)) }
 
-    /// The moment by the clocks of the first window's zone.
+    /// Formats `instant` in the time zone of the first window.
     package func text(_ instant: Instant) -> String { zone.text(instant + (.zero - clockOffset)) }
 
     private var zone: TimeZoneTable { windows.first?.zone ?? .utc }

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// A time zone as a table: from which moment on its clocks are how many seconds ahead of UTC.
+/// A time zone as a table of its UTC offsets in seconds, each with the time from which it applies.
 package struct TimeZoneTable: Hashable, Sendable {
     package struct OffsetChange: Hashable, Sendable {
         package var from: Instant
@@ -12,9 +12,9 @@ package struct TimeZoneTable: Hashable, Sendable {
         }
     }
 
-    /// As in the IANA time zone database: `Asia/Seoul`.
+    /// The name in the IANA time zone database, for example `Asia/Seoul`.
     package var name: String
-    /// In the order of time; the first holds for all time before as well.
+    /// The offset changes in chronological order. The first offset also applies to all earlier times.
     package var shifts: [OffsetChange]
 
     package init(name: String, shifts: [OffsetChange]) {
@@ -29,7 +29,7 @@ package struct TimeZoneTable: Hashable, Sendable {
 
     private static let days = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"]
 
-    /// What the zone's clocks show, as `Sat 2026-12-19 01:00 Asia/Seoul`.
+    /// Formats the local time, for example `Sat 2026-12-19 01:00 Asia/Seoul`.
     package func text(_ instant: Instant) -> String {
         let local = local(at: instant)
         let weekday = Int(((local.floored(by: 86_400)) % 7 + 7) % 7)
@@ -37,7 +37,7 @@ package struct TimeZoneTable: Hashable, Sendable {
         return "\(Self.days[weekday]) \(day(at: instant)) \(shown.dropFirst(11).prefix(5)) \(name)"
     }
 
-    /// The day that the zone's clocks show, as `2026-12-19`.
+    /// Formats the local date, for example `2026-12-19`.
     func day(at instant: Instant) -> String {
         String("\(Instant(milliseconds: local(at: instant) * 1000))".prefix(10))
     }
@@ -46,14 +46,15 @@ package struct TimeZoneTable: Hashable, Sendable {
         (shifts.last { $0.from <= instant } ?? shifts.first)?.offset ?? 0
     }
 
-    /// Seconds that the zone's clocks show, counted from 1970-01-01 00:00.
+    /// Returns the local time, in seconds since 1970-01-01 00:00.
     func local(at instant: Instant) -> Int64 { instant.milliseconds.floored(by: 1000) + offset(at: instant) }
 
-    /// The moments at which the clocks show this time: none in the hour that a spring skips, two in the one that an
-    /// autumn repeats.
+    /// Returns the instants that have this local time. There is none in the hour that daylight saving skips, and two in
+    /// the hour that it repeats.
     private func moments(ofLocal local: Int64) -> [Instant] {
         let rough = Instant(milliseconds: local * 1000)
-        // No zone is a day away from UTC, so on all but a few days of the year only one offset can apply.
+        // Every UTC offset is less than a day. So if the zone's offset does not change within a day of this time, only
+        // one offset can apply. That is the case on all but a few days of the year.
         guard shifts.contains(where: { abs($0.from.milliseconds - rough.milliseconds) < 86_400_000 }) else {
             return [Instant(milliseconds: (local - offset(at: rough)) * 1000)]
         }
@@ -61,17 +62,18 @@ package struct TimeZoneTable: Hashable, Sendable {
             .filter { self.local(at: $0) == local }.sorted()
     }
 
-    /// The moment from which on the clocks show at least this time, and go on doing so.
+    /// Returns the instant after which the local time never again falls below `local`. If daylight saving repeats that
+    /// local time, this is its second occurrence.
     func lastInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).last ?? leap(over: local)
     }
 
-    /// The first moment at which the clocks show at least this time.
+    /// Returns the first instant at which the local time is at least `local`.
     func firstInstant(atLocal local: Int64) -> Instant {
         moments(ofLocal: local).first ?? leap(over: local)
     }
 
-    /// When the clocks jump past a time that they never show.
+    /// Returns the instant at which the clocks jump over a local time that does not exist.
     private func leap(over local: Int64) -> Instant {
         let jump = zip(shifts, shifts.dropFirst()).first { before, after in
             let seconds = after.from.milliseconds.floored(by: 1000)

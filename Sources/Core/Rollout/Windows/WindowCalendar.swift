@@ -1,21 +1,22 @@
 package import ClusterModel
 
-/// Which waves of a plan fit into which opening of the maintenance windows.
+/// Assigns the waves of a plan to the upcoming maintenance windows.
 package struct WindowCalendar: Hashable, Sendable {
     package struct ScheduledWindow: Hashable, Sendable {
         package var start: Instant
         package var end: Instant
-        /// The numbers of the waves, in their order.
+        /// The numbers of the waves that fit into this window, in order.
         package var waves: [Int]
     }
 
     package private(set) var openings: [ScheduledWindow] = []
-    /// The first wave that is longer than every opening of the next two weeks; nil where there is none.
+    /// The number of the first wave that fits into no window of the next two weeks. Nil if all waves fit.
     package private(set) var firstOversizedWave: Int?
 
     /// - Parameters:
-    ///   - waves: how long each takes at most, and how long it is watched afterwards, before the next one.
-    ///   - now: when the run begins.
+    ///   - waves: for each wave, its maximum duration, and the time (`soak`) for which the cluster is watched before
+    ///     the next wave.
+    ///   - now: the start of the run.
     package init(_ schedule: WindowSchedule, waves: [(number: Int, time: Duration, soak: Duration)], from now: Instant)
     {
         var free = now
