@@ -1,14 +1,14 @@
-/// The files of the folder `playbooks/`, as they are built into the program.
+/// The files of the `playbooks/` folder, embedded in the executable.
 package enum BuiltInPlaybooks {
-    /// The paths below that folder, sorted.
+    /// The paths of all files, relative to `playbooks/`, sorted.
     package static var paths: [String] { files.keys.sorted() }
 
-    /// The names that `--playbook` takes, sorted.
+    /// The playbook names that `--playbook` accepts, sorted.
     package static var names: [String] {
         paths.filter { $0.hasSuffix(".yaml") }.map { String($0.dropLast(5)) }.sorted()
     }
 
-    /// - Parameter path: a path below that folder, or the name of a playbook.
+    /// - Parameter path: a path relative to `playbooks/`, or the name of a playbook.
     package static func text(of path: String) -> String? {
         (files[path] ?? files["\(path).yaml"]).map { String(decoding: $0, as: UTF8.self) }
     }

@@ -1,7 +1,7 @@
 import CLibCurl
 import Foundation
 
-/// libcurl's side of one exchange.
+/// The libcurl easy handle of one transfer.
 final class CurlHandle {
     let curl = curl_easy_init()
     private let transfer: HTTPTransfer
@@ -10,7 +10,7 @@ final class CurlHandle {
     private let errorBuffer = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private let upload: Upload
 
-    /// The request's body, of which so much has left.
+    /// The request body, and the number of bytes that were sent.
     private final class Upload {
         let bytes: [UInt8]
         var sent = 0
@@ -51,7 +51,8 @@ final class CurlHandle {
         set(CURLOPT_TIMEOUT_MS, request.timeout.wholeMilliseconds)
         if request.acceptsGzip { set(CURLOPT_ACCEPT_ENCODING, "gzip") }
         for (name, value) in request.headers { headers = curl_slist_append(headers, "\(name): \(value)") }
-        // Otherwise a long body waits a second for a server that does not answer to "Expect: 100-continue".
+        // Disable "Expect: 100-continue". Otherwise libcurl waits one second before it sends a large body, if the
+        // server ignores that header.
         headers = curl_slist_append(headers, "Expect:")
         evenkeel_curl_set_list(curl, CURLOPT_HTTPHEADER, headers)
         if request.body != nil || request.method == .POST {
@@ -78,7 +79,7 @@ final class CurlHandle {
             set(CURLOPT_FORBID_REUSE, 1)
             set(CURLOPT_DNS_CACHE_TIMEOUT, 0)
         }
-        // An empty text keeps libcurl from asking the environment.
+        // An empty string stops libcurl from using the proxy variables of the environment.
         set(CURLOPT_PROXY, options.proxy.map(Self.withRemoteDNS) ?? "")
         set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
         if let socket = options.socket { set(CURLOPT_UNIX_SOCKET_PATH, socket) }
@@ -88,13 +89,13 @@ final class CurlHandle {
         }
     }
 
-    /// Names are the business of a SOCKS proxy, as kubectl has it: this machine may not know them.
+    /// Lets a SOCKS proxy resolve host names, as kubectl does. This machine may be unable to resolve them.
     private static func withRemoteDNS(_ proxy: String) -> String {
         proxy.hasPrefix("socks5://") ? "socks5h" + proxy.dropFirst("socks5".count) : proxy
     }
 
     private func configureTLS(_ options: HTTPOptions) {
-        // libcurl has folders of its own, which would count besides what is said here.
+        // Disable libcurl's default CA folder, which would be trusted in addition to the configured CAs.
         evenkeel_curl_set_text(curl, CURLOPT_CAPATH, nil)
         switch options.trust {
         case .system(nil): evenkeel_curl_set_text(curl, CURLOPT_CAINFO, SystemCABundle.file)
@@ -158,7 +159,7 @@ final class CurlHandle {
 
     // MARK: The end
 
-    /// What libcurl's result means.
+    /// Converts libcurl's result code.
     func finish(_ result: CURLcode) -> Result<Void, any Error> {
         if transfer.mode == .serverCertificate { storeCertificate() }
         return result == CURLE_OK ? .success(()) : .failure(httpError(result))
@@ -195,19 +196,19 @@ final class CurlHandle {
         }
     }
 
-    /// No answer has come over the connection, neither now nor before.
+    /// True if the connection is new and has delivered no response.
     private var isFirstUseOfConnection: Bool {
         evenkeel_curl_number(curl, CURLINFO_NUM_CONNECTS) > 0 && evenkeel_curl_number(curl, CURLINFO_RESPONSE_CODE) == 0
     }
 
-    /// The connection to the proxy was all there was.
+    /// True if the transfer got no further than the connection to the proxy.
     private var isOnlyAtProxy: Bool { evenkeel_curl_length(curl, CURLINFO_PRETRANSFER_TIME_T) == 0 }
 
-    /// In libcurl's words, or OpenSSL's.
+    /// The error message of libcurl or OpenSSL.
     private var reason: String { String(cString: errorBuffer) }
 
-    /// By OpenSSL's result of the verification (`x509_vfy.h`); where libcurl's first value of 1 still stands, or there is no
-    /// complaint, it is the name.
+    /// Classifies the result of OpenSSL's certificate verification (`x509_vfy.h`). If OpenSSL found no error (0) or the
+    /// value is still libcurl's initial 1, the cause is a host name mismatch.
     private var verificationError: HTTPError.TLSError {
         switch evenkeel_curl_number(curl, CURLINFO_SSL_VERIFYRESULT) {
         case 0, 1, 62, 64: .hostNameMismatch
@@ -228,7 +229,7 @@ final class CurlHandle {
         return ends.contains(where: reason.contains) ? .handshakeAborted : .other(reason)
     }
 
-    /// The alerts by which a server turns a client away (RFC 8446, 6.2).
+    /// True for the TLS alerts by which a server rejects a client (RFC 8446, 6.2).
     private var isClientCertificateRejected: Bool {
         let reasons = ["certificate", "unknown ca", "handshake failure", "access denied", "decrypt error"]
         return reason.contains("alert") && reasons.contains(where: reason.contains)
@@ -236,14 +237,14 @@ final class CurlHandle {
 }
 
 extension HTTPTransfer {
-    /// The one whose context libcurl gives back; it lives as long as its handle.
+    /// Returns the transfer for a libcurl callback context. The transfer lives as long as its handle.
     fileprivate static func fromContext(_ context: UnsafeMutableRawPointer?) -> HTTPTransfer? {
         context.map { Unmanaged<HTTPTransfer>.fromOpaque($0).takeUnretainedValue() }
     }
 }
 
 extension Duration {
-    /// At least one: none means no limit to libcurl.
+    /// The duration in milliseconds, at least 1, because libcurl treats 0 as no limit.
     fileprivate var wholeMilliseconds: Int {
         let (seconds, attoseconds) = components
         return max(1, Int(clamping: seconds) * 1000 + Int(attoseconds / 1_000_000_000_000_000))

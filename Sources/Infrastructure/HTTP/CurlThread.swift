@@ -3,20 +3,20 @@ import Foundation
 import Synchronization
 import SystemPackage
 
-/// The thread on which libcurl carries out all exchanges of the process.
+/// Runs all HTTP transfers of the process on one libcurl thread.
 final class CurlThread: Sendable {
     enum Command: Sendable {
         case start(HTTPTransfer)
-        /// The task has room for more bytes again.
+        /// Resumes a paused transfer, because its reader can take more bytes.
         case resume(HTTPTransfer)
-        /// Nobody waits for it any more, whether or not it has ended.
+        /// Removes a transfer, finished or not, because no task waits for it any more.
         case remove(HTTPTransfer)
     }
 
     static let shared = CurlThread()
 
     private let commands = Mutex<[Command]>([])
-    /// A byte in this pipe wakes the thread.
+    /// Writing a byte to this pipe wakes the thread.
     private let wakeUpPipe: (hear: FileDescriptor, ring: FileDescriptor)
 
     private init() {
@@ -39,7 +39,7 @@ final class CurlThread: Sendable {
         if isFirst { _ = try? wakeUpPipe.ring.writeAll([0]) }
     }
 
-    /// Everything that was ordered since the last time.
+    /// Returns and clears all pending commands.
     fileprivate func takeCommands() -> [Command] {
         commands.withLock { commands in
             defer { commands = [] }
@@ -54,15 +54,16 @@ final class CurlThread: Sendable {
     }
 }
 
-/// What never leaves the thread.
+/// The libcurl event loop. Its state is used only on the libcurl thread.
 private final class CurlEventLoop {
     private let thread: CurlThread
     private let multi = curl_multi_init()
     private var running: [ObjectIdentifier: CurlHandle] = [:]
-    /// Of the ways that take only so many at once.
+    /// The number of active transfers and the queue of waiting transfers, for each `HTTPOptions` value that limits
+    /// concurrent requests.
     private var queues: [HTTPOptions: (inside: Int, waiting: [HTTPTransfer])] = [:]
 
-    /// Of connections that nobody uses, so many are kept.
+    /// The maximum number of idle connections to keep.
     private static let maxIdleConnections = 256
 
     init(_ thread: CurlThread) {
@@ -78,13 +79,13 @@ private final class CurlEventLoop {
             curl_multi_perform(multi, &count)
             finishCompletedTransfers()
             var wakeUp = curl_waitfd(fd: thread.wakeUpDescriptor, events: Int16(CURL_WAIT_POLLIN), revents: 0)
-            // libcurl's own timers end the wait as well.
+            // The poll returns before this timeout if one of libcurl's own timers expires.
             curl_multi_poll(multi, &wakeUp, 1, 60_000, nil)
             if wakeUp.revents != 0 { thread.drainWakeUpPipe() }
         }
     }
 
-    /// A write to a closed connection is an error and no signal.
+    /// Blocks SIGPIPE, so that a write to a closed connection returns an error.
     private static func ignoreBrokenPipes() {
         var signals = sigset_t()
         sigemptyset(&signals)
@@ -127,7 +128,7 @@ private final class CurlEventLoop {
         if let next { admit(next) }
     }
 
-    /// Tells the tasks whose exchanges have ended.
+    /// Passes the results of finished transfers to their tasks.
     private func finishCompletedTransfers() {
         var remaining: Int32 = 0
         while let message = curl_multi_info_read(multi, &remaining)?.pointee {

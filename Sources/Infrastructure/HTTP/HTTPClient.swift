@@ -1,15 +1,15 @@
 import Foundation
 
-/// Asks servers over HTTP/1.1, by libcurl. Connections are kept for the next request that goes the same way.
+/// An HTTP/1.1 client based on libcurl. Connections are reused for later requests with the same options.
 package struct HTTPClient: Sendable {
     package var options: HTTPOptions
 
     package init(_ options: HTTPOptions = HTTPOptions()) { self.options = options }
 
-    /// Sends a request and reads the whole answer.
+    /// Sends a request and reads the whole response.
     ///
-    /// - Parameter size: how many bytes the answer may have.
-    /// - Throws: ``HTTPTrouble``.
+    /// - Parameter size: the maximum size of the response in bytes.
+    /// - Throws: ``HTTPError``.
     package func exchange(_ request: HTTPRequest, upTo size: Int = 512 << 20) async throws -> HTTPResponse {
         try await transfer(request, .buffered(limit: size)) { transfer in
             let head = try await transfer.head()
@@ -17,9 +17,9 @@ package struct HTTPClient: Sendable {
         }
     }
 
-    /// Sends a request and hands over its answer as it comes; when `body` returns, the rest is not waited for.
+    /// Sends a request and streams the response to `body`. When `body` returns, the rest of the response is discarded.
     ///
-    /// - Throws: ``HTTPTrouble``.
+    /// - Throws: ``HTTPError``.
     package func stream<Value>(
         _ request: HTTPRequest,
         _ body: (HTTPStatusAndHeaders, HTTPBodyStream) async throws -> Value
@@ -39,9 +39,9 @@ package struct HTTPClient: Sendable {
         }
     }
 
-    /// The certificate that a server shows, in PEM, trusted or not.
+    /// Returns the server's certificate in PEM format, without verifying it.
     ///
-    /// - Throws: ``HTTPTrouble``.
+    /// - Throws: ``HTTPError``.
     package func certificate(of url: String, within timeout: Duration) async throws -> String? {
         var unverified = self
         unverified.options.trust = .insecure
@@ -51,8 +51,10 @@ package struct HTTPClient: Sendable {
         }
     }
 
-    /// Whether a server turns us away for our certificate, or for the lack of one. With TLS 1.3 it says so only once the
-    /// request is on its way, and the words are lost where the connection breaks under that.
+    /// True if the server rejects the client certificate, or demands one.
+    ///
+    /// The check uses TLS 1.2, where the server rejects a client during the handshake. With TLS 1.3, the rejection
+    /// comes after the request is sent, and is lost if the connection breaks.
     package func isClientCertificateRejected(by url: String, within timeout: Duration) async throws -> Bool {
         do {
             try await transfer(HTTPRequest(.GET, url, timeout: timeout), .handshakeOnly) { try await $0.end() }
@@ -98,28 +100,28 @@ package struct HTTPClient: Sendable {
     }
 }
 
-/// An answer's bytes as they arrive.
+/// The body of a streamed response.
 package struct HTTPBodyStream: Sendable {
     let transfer: HTTPTransfer
 
-    /// Some more of them; nil after the last.
+    /// Returns the next bytes, or nil at the end.
     ///
-    /// - Throws: ``HTTPTrouble``.
+    /// - Throws: ``HTTPError``.
     package func next() async throws -> [UInt8]? { try await transfer.next() }
 
-    /// What is left.
+    /// Reads all remaining bytes.
     ///
-    /// - Throws: ``HTTPTrouble``.
+    /// - Throws: ``HTTPError``.
     package func rest() async throws -> [UInt8] {
         var all: [UInt8] = []
         while let bytes = try await next() { all += bytes }
         return all
     }
 
-    /// Hands over the lines as they arrive, until `take` answers false. Empty ones are left out, and a last one without its
-    /// end.
+    /// Passes each line to `take` as it arrives, until `take` returns false. Skips empty lines, and a last line without
+    /// a newline.
     ///
-    /// - Throws: ``HTTPTrouble``, and what `take` throws.
+    /// - Throws: ``HTTPError``, or the error that `take` throws.
     package func eachLine(_ take: ([UInt8]) async throws -> Bool) async throws {
         var partialLine: [UInt8] = []
         while let bytes = try await next() {

@@ -1,50 +1,50 @@
-/// Why there is no answer, or no whole one.
+/// The reason why an HTTP request got no complete response.
 package enum HTTPError: Error, Hashable {
-    /// Not a URL that begins with http: or https:.
+    /// The URL does not begin with http: or https:.
     case badURL(String)
-    /// The machine's own settings do not do: a certificate, a key or a file of authorities.
+    /// A local TLS setting is invalid: the client certificate, its key, or the CA file.
     case invalidTLSSettings(String)
-    /// No address belongs to the name: the proxy's where there is one.
+    /// The DNS lookup of the server, or of the proxy if there is one, has failed.
     case unknownHost
-    /// There is no connection, to the proxy where there is one.
+    /// Connecting to the server, or to the proxy if there is one, has failed.
     ///
-    /// - Parameter code: an `errno`; 0 where the system gave none.
+    /// - Parameter code: an `errno`; 0 if the system gave none.
     case notConnected(code: Int32)
-    /// The proxy made no connection.
+    /// The proxy did not connect to the server.
     ///
-    /// - Parameter status: what it answered; 0 where it did not say, 407 where it wants a login.
+    /// - Parameter status: the proxy's HTTP status; 407 if it needs a login, 0 if unknown.
     case proxyFailed(status: Int)
     case tls(TLSError)
-    /// Time was up.
+    /// The request timed out.
     ///
-    /// - Parameter isSent: whether there was a connection, so that the request may have arrived.
+    /// - Parameter isSent: true if a connection existed, so the request may have reached the server.
     case timeout(isSent: Bool)
-    /// The connection ended before the answer did.
+    /// The connection closed before the response was complete.
     ///
     /// - Parameters:
-    ///   - code: an `errno`; 0 where the system gave none.
-    ///   - isFirst: nothing had ever come over this connection, so that the server may not have liked us at all.
+    ///   - code: an `errno`; 0 if the system gave none.
+    ///   - isFirst: true if this connection never delivered a response, so the server may have rejected the client.
     case connectionLost(code: Int32, isFirst: Bool)
-    /// The answer is longer than the request allows.
+    /// The response exceeds the size limit.
     case responseTooLarge
 
-    /// Why a handshake failed.
+    /// The reason why a TLS handshake failed.
     package enum TLSError: Hashable, Sendable {
-        /// The server's certificate, or one of those that vouch for it, is over.
+        /// The server's certificate, or one in its chain, has expired.
         case expired
-        /// By this machine's clock.
+        /// The certificate is not valid yet, according to this machine's clock.
         case notYetValid
-        /// No known authority vouches for it.
+        /// No trusted CA has signed the certificate.
         case unknownAuthority
-        /// It is made out to others.
+        /// The certificate is for another host name.
         case hostNameMismatch
-        /// The server did not take our certificate, or wants one.
+        /// The server rejected the client certificate, or demands one.
         case clientCertificateRejected
-        /// What answers speaks something else.
+        /// The server does not speak TLS.
         case notTLS
-        /// The server ended the connection amid the handshake.
+        /// The server closed the connection during the handshake.
         case handshakeAborted
-        /// In OpenSSL's words.
+        /// Any other error, with OpenSSL's message.
         case other(String)
     }
 }

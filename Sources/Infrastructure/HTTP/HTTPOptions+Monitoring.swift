@@ -1,14 +1,14 @@
 extension HTTPOptions {
-    /// For a question now and then, which follows where the answer leads.
+    /// The HTTP options for occasional queries, for example to Prometheus. Redirects are followed.
     ///
     /// - Parameters:
-    ///   - authorities: a file of certificate authorities that are trusted besides the machine's; nil for none.
-    ///   - proxy: its URL; nil for the straight way.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's; nil for none.
+    ///   - proxy: the proxy's URL; nil for a direct connection.
     package static func forQueries(trusting authorities: String?, proxy: String? = nil) -> HTTPOptions {
         HTTPOptions(trust: .system(and: authorities), proxy: proxy, followsRedirects: true)
     }
 
-    /// For probes, whose looks are good or bad at the moment at which they are begun, as for somebody who is new.
+    /// Options for probes. Each request opens a new connection, so that it shows what a new client would get.
     package static func forProbes(trusting authorities: String?) -> HTTPOptions {
         HTTPOptions(trust: .system(and: authorities), usesFreshConnections: true)
     }

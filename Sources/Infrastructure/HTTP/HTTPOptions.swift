@@ -1,18 +1,18 @@
 import Foundation
 
-/// How a server is reached, and by what it is known to be the right one.
+/// The connection options of an HTTP client: TLS, proxy and timeouts.
 package struct HTTPOptions: Hashable, Sendable {
-    /// Who vouches for a server's certificate.
+    /// The certificate authorities that verify a server's certificate.
     package enum TLSTrust: Hashable, Sendable {
-        /// The machine's authorities, and those in a file of certificates.
+        /// The system's CAs, plus those in an optional file.
         case system(and: String?)
-        /// These authorities alone, in PEM.
+        /// Only these CAs, in PEM format.
         case only(String)
-        /// Nobody is asked.
+        /// The certificate is not verified.
         case insecure
     }
 
-    /// A client certificate and its key, in PEM.
+    /// A client certificate and its key, in PEM format.
     package struct ClientCertificate: Hashable, Sendable {
         package var certificate: String
         package var key: String
@@ -22,23 +22,23 @@ package struct HTTPOptions: Hashable, Sendable {
 
     package var trust: TLSTrust
     package var identity: ClientCertificate?
-    /// The URL of an HTTP or SOCKS5 proxy; nil for the straight way, whatever the environment says.
+    /// The URL of an HTTP or SOCKS5 proxy. Nil connects directly, and ignores the proxy variables of the environment.
     package var proxy: String?
-    /// Where to dial instead of the URL's host and port, to which the certificate is held all the same.
+    /// The address to connect to instead of the URL's host and port. The certificate must still match the URL.
     package var connectTo: (host: String, port: Int)? {
         get { connectAddress.map { ($0.host, $0.port) } }
         set { connectAddress = newValue.map { HostAndPort(host: $0.host, port: $0.port) } }
     }
-    /// The path of a Unix socket to dial instead.
+    /// The path of a Unix socket to connect to instead of the URL's host.
     package var socket: String?
-    /// For a connection, with its handshake.
+    /// The timeout for connecting, including the TLS handshake.
     package var connectTimeout: Duration
-    /// So long nothing may arrive or leave, in whole seconds; nil for any time.
+    /// The maximum time without any transferred byte, rounded up to seconds. Nil for no limit.
     package var idleTimeout: Duration?
     package var followsRedirects: Bool
-    /// Whether each request has a connection of its own, as somebody new would.
+    /// True if each request uses a new connection and a new DNS lookup, like a new client.
     package var usesFreshConnections: Bool
-    /// How many requests are under way at once; the others wait.
+    /// The maximum number of concurrent requests. Further requests wait. Nil for no limit.
     package var maxConcurrentRequests: Int?
 
     private struct HostAndPort: Hashable {
@@ -70,21 +70,22 @@ package struct HTTPOptions: Hashable, Sendable {
     }
 }
 
-/// The authorities that this machine trusts.
+/// The CA certificates that this machine trusts.
 enum SystemCABundle {
-    /// Where Debian, Fedora and its relatives, SUSE, and Alpine keep them in one file.
+    /// The paths of the CA bundle on Debian, the Fedora family, SUSE and Alpine.
     private static let knownPaths = [
         "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
         "/etc/ssl/cert.pem",
     ]
 
-    /// Nil where there are none. `SSL_CERT_FILE` names another one, as for every program that uses OpenSSL.
+    /// The path of the CA bundle. Nil if there is none. `SSL_CERT_FILE` overrides it, as in other programs that use
+    /// OpenSSL.
     static let file: String? = {
         let own = ProcessInfo.processInfo.environment["SSL_CERT_FILE"].flatMap { $0.isEmpty ? nil : $0 }
         return own ?? knownPaths.first(where: FileManager.default.fileExists)
     }()
 
-    /// With those of another file, in one text.
+    /// Returns the system's CA bundle joined with another file, as PEM text.
     static func joined(with file: String) -> String {
         [self.file, file].compactMap(\.self).compactMap { path -> String? in
             do { return try String(contentsOfFile: path, encoding: .utf8) } catch {

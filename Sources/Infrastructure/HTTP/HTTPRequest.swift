@@ -1,4 +1,3 @@
-/// What is asked of a server.
 package struct HTTPRequest: Sendable {
     package enum Method: String, Sendable {
         case GET, POST, PUT, PATCH, DELETE
@@ -7,11 +6,10 @@ package struct HTTPRequest: Sendable {
     package var method: Method
     package var url: String
     package var headers: [(name: String, value: String)]
-    /// Nil for none.
     package var body: [UInt8]?
-    /// For the whole exchange, from the search for the server to the last byte of its answer.
+    /// The timeout for the whole request, from the DNS lookup to the last byte of the response.
     package var timeout: Duration
-    /// Whether the answer may come packed; it is unpacked on its way.
+    /// True if the response may be compressed with gzip. The client decompresses it.
     package var acceptsGzip: Bool
     package var logLabel: HTTPLogLabel
 
@@ -34,14 +32,14 @@ package struct HTTPRequest: Sendable {
     }
 }
 
-/// How an answer begins.
+/// The status and headers of a response.
 package struct HTTPStatusAndHeaders: Hashable, Sendable {
     package var status = 0
-    /// By name in lower case; of several with one name the last.
+    /// The headers, by lowercase name. If a name repeats, the last value wins.
     package var headers: [String: String] = [:]
 }
 
-/// An answer that was read to its end.
+/// A complete HTTP response.
 package struct HTTPResponse: Hashable, Sendable {
     package var head: HTTPStatusAndHeaders
     package var bytes: [UInt8]

@@ -1,28 +1,28 @@
 import Synchronization
 
-/// One exchange, between the thread on which libcurl works and the task that waits for the answer.
+/// The state of one HTTP request, shared by the libcurl thread and the task that waits for the response.
 final class HTTPTransfer: Sendable {
     enum Mode: Hashable {
-        /// The answer at once, if it has no more bytes than this.
+        /// Buffers the whole response, up to `limit` bytes.
         case buffered(limit: Int)
-        /// Whatever has arrived.
+        /// Streams the response as it arrives.
         case streaming
-        /// No answer, but the server's certificate.
+        /// Only fetches the server's certificate.
         case serverCertificate
-        /// No answer, but the end of a handshake in which the server looks at our certificate first: not TLS 1.3.
+        /// Only completes a TLS 1.2 handshake, in which the server checks the client certificate.
         case handshakeOnly
     }
 
-    /// What became of bytes that have arrived.
+    /// The result of offering received bytes to the transfer.
     enum DeliveryResult {
         case accepted
-        /// The task has enough to do: they must come again.
+        /// The buffer is full. libcurl must pause, and deliver the bytes again later.
         case paused
-        /// There are too many.
+        /// The response exceeds the size limit.
         case tooLarge
     }
 
-    /// What the task waits for.
+    /// The event that the task waits for.
     private enum AwaitedEvent {
         case head, bytes, end
     }
@@ -45,7 +45,7 @@ final class HTTPTransfer: Sendable {
             }
         }
 
-        /// Whoever waits for what is there now.
+        /// Removes and returns the waiting task, if the event that the task waits for has happened.
         mutating func takeWaiter() -> CheckedContinuation<Void, Never>? {
             guard let waiter, has(waiter.mark) else { return nil }
             self.waiter = nil
@@ -53,7 +53,7 @@ final class HTTPTransfer: Sendable {
         }
     }
 
-    /// So much is kept for a task that has not come for it.
+    /// The maximum number of bytes to buffer for a slow reader. When the buffer is full, the transfer pauses.
     private static let maxBufferedBytes = 4 << 20
 
     let request: HTTPRequest
@@ -76,7 +76,7 @@ final class HTTPTransfer: Sendable {
         return value
     }
 
-    /// A line of the answer's head; an empty one ends it.
+    /// Takes one line of the response head. An empty line ends the head.
     func take(header line: String) {
         change { state in
             guard !state.hasHead else { return }
@@ -110,7 +110,7 @@ final class HTTPTransfer: Sendable {
 
     func take(certificate: String) { change { $0.certificate = certificate } }
 
-    /// Only the first end counts.
+    /// Ends the transfer with this result. Later calls are ignored.
     func end(_ end: Result<Void, any Error>) {
         change { state in
             if state.end == nil { state.end = end }
@@ -137,7 +137,7 @@ final class HTTPTransfer: Sendable {
         try state.withLock { try $0.end?.get() }
     }
 
-    /// Everything, once all of it is there.
+    /// Waits for the end of the response, and returns all bytes.
     func rest() async throws -> [UInt8] {
         try await end()
         return state.withLock { state in
@@ -146,7 +146,7 @@ final class HTTPTransfer: Sendable {
         }
     }
 
-    /// What has arrived since the last time; nil after the last byte.
+    /// Returns the bytes that have arrived since the last call. Nil after the last byte.
     func next() async throws -> [UInt8]? {
         await wait(for: .bytes)
         let (bytes, wasPaused) = try state.withLock { state in
@@ -174,6 +174,6 @@ final class HTTPTransfer: Sendable {
 }
 
 extension HTTPStatusAndHeaders {
-    /// Whether it only names another place to ask.
+    /// True for a redirect with a `Location` header.
     fileprivate var isRedirect: Bool { [301, 302, 303, 307, 308].contains(status) && headers["location"] != nil }
 }

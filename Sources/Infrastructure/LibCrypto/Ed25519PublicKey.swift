@@ -1,6 +1,6 @@
 import CLibCrypto
 
-/// The public half of an Ed25519 key (RFC 8032).
+/// An Ed25519 public key (RFC 8032).
 package struct Ed25519PublicKey: Hashable, Sendable {
     private let bytes: [UInt8]
 
@@ -10,7 +10,7 @@ package struct Ed25519PublicKey: Hashable, Sendable {
         self.bytes = bytes
     }
 
-    /// Whether the secret half has signed these bytes.
+    /// True if the signature of the message is valid for this key.
     package func hasSigned(_ message: [UInt8], with signature: [UInt8]) -> Bool {
         guard signature.count == 64, let context = EVP_MD_CTX_new() else { return false }
         defer { EVP_MD_CTX_free(context) }
@@ -21,7 +21,7 @@ package struct Ed25519PublicKey: Hashable, Sendable {
     }
 }
 
-/// The SHA-512 digest of bytes that are all there.
+/// Computes the SHA-512 digest of a byte array.
 package enum SHA512 {
     package static func digest(of bytes: [UInt8]) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: Int(EVP_MAX_MD_SIZE)) { digest, count in

@@ -1,14 +1,14 @@
-// How OpenSSH encrypts its private key files (PROTOCOL.key in the OpenSSH sources).
+// Decrypts OpenSSH private key files (PROTOCOL.key in the OpenSSH sources).
 import CLibCrypto
 
 package enum OpenSSHKeyCipher {
     /// Decrypts the private section of a key file.
     ///
     /// - Parameters:
-    ///   - cipher: its name in the file, such as `aes256-ctr`.
-    ///   - rounds: how often the passphrase is hashed.
-    /// - Returns: nil for a cipher that is not known here, and for a section of a wrong length. A wrong passphrase gives
-    ///   other bytes.
+    ///   - cipher: the cipher's name in the file, such as `aes256-ctr`.
+    ///   - rounds: the number of bcrypt rounds.
+    /// - Returns: nil for an unknown cipher or a section of invalid length. A wrong passphrase returns wrong bytes, not
+    ///   nil.
     package static func decrypt(
         _ section: [UInt8],
         cipher: String,
@@ -49,7 +49,7 @@ package enum OpenSSHKeyCipher {
     }
 }
 
-/// A key from a passphrase: `bcrypt_pbkdf` of OpenBSD (lib/libutil/bcrypt_pbkdf.c), which is slow on purpose.
+/// Derives a key from a passphrase with OpenBSD's `bcrypt_pbkdf` (lib/libutil/bcrypt_pbkdf.c), which is slow by design.
 private enum BcryptKeyDerivation {
     static func key(from passphrase: [UInt8], salt: [UInt8], rounds: Int, count: Int) -> [UInt8] {
         let secret = words(sha512(passphrase))
@@ -62,7 +62,7 @@ private enum BcryptKeyDerivation {
                 last = hash(secret, words(sha512(last)))
                 for index in sum.indices { sum[index] ^= last[index] }
             }
-            // The bytes of the blocks take turns.
+            // Interleave the bytes of the blocks.
             for (index, byte) in sum.enumerated() where index * blocks + block < key.count {
                 key[index * blocks + block] = byte
             }
@@ -70,7 +70,8 @@ private enum BcryptKeyDerivation {
         return Array(key.prefix(count))
     }
 
-    /// bcrypt on two digests: Blowfish with keys made of both by turns, on a fixed text.
+    /// Computes the bcrypt hash of two digests. Runs Blowfish's key expansion with each digest in turn, then encrypts a
+    /// fixed text.
     private static func hash(_ secret: [UInt32], _ salt: [UInt32]) -> [UInt8] {
         var cipher = Blowfish()
         cipher.expand(with: secret, salt)
@@ -98,13 +99,13 @@ private enum BcryptKeyDerivation {
     }
 }
 
-/// Blowfish with a key schedule that libcrypto has no function for.
+/// Blowfish with bcrypt's key schedule, which libcrypto does not offer.
 private struct Blowfish {
-    /// The 18 numbers of the schedule and the four tables with 256 each, as they lie in memory.
+    /// The number of 32-bit words in the state: 18 subkeys, then four S-boxes of 256 words.
     private static let count = 18 + 4 * 256
     private var state = start
 
-    /// They begin as the fraction of pi.
+    /// The initial state is the fractional digits of pi.
     private static let start: BF_KEY = {
         var key = BF_KEY()
         withUnsafeMutableBytes(of: &key) { bytes in
@@ -114,7 +115,7 @@ private struct Blowfish {
         return key
     }()
 
-    /// - Parameter salt: mixed into what is encrypted.
+    /// - Parameter salt: XORed into each block before it is encrypted.
     mutating func expand(with key: [UInt32], _ salt: [UInt32] = [0, 0]) {
         withUnsafeMutablePointer(to: &state) { state in
             let words = UnsafeMutableRawPointer(state).assumingMemoryBound(to: UInt32.self)
@@ -140,7 +141,7 @@ private struct Blowfish {
         text.withUnsafeMutableBufferPointer { BF_encrypt($0.baseAddress.map { $0 + index }, &state) }
     }
 
-    /// By Machin's formula: pi is 16 times the arc tangent of 1/5 less 4 times that of 1/239.
+    /// Computes the fractional digits of pi by Machin's formula: pi = 16 arctan(1/5) - 4 arctan(1/239).
     private static func fractionOfPi(_ count: Int) -> [UInt32] {
         let (fraction, spare) = (count * 32, 64)
         let pi = arcTangent(5, bits: fraction + spare)
@@ -158,7 +159,7 @@ private struct Blowfish {
         }
     }
 
-    /// The arc tangent of `1 / divisor`, with so many bits behind the point.
+    /// The arc tangent of `1 / divisor`, as a fixed-point number with `bits` fractional bits.
     private static func arcTangent(_ divisor: UInt, bits: Int) -> OpaquePointer? {
         let (sum, power, term) = (BN_new(), BN_new(), BN_new())
         defer { for number in [power, term] { BN_free(number) } }

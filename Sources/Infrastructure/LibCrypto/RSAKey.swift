@@ -1,20 +1,20 @@
 import CLibCrypto
 
-/// An RSA key with both its halves.
+/// An RSA key pair.
 package struct RSAKey: Sendable {
     package let secret: SigningKey
-    /// The public numbers, highest byte first, without leading zeros.
+    /// The public modulus and exponent, big-endian, without leading zeros.
     package let modulus: [UInt8]
     package let exponent: [UInt8]
 
-    /// Reads a key in PEM format.
+    /// Parses a key in PEM format.
     ///
-    /// - Returns: nil for another kind of key, and where the passphrase does not open it.
+    /// - Returns: nil for another key type, or for a wrong passphrase.
     package init?(pem: String, passphrase: String?) {
         let key = pem.withCString { text in
             let memory = BIO_new_mem_buf(text, CInt(pem.utf8.count))
             defer { BIO_free(memory) }
-            // Without a passphrase, the library would ask for one on the terminal.
+            // Always pass a passphrase. Otherwise libcrypto would ask for one on the terminal.
             return (passphrase ?? "").withCString {
                 PEM_read_bio_PrivateKey(memory, nil, nil, UnsafeMutableRawPointer(mutating: $0))
             }
@@ -23,12 +23,12 @@ package struct RSAKey: Sendable {
         self.init(key)
     }
 
-    /// - Parameter numbers: modulus, public and private exponent, the inverse of q, p and q, highest byte first.
+    /// - Parameter numbers: the modulus, the public and private exponents, the inverse of q, p and q, all big-endian.
     package init?(numbers: [[UInt8]]) {
         guard numbers.count == 6, let rsa = RSA_new() else { return nil }
         defer { RSA_free(rsa) }
         let parts = numbers.map { BN_bin2bn($0, CInt($0.count), nil) }
-        // From here on, the key owns its numbers.
+        // The RSA object takes ownership of the numbers.
         guard RSA_set0_key(rsa, parts[0], parts[1], parts[2]) == 1, RSA_set0_factors(rsa, parts[4], parts[5]) == 1,
             RSA_set0_crt_params(
                 rsa,
@@ -43,7 +43,7 @@ package struct RSAKey: Sendable {
         self.init(key)
     }
 
-    /// The private exponent modulo a prime less one.
+    /// The private exponent modulo (prime - 1).
     private static func crtExponent(_ exponent: OpaquePointer?, _ prime: OpaquePointer?) -> OpaquePointer? {
         let (context, result, less) = (BN_CTX_new(), BN_new(), BN_dup(prime))
         defer {

@@ -1,6 +1,6 @@
 import CLibCrypto
 
-/// The SHA-256 digest of bytes that come in pieces.
+/// Computes a SHA-256 digest incrementally.
 package struct SHA256: ~Copyable {
     private let context: OpaquePointer
 
@@ -17,7 +17,7 @@ package struct SHA256: ~Copyable {
         EVP_DigestUpdate(context, bytes.baseAddress, bytes.count)
     }
 
-    /// The 32 bytes of the digest.
+    /// Returns the 32 bytes of the digest.
     package consuming func finish() -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: Int(EVP_MAX_MD_SIZE)) { digest, count in
             var length: UInt32 = 0
@@ -33,7 +33,7 @@ package struct SHA256: ~Copyable {
     }
 }
 
-/// The SHA-1 digest, by which OpenSSH names connections; it protects nothing.
+/// The SHA-1 digest. Used only to name connections as OpenSSH does, not for security.
 package enum SHA1 {
     package static func digest(of bytes: [UInt8]) -> [UInt8] {
         [UInt8](unsafeUninitializedCapacity: Int(EVP_MAX_MD_SIZE)) { digest, count in
@@ -44,14 +44,14 @@ package enum SHA1 {
     }
 }
 
-/// Message codes with a key.
+/// Keyed message authentication codes.
 package enum HMAC {
     package static let sha1Length = 20
 
-    /// The HMAC-SHA1 code of a message, as `known_hosts` hides names.
+    /// The HMAC-SHA1 of a message, which `known_hosts` uses to hash host names.
     package static func sha1(of message: [UInt8], key: [UInt8]) -> [UInt8] { code(EVP_sha1(), message, key) }
 
-    /// The HMAC-SHA256 code of a message: 32 bytes.
+    /// The HMAC-SHA256 of a message: 32 bytes.
     package static func sha256(of message: [UInt8], key: [UInt8]) -> [UInt8] { code(EVP_sha256(), message, key) }
 
     private static func code(_ digest: OpaquePointer?, _ message: [UInt8], _ key: [UInt8]) -> [UInt8] {

@@ -1,6 +1,6 @@
 import CLibCrypto
 
-/// The secret half of a key, by which a client proves who it is.
+/// A private key with which an SSH client signs its login request.
 package struct SigningKey: Sendable, Hashable {
     package enum Algorithm: Sendable, Hashable {
         case ed25519
@@ -9,7 +9,7 @@ package struct SigningKey: Sendable, Hashable {
         case p521
         case rsa
 
-        /// How many bytes the secret number has; 0 where that differs.
+        /// The length of the secret in bytes. 0 for RSA, whose length varies.
         package var length: Int {
             switch self {
             case .rsa: 0
@@ -21,18 +21,18 @@ package struct SigningKey: Sendable, Hashable {
     }
 
     private let algorithm: Algorithm
-    /// For RSA the whole key in DER (RFC 8017, appendix A.1.2).
+    /// The secret bytes. For RSA, the whole key in DER (RFC 8017, appendix A.1.2).
     private let secret: [UInt8]
 
-    /// The digests that an RSA key signs.
+    /// The hash functions for RSA signatures.
     package enum Digest: Sendable {
         case sha1
         case sha256
         case sha512
     }
 
-    /// - Parameter secret: the seed of an Ed25519 key, or the number of an ECDSA key, highest byte first.
-    /// - Returns: nil where it is no key of this algorithm.
+    /// - Parameter secret: the seed of an Ed25519 key, or the big-endian scalar of an ECDSA key.
+    /// - Returns: nil if the bytes are not a key of this algorithm.
     package init?(_ algorithm: Algorithm, secret: [UInt8]) {
         guard secret.count == algorithm.length || algorithm == .rsa else { return nil }
         (self.algorithm, self.secret) = (algorithm, secret)
@@ -40,10 +40,10 @@ package struct SigningKey: Sendable, Hashable {
         EVP_PKEY_free(key)
     }
 
-    /// The signature in the algorithm's own form: 64 bytes for Ed25519, two numbers in DER for ECDSA, one for RSA.
+    /// Signs data. The result is 64 bytes for Ed25519, two numbers in DER for ECDSA, and one number for RSA.
     ///
-    /// - Parameter hash: for RSA; the others have their own.
-    /// - Returns: nil where the library refuses.
+    /// - Parameter hash: used only for RSA. The other algorithms have a fixed hash function.
+    /// - Returns: nil if libcrypto fails.
     package func signature(of data: UnsafeRawBufferPointer, hash: Digest = .sha512) -> [UInt8]? {
         guard let key = makeKey(), let context = EVP_MD_CTX_new() else { return nil }
         defer {
@@ -60,7 +60,7 @@ package struct SigningKey: Sendable, Hashable {
         return Array(signature.prefix(length))
     }
 
-    /// RFC 5656, section 6.2.1, names the digest for each curve; Ed25519 has its own.
+    /// RFC 5656, section 6.2.1, defines the digest for each curve. Ed25519 has a built-in digest.
     private func digest(_ hash: Digest) -> OpaquePointer? {
         switch algorithm {
         case .rsa:
@@ -104,13 +104,13 @@ package struct SigningKey: Sendable, Hashable {
     }
 }
 
-/// An ECDSA signature's two numbers.
+/// The two numbers `r` and `s` of an ECDSA signature.
 package struct ECDSASignature {
-    /// Highest byte first, without leading zeros.
+    /// Both numbers are big-endian, without leading zeros.
     package let r: [UInt8]
     package let s: [UInt8]
 
-    /// - Parameter der: the signature as ``SigningKey`` gives it.
+    /// - Parameter der: a signature from ``SigningKey``.
     package init?(der: [UInt8]) {
         let parsed = der.withUnsafeBufferPointer { bytes in
             var next = bytes.baseAddress

@@ -1,11 +1,11 @@
 import CLibCrypto
 
-/// A certificate (RFC 5280), as far as it is looked at here.
+/// An X.509 certificate (RFC 5280). Only its expiry is read.
 package struct X509Certificate: Hashable, Sendable {
-    /// The last second at which it is valid, since 1970.
+    /// The last second of validity, in seconds since 1970.
     package let notAfter: Int64
 
-    /// All certificates of a text in PEM format, the first one foremost; none where one of them cannot be read.
+    /// Parses all certificates of a PEM text, in order. Empty if any of them is invalid.
     package static func all(pem: String) -> [X509Certificate] {
         pem.withCString { text in
             let memory = BIO_new_mem_buf(text, -1)
@@ -34,12 +34,12 @@ package struct X509Certificate: Hashable, Sendable {
         return Int64(days) * 86_400 + Int64(seconds)
     }
 
-    /// Whether a text holds a private key in PEM format that needs no passphrase.
+    /// True if the text contains a private key in PEM format that needs no passphrase.
     package static func isPrivateKey(pem: String) -> Bool {
         pem.withCString { text in
             let memory = BIO_new_mem_buf(text, -1)
             defer { BIO_free(memory) }
-            // Without a passphrase, the library would ask for one on the terminal.
+            // Pass an empty passphrase. Otherwise libcrypto would ask for one on the terminal.
             let key = "".withCString {
                 PEM_read_bio_PrivateKey(memory, nil, nil, UnsafeMutableRawPointer(mutating: $0))
             }

@@ -1,4 +1,3 @@
-// From an address to a logged-in connection.
 package import NIOCore
 import Synchronization
 
@@ -64,9 +63,10 @@ extension SSHConnection {
         }
     }
 
-    /// Connects by libssh2.
+    /// Connects with libssh2.
     ///
-    /// - Parameter isAlone: whether nothing else could ask the server for a key that libssh2 cannot ask for.
+    /// - Parameter hasNoFallback: true if the `ssh` program is not available as a fallback. The fallback is used if
+    ///   libssh2 does not support the server's key type in `known_hosts`.
     private static func dial(
         _ route: SSHConnectionRoute,
         login: LoadedSSHCredentials,
@@ -87,7 +87,8 @@ extension SSHConnection {
             let key = try await connection.handshake(limit: route.timeouts.handshake)
             try hostKeys.verify(key, of: endpoint)
             try await connection.logIn(with: login, limit: route.timeouts.authenticate)
-            // Behind a jump host, TCP cannot tell whether the server is still there.
+            // Behind a jump host, TCP keepalive cannot detect a dead server. So probe the server with SSH messages
+            // instead.
             if route.jump != nil { route.loop.execute { engine.value.probe(every: route.timeouts.keepalive) } }
             return connection
         } catch {

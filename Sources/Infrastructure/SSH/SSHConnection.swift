@@ -1,11 +1,10 @@
-// An authenticated connection to one server.
 package import NIOCore
 import Synchronization
 
-/// A logged-in connection that runs commands, several at once if asked.
+/// An authenticated connection to one SSH server. Can run several commands at once.
 ///
-/// libssh2 speaks with the server, and stays on the connection's event loop; no thread belongs to a connection. Dropping the last reference
-/// does not close it: call ``close()``.
+/// All work runs on the connection's event loop, without a thread of its own. Releasing the last reference does not
+/// close the connection: call ``close()``.
 package final class SSHConnection: Sendable {
     package let endpoint: SSHEndpoint
     let engine: NIOLoopBound<SSHSessionDriver>
@@ -16,20 +15,21 @@ package final class SSHConnection: Sendable {
     /// The name of the node in the debug log. Nil if the server is not a node.
     let node = Mutex<String?>(nil)
 
-    /// To be made on the engine's event loop.
+    /// Call this on the event loop of `engine`.
     ///
-    /// - Parameter closed: fulfilled when nothing is left of the connection, where that is more than the engine.
+    /// - Parameter closed: fulfilled when the connection is completely closed. Pass it if more than `engine` must end,
+    ///   such as an `ssh` process. The default is the end of `engine`.
     init(_ engine: SSHSessionDriver, closed: EventLoopFuture<Void>? = nil) {
         self.endpoint = engine.endpoint
         self.loop = engine.loop
         self.engine = NIOLoopBound(engine, eventLoop: engine.loop)
         self.closed = closed ?? engine.closed.futureResult
-        // A busy server may have ended it by now.
+        // A busy server may already have closed the connection.
         if engine.endError != nil { isClosed.store(true, ordering: .releasing) }
         engine.onEnd = { self.isClosed.store(true, ordering: .releasing) }
     }
 
-    /// Whether the connection still stands, as far as this side knows.
+    /// True until this side learns that the connection is closed.
     package var isOpen: Bool { !isClosed.load(ordering: .acquiring) }
 
     var log: SSHLog { SSHLog(endpoint: endpoint, node: node.withLock { $0 }) }
@@ -91,7 +91,7 @@ package final class SSHConnection: Sendable {
         )
     }
 
-    /// Ends all that runs here, tells the server, and closes the connection. Closing twice is fine.
+    /// Fails all running commands and disconnects from the server. Safe to call twice.
     package func close() async {
         if isOpen { log.record("disconnect") }
         let engine = engine
@@ -100,12 +100,13 @@ package final class SSHConnection: Sendable {
         try? await closed.get()
     }
 
-    /// Fulfilled when the connection is closed, whoever closed it.
+    /// Fulfilled when the connection is closed, by either side.
     var closeFuture: EventLoopFuture<Void> { closed }
 
     func nextID() -> UInt64 { lastID.add(1, ordering: .relaxed).newValue }
 
-    /// Starts work on the event loop and waits for its value. `onCancel` runs there, and always after the start.
+    /// Starts work on the event loop and waits for its result. `onCancel` also runs on the event loop, always after
+    /// `start`.
     func perform<Value: Sendable>(
         _ start: @escaping @Sendable (SSHSessionDriver, EventLoopPromise<Value>) -> Void,
         onCancel: @escaping @Sendable (SSHSessionDriver) -> Void

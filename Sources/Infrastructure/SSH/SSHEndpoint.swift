@@ -1,18 +1,17 @@
-// Where an SSH server listens, and as whom to log in.
 
-/// The address of one SSH server together with the login name used on it.
+/// The address of an SSH server, and the user name to log in with.
 package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
-    /// Host name or IP address, as the user wrote it; known hosts are looked up under this name.
+    /// The host name or IP address, as the user wrote it. `known_hosts` is searched for this name.
     package let host: String
-    /// TCP port, 22 unless the site says otherwise.
+    /// The TCP port. The default is 22.
     package let port: Int
     /// Login name on the server.
     package let user: String
-    /// The name under which known hosts list the server, in place of its address and port.
+    /// The name to search for in `known_hosts` instead of the host and port.
     package var hostKeyAlias: String?
-    /// A command of this machine whose input and output lead to the server; nil for a TCP connection.
+    /// A local command whose standard input and output are connected to the server. Nil for a TCP connection.
     package var proxyCommand: String?
-    /// The address of this machine from which to connect; nil for any.
+    /// The local address to connect from. Nil for any.
     package var bindAddress: String?
 
     package init(host: String, port: Int = 22, user: String) {
@@ -24,7 +23,7 @@ package struct SSHEndpoint: Sendable, Hashable, CustomStringConvertible {
     /// `user@host`, with the port when it is not 22.
     package var description: String { port == 22 ? "\(user)@\(host)" : "\(user)@\(host):\(port)" }
 
-    /// The name under which `known_hosts` files list this server: `host`, or `[host]:port` beside port 22.
+    /// The name of this server in `known_hosts`: `host` for port 22, otherwise `[host]:port`.
     package var knownHostsName: String { KnownHosts.name(host: listedHost, port: listedPort) }
 
     var listedHost: String { hostKeyAlias ?? host }

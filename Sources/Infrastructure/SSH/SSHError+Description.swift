@@ -1,4 +1,4 @@
-// One line for the user: where, what, and what to do.
+// Each error is described in one line: the server, the problem, and how to solve the problem.
 
 extension SSHError: CustomStringConvertible {
     package var description: String {

@@ -1,4 +1,3 @@
-// Everything that can go wrong between here and a command's result.
 
 /// A phase of setting up a connection that can time out.
 package enum SSHConnectionPhase: String, Sendable, Equatable {
@@ -13,64 +12,65 @@ package enum SSHConnectionPhase: String, Sendable, Equatable {
 package enum SSHError: Error, Equatable, Sendable {
     /// Nothing listens on the port.
     case connectionRefused(SSHEndpoint)
-    /// No connection for another reason, such as an unknown host name.
+    /// The connection failed for another reason, such as an unknown host name.
     case unreachable(SSHEndpoint, reason: String)
-    /// The way out of this machine failed, such as a ProxyCommand, which says nothing of the server.
+    /// A local step failed, such as a `ProxyCommand`. The state of the server is unknown.
     case localSetupFailed(SSHEndpoint, reason: String)
-    /// A phase took longer than its limit.
+    /// A phase of the connection setup timed out.
     case timedOut(SSHEndpoint, SSHConnectionPhase, after: Duration)
     /// The server accepted the connection and dropped it before its banner, as a busy sshd does.
     case noBanner(SSHEndpoint)
-    /// libssh2 has no algorithm of a kind that the server accepts, and there is no program `ssh` to do it.
+    /// libssh2 and the server have no common algorithm of one kind, and no `ssh` program is available as a fallback.
     case noCommonAlgorithm(SSHEndpoint, SSHAlgorithmMismatch)
-    /// The server broke the protocol, or the program `ssh` could not agree with it.
+    /// The server violated the protocol, or the handshake of the `ssh` program failed.
     case handshakeFailed(SSHEndpoint, reason: String)
 
-    /// The server is not in the list of known hosts, or only with keys of other types.
+    /// The server is not in `known_hosts`, or only with keys of other types.
     case hostKeyUnknown(SSHEndpoint, type: String, fingerprint: String, listedTypes: [String], source: String)
-    /// The server shows another key than the one listed.
+    /// The server's key differs from the key in `known_hosts`.
     case hostKeyMismatch(SSHEndpoint, type: String, fingerprint: String, expected: [KnownHosts.ListedKey])
-    /// The server shows a key that is listed as revoked.
+    /// The server's key is marked as revoked.
     case hostKeyRevoked(SSHEndpoint, KnownHosts.ListedKey)
-    /// The server is known only through a certificate authority.
+    /// `known_hosts` lists only a certificate authority for the server, and libssh2 cannot check host certificates.
     case hostCertificateUnsupported(SSHEndpoint, KnownHosts.ListedKey)
-    /// A new server's key could not be written down.
+    /// The key of a new server could not be written to `known_hosts`.
     case hostKeyNotRecorded(SSHEndpoint, fingerprint: String, reason: String)
 
     case keyUnreadable(path: String, reason: String)
     case keyUnusable(path: String, reason: String)
     case keyNeedsPassphrase(path: String)
     case wrongPassphrase(path: String)
-    /// No credential was accepted. `rsaSignatureTooOld`: an RSA key was tried, and this libssh2 signs only with SHA-1.
+    /// The server accepted no credential. `rsaSignatureTooOld` is true if an RSA key was tried and this libssh2 signs
+    /// only with SHA-1.
     case authenticationRefused(SSHEndpoint, tried: [String], offered: [String], rsaSignatureTooOld: Bool)
 
-    /// The connection broke; a command that ran then may or may not have finished.
+    /// The connection broke. A running command may or may not have finished.
     case connectionLost(SSHEndpoint, reason: String)
-    /// This side had closed the connection.
+    /// Evenkeel itself had closed the connection.
     case connectionClosed(SSHEndpoint)
     /// The server did not open a channel for the command.
     case channelRefused(SSHEndpoint, reason: String)
     /// The server opened a channel and refused to run a command in it.
     case commandRefused(SSHEndpoint)
-    /// The command did not end in time. Its channel is closed; the process may live on.
+    /// The command timed out. Its channel is closed, but the remote process may still run.
     case commandTimedOut(SSHEndpoint, after: Duration)
-    /// The server made no TCP connection to an address.
+    /// The server could not open a forwarded TCP connection to the address.
     case forwardingRefused(SSHEndpoint, to: String, reason: String)
 
-    /// No port of this machine can be listened on.
+    /// No local port could be opened for listening.
     case portUnusable(reason: String)
 
-    /// A file on this side.
+    /// A local file could not be read.
     case fileUnreadable(path: String, reason: String)
     /// A file on the server could not be written or read.
     case transferFailed(SSHEndpoint, path: String, SSHTransferError)
-    /// The server was silent, or the file did not grow.
+    /// A file transfer made no progress: the server was silent, or the remote file did not grow.
     case transferStalled(SSHEndpoint, after: Duration)
 
-    /// libssh2 itself could not be set up.
+    /// libssh2 could not be initialized.
     case libraryUnavailable(reason: String)
 
-    /// Whether dialling again soon can help.
+    /// True if connecting again soon may succeed.
     package var isRetryable: Bool {
         if case .noBanner = self { true } else { false }
     }

@@ -1,15 +1,14 @@
-// How long each phase of a connection may take, and how dropped logins are retried.
 
-/// Upper bounds for the phases of setting up a connection, and the interval of its dead-peer probes.
+/// The timeouts for the phases of an SSH connection setup, and the keepalive interval.
 package struct SSHTimeouts: Sendable, Equatable {
-    /// Until the TCP connection stands.
+    /// The timeout for the TCP connection.
     package var connect: Duration
-    /// From there until keys are exchanged; a server that never sends its banner is given up after this, too.
+    /// The timeout from the TCP connection to the end of the key exchange. Includes the wait for the server's banner.
     package var handshake: Duration
-    /// Until the server has accepted a credential.
+    /// The timeout for the login.
     package var authenticate: Duration
-    /// Silence after which TCP probes the peer; after three unanswered probes the connection counts as lost.
-    /// The kernel does this, so an open, idle connection costs no CPU here.
+    /// The idle time before each TCP keepalive probe. After three unanswered probes the connection counts as lost. The
+    /// kernel sends the probes, so an idle connection costs Evenkeel no CPU.
     package var keepalive: Duration
 
     package init(
@@ -25,19 +24,18 @@ package struct SSHTimeouts: Sendable, Equatable {
     }
 }
 
-/// How often and how patiently to dial again when a busy server drops a connection before its banner.
+/// How to retry when a busy server drops a connection before its banner.
 ///
-/// OpenSSH does that on purpose beyond `MaxStartups` logins at once (sshd_config(5)).
+/// OpenSSH drops connections on purpose when more than `MaxStartups` logins are in progress (sshd_config(5)).
 package struct SSHRetryPolicy: Sendable {
-    /// Attempts in all, the first included.
+    /// The maximum number of attempts, including the first.
     package var maxAttempts: Int
-    /// Upper bound of the pause after the first attempt; it doubles with each further one.
+    /// The maximum pause after the first attempt. It doubles after each further attempt.
     package var firstPause: Duration
-    /// No pause is longer than this.
     package var maxPause: Duration
     /// The clock that measures the pauses.
     package var clock: any Clock<Duration>
-    /// A number in 0..<1 for each pause; spreads the clients of one burst.
+    /// Returns a random number in 0..<1 for each pause, so that many clients do not retry at the same time.
     package var jitter: @Sendable () -> Double
 
     package init(
@@ -54,7 +52,7 @@ package struct SSHRetryPolicy: Sendable {
         self.jitter = jitter
     }
 
-    /// The pause after the given attempt (1 for the first): between half and all of the doubled bound.
+    /// The pause after the given attempt (1 for the first): exponential backoff, with jitter between 50 % and 100 %.
     package func pause(afterAttempt attempt: Int) -> Duration {
         var bound = firstPause
         for _ in 1..<max(attempt, 1) where bound < maxPause { bound *= 2 }

@@ -1,9 +1,9 @@
 package import Foundation
 
-/// A proxy that leads out of a closed network.
+/// Finds the HTTP proxy for a URL from environment variables.
 package enum HTTPProxyResolver {
-    /// The URL of the proxy that leads to another URL, by the rules of kubectl: the environment's `HTTPS_PROXY` or
-    /// `HTTP_PROXY`, unless `NO_PROXY` names the server. This machine is always reached straight.
+    /// Returns the URL of the proxy for `url`, by the rules of kubectl: `HTTPS_PROXY` or `HTTP_PROXY`, unless
+    /// `NO_PROXY` matches the server. Local addresses never use a proxy.
     package static func proxyURL(for url: URL, in environment: [String: String]) -> String? {
         let isPlain = url.scheme == "http"
         guard let host = url.host()?.trimmingCharacters(in: brackets).lowercased(),
@@ -22,15 +22,16 @@ package enum HTTPProxyResolver {
         return value?.isEmpty == false ? value : nil
     }
 
-    /// Whether only this machine, or its own network, can reach the host.
+    /// True for `localhost`, loopback addresses and link-local addresses.
     private static func isLocal(_ host: String) -> Bool {
         host == "localhost"
             || ["127.0.0.0/8", "::1", "169.254.0.0/16"].contains { IPAddressRange($0)?.contains(host) == true }
     }
 
-    /// Whether an entry of `NO_PROXY` names the server, as Go's programs read it (golang.org/x/net, package httpproxy): `*`, a
-    /// network, an address, or a domain as `example.com`, `.example.com` or `*.example.com`. The last two leave out the
-    /// domain itself. A port may stand behind an address or a domain.
+    /// True if an entry of `NO_PROXY` matches the server, by the rules of Go (golang.org/x/net, package httpproxy).
+    ///
+    /// An entry is `*`, a network, an address, or a domain as `example.com`, `.example.com` or `*.example.com`. The
+    /// last two forms do not match the domain itself. A port may follow an address or a domain.
     private static func matches(_ host: String, _ port: Int, _ entry: String) -> Bool {
         if entry == "*" { return true }
         if let range = IPAddressRange(entry) { return range.contains(host) }

@@ -1,6 +1,6 @@
 import Foundation
 
-/// The user's home folder, as other tools find it: `$HOME` goes before what the system has on record.
+/// The user's home folder. As in other tools, `$HOME` takes precedence over the system's user database.
 package enum HomeFolder {
     package static var path: String {
         let fromEnvironment = ProcessInfo.processInfo.environment["HOME"] ?? ""

@@ -1,6 +1,6 @@
 import Foundation
 
-/// An address, or a network such as `10.0.0.0/24`.
+/// An IP address, or a network such as `10.0.0.0/24`.
 package struct IPAddressRange {
     private let bytes: [UInt8]
     private let bits: Int

@@ -1,8 +1,8 @@
 import Foundation
 
-/// Why a JSON document that people may write or edit cannot be read: its line, or the key.
+/// Describes why a JSON document that users may edit cannot be decoded. The message names the line or the key.
 package enum JSONErrorMessage {
-    /// - Parameter error: what `JSONDecoder` has thrown.
+    /// - Parameter error: the error that `JSONDecoder` has thrown.
     /// - Returns: the cause in one line, without the document's name; nil for other errors.
     package static func text(of error: any Error, in document: String) -> String? {
         switch error {
@@ -20,7 +20,7 @@ package enum JSONErrorMessage {
         }
     }
 
-    /// `waves[0].reason`
+    /// Formats a coding path, for example `waves[0].reason`.
     private static func keyPath(_ path: [any CodingKey]) -> String {
         path.reduce(into: "") { text, key in
             if let index = key.intValue {
@@ -42,7 +42,7 @@ package enum JSONErrorMessage {
         }
     }
 
-    /// The decoder does not say where; the older reader names the character.
+    /// Finds the line of a syntax error. `JSONDecoder` does not report the position, but `JSONSerialization` does.
     private static func syntaxError(_ document: String) -> String {
         do { _ = try JSONSerialization.jsonObject(with: Data(document.utf8)) } catch {
             let reason = (error as NSError).userInfo["NSDebugDescription"] as? String ?? ""

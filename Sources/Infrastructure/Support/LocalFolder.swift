@@ -1,8 +1,9 @@
 import Foundation
 
-/// A folder on this machine whose files a playbook sends to the nodes.
+/// A folder on the computer that runs Evenkeel. A playbook sends the folder's files to the nodes.
 package enum LocalFolder {
-    /// A folder with more files is probably the wrong one. The limit also ends a loop of links.
+    /// The maximum number of entries. A larger folder is probably the wrong one. The limit also stops symbolic link
+    /// loops.
     private static let maxEntries = 10_000
 
     package static func exists(at path: String) -> Bool {
@@ -10,10 +11,10 @@ package enum LocalFolder {
         return FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) && isFolder.boolValue
     }
 
-    /// The sorted paths of all files below the folder, seen from it. Links are followed. Names that begin with a dot are
-    /// skipped, as file managers leave such files on USB drives.
+    /// Returns the sorted relative paths of all files below the folder, and follows symbolic links. Names that begin
+    /// with a dot are skipped, because file managers leave such files on USB drives.
     ///
-    /// - Throws: ``Objection`` for a folder that is missing, unreadable, empty or too large.
+    /// - Throws: ``UserError`` for a folder that is missing, unreadable, empty or too large.
     package static func files(in folder: String) throws(UserError) -> [String] {
         guard exists(at: folder) else { throw UserError("\(folder) is no folder on this machine: check the path") }
         var (files, waiting, count) = ([String](), [""], 0)

@@ -1,8 +1,8 @@
 package import ClusterModel
 import Foundation
 
-/// The machine's own clock, read once and then counted on: it goes on through a suspended laptop, and a wall clock that
-/// somebody sets meanwhile moves no deadline.
+/// A clock that reads the system time once, and then adds the time that a monotonic clock has measured since. It keeps
+/// counting while a laptop is suspended. So a change of the system time does not move any deadline.
 package struct MonotonicWallClock: WallClock {
     private static let anchor = (wall: Date().timeIntervalSince1970, steady: ContinuousClock.now)
 
@@ -13,7 +13,7 @@ package struct MonotonicWallClock: WallClock {
         return wall + Self.anchor.steady.duration(to: ContinuousClock.now)
     }
 
-    /// How far the machine's clock has been moved since it was read.
+    /// How far the system time has been adjusted since it was first read.
     package static var shift: Duration {
         let wall = Instant(milliseconds: Int64((Date().timeIntervalSince1970 * 1000).rounded()))
         return wall.since(MonotonicWallClock().now)
@@ -25,13 +25,15 @@ package struct MonotonicWallClock: WallClock {
     }
 }
 
-/// The machine's own clock, read anew each time. A service that lives for months must notice when it is set.
+/// A clock that reads the system time on every call. A process that runs for months must notice when the system time is
+/// changed.
 package struct SystemWallClock: WallClock {
     package init() {}
 
     package var now: Instant { MonotonicWallClock().now + MonotonicWallClock.shift }
 
-    /// Sleeps for the time that is left now, whatever happens to the clock meanwhile.
+    /// Computes the time until `instant` once, and sleeps that long. A change of the system time during the sleep has
+    /// no effect.
     package func sleep(until instant: Instant) async throws {
         let wait = instant.since(now)
         if wait > .zero { try await ContinuousClock().sleep(for: wait) }

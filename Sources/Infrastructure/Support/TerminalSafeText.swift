@@ -1,11 +1,11 @@
-/// Text of others on a terminal, which would obey the control characters in it.
+/// Makes untrusted text safe for a terminal, which would otherwise interpret its control characters.
 package enum TerminalSafeText {
-    /// The text with a sign in the place of each control character, so that nothing in it hides, moves or colours what stands
-    /// there. Line ends and tabs stay.
+    /// Replaces each control character with a visible symbol, so that the text cannot hide, move or colour other
+    /// output. Line endings and tabs stay.
     package static func of(_ text: String) -> String {
         if text.utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F || $0 == 0x0A || $0 == 0x09 }) { return text }
         var result = String.UnicodeScalarView()
-        // As scalars, since a carriage return and a line feed are one character.
+        // Iterate over scalars, because Swift treats CR LF as one character.
         var previous: Unicode.Scalar?
         for scalar in text.unicodeScalars {
             if previous == "\r", scalar != "\n" { result.append(contentsOf: symbol(for: "\r").unicodeScalars) }
@@ -18,9 +18,9 @@ package enum TerminalSafeText {
         return String(result)
     }
 
-    /// Whether a terminal obeys it in place of showing it: control characters, and marks that turn the direction of what follows.
+    /// True if a terminal interprets the scalar instead of showing it: control characters and text direction marks.
     package static func isControl(_ scalar: Unicode.Scalar) -> Bool {
-        // Nearly all text is ASCII, and a look into the tables of Unicode takes ten times as long.
+        // Fast path: nearly all text is ASCII, and a lookup in the Unicode tables takes ten times as long.
         if scalar.value < 0x7F { return scalar.value < 0x20 }
         return switch scalar.properties.generalCategory {
         case .control, .lineSeparator, .paragraphSeparator: true
@@ -29,7 +29,8 @@ package enum TerminalSafeText {
         }
     }
 
-    /// Unicode has pictures for the characters of ASCII.
+    /// Returns a visible symbol for a control character. For ASCII, the symbol is from Unicode's Control Pictures
+    /// block.
     private static func symbol(for scalar: Unicode.Scalar) -> String {
         switch scalar.value {
         case 0..<0x20: String(Unicode.Scalar(0x2400 + scalar.value) ?? "?")

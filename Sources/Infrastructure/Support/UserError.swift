@@ -1,7 +1,8 @@
-/// Why something that a person asked for is not done, in one line: what, where, and what to do.
+/// An error for the user, in one line: what failed, where, and how to fix it.
 package struct UserError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
-    /// The command line or a file that it names is wrong; nothing else was looked at.
+    /// True for a usage error: the command line, or a file that it names, is wrong. The command then stopped before it
+    /// checked anything else.
     package var isUsage: Bool
 
     package init(_ description: String, isUsage: Bool = false) {

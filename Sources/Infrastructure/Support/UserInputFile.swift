@@ -1,23 +1,23 @@
 package import Foundation
 import Synchronization
 
-/// A file that a person has named for input. It may be a pipe, as the shell makes one for `<(sops -d site.enc.yaml)`, so that
-/// no secret has to lie on the disk.
+/// An input file that the user has named. The file may be a pipe, as in `<(sops -d site.enc.yaml)`, so that secrets
+/// need not be stored on disk.
 package enum UserInputFile {
-    /// What a file that people write may have, in bytes: far more than any of them needs.
+    /// The maximum size in bytes of a hand-written file. Real files are far smaller.
     package static let defaultMaxBytes = 64 << 20
-    /// Plans and histories.
+    /// The maximum size in bytes of a plan or a history file.
     package static let largeMaxBytes = 4 << 30
 
-    /// A pipe tells its content once; a command may ask for it again.
+    /// The cached contents of pipes, by path. A pipe can be read only once, but a command may need its content again.
     private static let pipes = Mutex<[String: Data]>([:])
 
-    /// The whole content; nil where there is no such file.
+    /// Reads the whole file. Nil if the file does not exist.
     ///
     /// - Parameters:
-    ///   - path: `-` for standard input where `takesInput`.
-    ///   - limit: in bytes; a file without an end must not fill the memory.
-    /// - Throws: ``Objection`` for what cannot be read, or is longer.
+    ///   - path: `-` means standard input if `takesInput` is true.
+    ///   - limit: the maximum size in bytes, so that an endless file cannot fill the memory.
+    /// - Throws: ``UserError`` if the file cannot be read, or is too large.
     package static func contents(
         of path: String,
         takesInput: Bool = false,

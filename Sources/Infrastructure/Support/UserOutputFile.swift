@@ -1,9 +1,9 @@
 package import Foundation
 
-/// A file that a person has named for output.
+/// An output file that the user has named.
 package struct UserOutputFile: Sendable {
-    /// Where a new file takes the old one's place: a link stays, and what it leads to is replaced. Nil for a device or a
-    /// pipe, which is written to as it is.
+    /// The path at which the file is replaced. Symbolic links are resolved, so that a write replaces the link's target
+    /// and keeps the link. Nil for a device or a pipe, which is written to directly.
     package let resolvedPath: String?
     private let path: String
 
@@ -15,7 +15,7 @@ package struct UserOutputFile: Sendable {
         resolvedPath = exists && !isFile ? nil : URL(fileURLWithPath: path).resolvingSymlinksInPath().path
     }
 
-    /// Writes it whole or not at all.
+    /// Writes the data. A regular file is replaced atomically.
     package func write(_ data: Data) throws {
         if let resolvedPath { return try data.write(to: URL(fileURLWithPath: resolvedPath), options: .atomic) }
         let file = try FileHandle(forWritingTo: URL(fileURLWithPath: path))

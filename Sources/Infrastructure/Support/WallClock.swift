@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// Tells the time of day and waits.
+/// Provides the current time, and sleeps until a given time.
 package protocol WallClock: Sendable {
     var now: Instant { get }
     func sleep(until instant: Instant) async throws

@@ -1,12 +1,12 @@
-/// Durations as operators write them: `90s`, `5m`, `1h30m`.
+/// Parses and formats durations such as `90s`, `5m` and `1h30m`.
 package enum DurationText {
-    /// The most that anybody means: a year.
+    /// The longest duration that is accepted by default: one year.
     package static let maxDuration = Duration.seconds(8760 * 3600)
 
     private static let units: [(letter: Character, seconds: Int)] = [("h", 3600), ("m", 60), ("s", 1)]
 
-    /// Reads hours, minutes and seconds, in that order and each at most once; nil for anything else, and for
-    /// more than `most`.
+    /// Parses hours, minutes and seconds, in that order and each at most once. Nil for any other text, or above
+    /// `maxDuration`.
     package static func parse(
         _ text: some StringProtocol,
         upTo maxDuration: Duration = DurationText.maxDuration
@@ -29,7 +29,7 @@ package enum DurationText {
         return .seconds(total) <= maxDuration ? .seconds(total) : nil
     }
 
-    /// Writes a duration so that `parse` reads it back, in whole seconds.
+    /// Formats a duration in whole seconds, in a form that `parse` accepts.
     package static func format(_ duration: Duration) -> String {
         var rest = duration.components.seconds
         var text = ""

@@ -4,7 +4,8 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
     /// These systems are updated as a whole image, and their `/usr` is read-only.
     case flatcar, talos, coreos, bottlerocket, microos, cos
 
-    /// Words of `PRETTY_NAME`, in lower case. The first row that matches counts, so Fedora CoreOS is not Fedora.
+    /// Lower-case keywords to search for in `PRETTY_NAME`. The first matching row wins, so Fedora CoreOS does not count
+    /// as Fedora.
     private static let keywords: [(OSFamily, [String])] = [
         (.flatcar, ["flatcar"]), (.talos, ["talos"]), (.coreos, ["coreos"]), (.bottlerocket, ["bottlerocket"]),
         (.microos, ["microos", "suse linux micro", "enterprise micro", "leap micro"]), (.cos, ["container-optimized"]),
@@ -13,7 +14,7 @@ package enum OSFamily: String, CaseIterable, Codable, Sendable {
     ]
 
     /// - Parameter system: `PRETTY_NAME` of os-release(5).
-    /// - Returns: nil for a system that no row knows.
+    /// - Returns: nil for an unknown operating system.
     package init?(system: String) {
         let name = system.lowercased()
         guard let row = Self.keywords.first(where: { $0.1.contains { name.contains($0) } }) else { return nil }

@@ -2,9 +2,9 @@ import Support
 import Yams
 
 extension Playbook {
-    /// Where a playbook's text says this, for complaints that only come up once it has been read.
+    /// Finds the line and column of a value in a playbook's text, for problems that are found after parsing.
     ///
-    /// - Parameter key: what stands before the value, as `run`.
+    /// - Parameter key: the YAML key of the value, such as `run`.
     package static func location(of value: String, under key: String, in text: String) -> (line: Int, column: Int)? {
         guard let root = tryOrLog({ try Yams.compose(yaml: ResolvedPlaybookText(text).mainText) }) else { return nil }
         return location(of: value, under: key, in: root)

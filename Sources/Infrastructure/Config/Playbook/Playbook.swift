@@ -1,22 +1,24 @@
-/// What to do on each node while it is out of service.
+/// The steps to run on each node while it is out of service.
 package struct Playbook: Codable, Hashable, Sendable {
     package var name: String
     package var description: String
-    /// Sorted by name.
+    /// The parameters that the playbook declares, sorted by name.
     package var inputs: [PlaybookInput]
-    /// Says whether a node has anything to be done on it, by its exit code: 0 yes, 1 no; nil where every node has.
+    /// A script that decides whether a node needs maintenance: exit code 0 means yes, 1 means no. Nil if every node
+    /// needs it.
     package var needed: String?
     package var stages: [PlaybookStepsForRoles]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
-    /// The only nodes it may run on; nil for any.
+    /// The only nodes that the playbook may run on. Nil allows all nodes.
     package var nodes: [PlaybookNodeName]?
-    /// An upgrade needs the patch of every version on its way: `1.36.2`, not `1.36`.
+    /// True if the playbook needs every version of an upgrade with its patch number: `1.36.2`, not `1.36`. This
+    /// includes intermediate versions.
     package var needsPatch: Bool
-    /// The file it was read from, as it was named.
+    /// The path of the playbook's file, as the user wrote it.
     package var file: String
     package var requires = PlaybookRequirements()
-    /// The included files of shell functions, in the order in which each script gets them.
+    /// The included files of shell functions. Every script of the playbook loads them in this order.
     package var functions: [PlaybookFunctions] = []
 
     package static let defaultRebootTimeout: Duration = .seconds(600)
@@ -43,22 +45,22 @@ package struct Playbook: Codable, Hashable, Sendable {
         self.file = file
     }
 
-    /// The steps for a node of this role, in order; empty where the playbook has none for it.
+    /// The steps for a node of this role, in order. Empty if there are none.
     package func steps(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.steps)
     }
 
-    /// What is done on a node of this role while it is still in service, before any node leaves it.
+    /// The steps that prepare a node of this role, before any node is drained.
     package func preparations(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.prepare)
     }
 
-    /// The scripts that check a machine of this role and change nothing.
+    /// The read-only scripts that check a node of this role before any node is drained.
     package func preflight(for role: PlaybookNodeRole) -> [PlaybookStep] {
         stages.filter { $0.roles.contains(role) }.flatMap(\.preflight)
     }
 
-    /// Whether one control-plane node does something for the whole cluster, which the others follow.
+    /// True if the first control-plane node has different steps than the other control-plane nodes.
     package var hasLeader: Bool { steps(for: .firstControlPlane) != steps(for: .controlPlane) }
 
     /// Whether the playbook may run on this node.
@@ -66,7 +68,7 @@ package struct Playbook: Codable, Hashable, Sendable {
         nodes.map { $0.contains { $0.name == name } } ?? true
     }
 
-    /// The entries of `nodes` that no node of the cluster bears, each as a complaint with its line.
+    /// Returns a diagnostic, with its line, for each entry of `nodes` that is not in the cluster.
     package func unknownNodes(in names: some Sequence<String>) -> [YAMLDiagnostic] {
         let known = Set(names)
         let named = nodes ?? []
@@ -84,14 +86,14 @@ package struct Playbook: Codable, Hashable, Sendable {
     }
 }
 
-/// Steps for some of the roles.
+/// The steps of a playbook for a set of node roles.
 package struct PlaybookStepsForRoles: Codable, Hashable, Sendable {
     package var roles: Set<PlaybookNodeRole>
-    /// Scripts that only look. They run in `plan --ssh`, and at the start of a run.
+    /// Read-only checks. They run in `plan --ssh`, and at the start of a run.
     package var preflight: [PlaybookStep]
-    /// Done before any node leaves service.
+    /// Steps that run before any node is drained.
     package var prepare: [PlaybookStep]
-    /// Done while the node is out of service.
+    /// Steps that run while the node is out of service.
     package var steps: [PlaybookStep]
 
     package init(
@@ -107,7 +109,7 @@ package struct PlaybookStepsForRoles: Codable, Hashable, Sendable {
     }
 }
 
-/// A node that a playbook names, and where.
+/// A node name in a playbook, with its line and column.
 package struct PlaybookNodeName: Codable, Hashable, Sendable {
     package var name: String
     package var line: Int
@@ -121,7 +123,7 @@ package struct PlaybookNodeName: Codable, Hashable, Sendable {
 }
 
 extension Playbook {
-    /// The texts that a plan may run on a machine: `needed`, the preflight, and the functions that they call.
+    /// The scripts that `plan` may run on a node: `needed`, the preflight checks, and the included functions.
     package var planningScripts: [String] {
         let own = [needed].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)

@@ -9,7 +9,7 @@ package struct PlaybookCatalog: Encodable, Sendable {
     }
 
     let playbooks: [Entry]
-    /// The files of shell functions that `include` takes.
+    /// The built-in files of shell functions that a playbook can `include`.
     let library: [String]
 
     package init() throws(YAMLValidationError) {
@@ -33,7 +33,7 @@ package struct PlaybookCatalog: Encodable, Sendable {
         return try Playbook.load(file: name, text: text)
     }
 
-    /// For people.
+    /// The catalog as a table for the terminal.
     package var text: String {
         let width = playbooks.map(\.name.count).max() ?? 0
         func row(_ name: String, _ rest: String) -> String {

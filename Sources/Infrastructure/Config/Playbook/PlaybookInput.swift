@@ -1,11 +1,11 @@
-/// A value that a playbook asks for; its scripts see it as an environment variable of the same name.
+/// A parameter of a playbook. Its scripts get the value as an environment variable of the same name.
 package struct PlaybookInput: Codable, Hashable, Sendable {
     package var name: String
     package var description: String
-    /// Used where the operator gives nothing; without one the variable is empty then.
+    /// The value if the user gives none. Without a default, the variable is empty.
     package var `default`: String?
     package var required: Bool
-    /// Never shown, logged or journaled.
+    /// If true, the value is never printed, logged or written to the journal.
     package var secret: Bool
 
     package init(
@@ -23,13 +23,13 @@ package struct PlaybookInput: Codable, Hashable, Sendable {
     }
 }
 
-/// A value given for an input, or left out, against what the playbook declares.
+/// A mismatch between the given input values and the inputs that the playbook declares.
 package enum PlaybookInputProblem: Hashable, Sendable, CustomStringConvertible {
-    /// The playbook declares no such input; `nearest` may have been meant.
+    /// The playbook declares no such input. `nearest` is a declared input with a similar name.
     case unknown(name: String, nearest: String?)
     case missing(name: String, description: String)
     case containsNUL(name: String)
-    /// Longer than the kernel lets one environment variable be.
+    /// The value exceeds the kernel's size limit for one environment variable.
     case tooLong(name: String, bytes: Int)
 
     package var description: String {
@@ -46,7 +46,7 @@ package enum PlaybookInputProblem: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// The inputs given do not fit the playbook.
+/// The given input values do not match the playbook's inputs.
 package enum PlaybookInputError: Error, Hashable, Sendable, CustomStringConvertible {
     case invalid(playbook: String, [PlaybookInputProblem])
 
@@ -59,7 +59,7 @@ package enum PlaybookInputError: Error, Hashable, Sendable, CustomStringConverti
 }
 
 extension Playbook {
-    /// The variables for the declared inputs: what was given, else the default, else empty.
+    /// Returns the value of each declared input: the given value, else the default, else an empty string.
     package func resolveInputs(given: [String: String]) throws(PlaybookInputError) -> [String: String] {
         let known = inputs.map(\.name)
         var problems = given.keys.sorted().filter { !known.contains($0) }.map { name in
@@ -81,7 +81,8 @@ extension Playbook {
         return values
     }
 
-    /// The same values, with each relative path of a file to upload made absolute.
+    /// Returns the input values. If an input gives the start of an upload's local path and its value is relative, the
+    /// value is made absolute.
     package func resolvingUploadPaths(_ given: [String: String], _ absolute: (String) -> String) -> [String: String] {
         let uploads = stages.flatMap { $0.prepare + $0.steps }.flatMap(\.uploads)
         let paths = Set(uploads.compactMap(\.file.leadingVariable))

@@ -1,14 +1,14 @@
-/// What a node is to a playbook; the value scripts see as `ROLE`.
+/// The role of a node in a playbook. Scripts get it in the variable `ROLE`.
 package enum PlaybookNodeRole: String, CaseIterable, Codable, Hashable, Sendable {
-    /// The control-plane node that is serviced first, and that the cluster-wide part of an upgrade runs on.
+    /// The control-plane node that is maintained first. The cluster-wide part of an upgrade runs on this node.
     case firstControlPlane
     /// Every other control-plane node.
     case controlPlane
     case worker
 
     /// - Parameters:
-    ///   - first: the control-plane node that is serviced first.
-    ///   - isServer: whether the node serves the API.
+    ///   - first: the control-plane node that is maintained first.
+    ///   - isServer: whether the node runs an API server.
     package init(of node: String, first: String?, isServer: Bool) {
         self = node == first ? .firstControlPlane : isServer ? .controlPlane : .worker
     }

@@ -1,11 +1,11 @@
 extension Playbook {
-    /// Returns the text of a file by its path from the playbook's folder, or nil where there is no such file.
+    /// Returns the text of a file, by its path relative to the playbook's folder. Nil if the file does not exist.
     package typealias ReadFile = (_ path: String) throws -> String?
 
-    /// Reads a playbook; everything that is wrong with it is reported at once.
+    /// Parses a playbook, and reports all its problems at once.
     ///
     /// - Parameters:
-    ///   - file: The name to use in complaints.
+    ///   - file: The file name for error messages.
     ///   - text: The playbook, or a ``ResolvedPlaybookText``.
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Playbook {
         try resolve(file: file, text: text) { _ in nil }.playbook
@@ -25,14 +25,15 @@ extension Playbook {
     }
 }
 
-/// Turns the parts of a playbook document into values.
+/// Parses the YAML document of a playbook.
 struct PlaybookReader {
     let file: String
     let includes: PlaybookIncludeResolver
-    /// An included file needs no name.
+    /// True for an included file, which needs no `name`.
     let isIncluded: Bool
 
-    /// A stage, and the place to complain at for each of its preparations and steps.
+    /// A stage (the steps for a set of node roles), with the YAML position of each entry of its `prepare` and `steps`.
+    /// Error messages use the positions.
     private typealias LocatedStepsForRoles = (stage: PlaybookStepsForRoles, places: [LocatedYAML])
 
     func read(_ text: String) throws(YAMLValidationError) -> Playbook {
@@ -73,7 +74,8 @@ struct PlaybookReader {
         return playbook
     }
 
-    /// The playbook's own keys replace those of included playbooks.
+    /// Reads the playbook's top-level settings. A key that the playbook sets overrides the value from an included
+    /// playbook.
     private static func readSettings(_ document: YAMLMapping, into playbook: inout Playbook) {
         playbook.rebootTimeout = document["rebootTimeout"]?.duration() ?? playbook.rebootTimeout
         playbook.description = document["description"]?.text() ?? playbook.description
@@ -83,7 +85,7 @@ struct PlaybookReader {
         if let node = document["requires"] { playbook.requires.read(node) }
     }
 
-    /// A name that can stand in a file name, a journal and a table.
+    /// Reads a name that is safe to use in file names, the journal and tables.
     private static func identifier(_ node: LocatedYAML) -> String? {
         guard let name = node.singleLine("the name") else { return nil }
         let isPlain = name.unicodeScalars.allSatisfy {
@@ -145,7 +147,7 @@ struct PlaybookReader {
         let roles = stage.required("roles").flatMap(roles)
         let preflight = stage["preflight"].flatMap(reader.preflight) ?? []
         let prepare = stage["prepare"].flatMap(reader.preparations) ?? []
-        // A stage may do nothing but check or prepare.
+        // `steps` is optional in a stage that has `preflight` or `prepare`.
         let steps =
             stage.has("prepare") || stage.has("preflight")
             ? stage["steps"].map(reader.steps) ?? [] : stage.required("steps").flatMap(reader.steps)
@@ -172,7 +174,7 @@ struct PlaybookReader {
         return roles
     }
 
-    /// A node's steps are told apart by their names, in the journal as on the screen.
+    /// Reports duplicate step names. The journal and the output identify a node's steps by name.
     private static func reportRepeatedNames(_ stages: [LocatedStepsForRoles]) {
         var seen: [PlaybookNodeRole: Set<String>] = [:]
         for (stage, nodes) in stages {
@@ -227,7 +229,7 @@ struct PlaybookReader {
 }
 
 extension Playbook {
-    /// Takes everything of an included playbook but its stages.
+    /// Merges an included playbook into this one, except for its `stages` (the steps for each node role).
     fileprivate mutating func include(_ other: Playbook) {
         if !other.description.isEmpty { description = other.description }
         if other.rebootTimeout != Self.defaultRebootTimeout { rebootTimeout = other.rebootTimeout }
@@ -239,7 +241,7 @@ extension Playbook {
         add(functions: other.functions)
     }
 
-    /// A new input replaces the one with the same name.
+    /// Adds inputs. A new input replaces an existing input with the same name.
     fileprivate mutating func add(inputs new: [PlaybookInput]) {
         inputs = (inputs.filter { old in !new.contains { $0.name == old.name } } + new).sorted { $0.name < $1.name }
     }

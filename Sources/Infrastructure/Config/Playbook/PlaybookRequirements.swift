@@ -1,4 +1,5 @@
-/// What a playbook is made for. An empty list allows everything.
+/// The kinds of plans, distributions, operating systems and programs that a playbook requires. An empty list allows
+/// everything.
 package struct PlaybookRequirements: Codable, Hashable, Sendable {
     /// The kind of plan.
     package enum SupportedPlanKind: String, CaseIterable, Codable, Sendable {
@@ -12,19 +13,19 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
     package var purposes: [SupportedPlanKind] = []
     package var distributions: [KubernetesDistributionName] = []
     package var systems: [OSFamily] = []
-    /// A machine needs one program of each inner list.
+    /// The programs that a node must have. Each inner list holds alternatives, of which the node needs at least one.
     package var programs: [[String]] = []
 
     package init() {}
 
-    /// An operating system that is not in ``SystemFamily`` is allowed. Only the check of `programs` can refuse it.
+    /// True if the playbook supports this operating system. A system that ``OSFamily`` does not know is allowed.
     ///
     /// - Parameter system: `PRETTY_NAME` of os-release(5), which the kubelet reports as `osImage`.
     package func allows(system: String) -> Bool {
         systems.isEmpty || OSFamily(system: system).map(systems.contains) ?? true
     }
 
-    /// One line for each requirement, as a playbook writes it.
+    /// The requirements in the syntax of a playbook, one on each line.
     package var lines: [String] {
         let lists = [
             ("purpose", purposes.map(\.rawValue)), ("distributions", distributions.map(\.rawValue)),
@@ -35,7 +36,7 @@ package struct PlaybookRequirements: Codable, Hashable, Sendable {
 }
 
 extension PlaybookRequirements {
-    /// Reads `requires`. A key that stands there replaces the list of an included playbook.
+    /// Reads `requires`. Each key that is present replaces the list from an included playbook.
     mutating func read(_ node: LocatedYAML) {
         guard let keys = node.mapping(keys: PlaybookYAMLSection.requires.keys) else { return }
         if let node = keys["purpose"] { purposes = node.oneOrMore.compactMap { $0.choice(SupportedPlanKind.self) } }

@@ -1,7 +1,8 @@
-/// One step of a playbook, done on one node: check, upload, run, reboot, verify, each where it is given.
+/// One step of a playbook on one node. Its parts are optional and run in this order: check, upload, run, reboot,
+/// verify.
 package struct PlaybookStep: Codable, Hashable, Sendable {
     package var name: String
-    /// Exit code 0 says that the step is done already, and it is skipped.
+    /// If this script exits with 0, the step is already done and is skipped.
     package var check: String?
     /// Files to put on the node before `run`.
     package var uploads: [PlaybookUpload]
@@ -10,13 +11,13 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
     package var verify: String?
     /// Reboot the node after `run`, and wait until it is back with a new boot id.
     package var reboot: Bool
-    /// Runs once the step has failed for good, to leave the node as it was before.
+    /// A script that restores the node's previous state. It runs after the last attempt of the step has failed.
     package var undo: String?
-    /// For each script by itself.
+    /// The timeout for each script of the step.
     package var timeout: Duration
     /// How often the whole step is tried again after a failure.
     package var retries: Int
-    /// Run the scripts as root, by the way the site settings name.
+    /// If true, the scripts run as root, by the method that `ssh.become` sets.
     package var become: Bool
 
     package static let defaultTimeout: Duration = .seconds(300)
@@ -46,13 +47,12 @@ package struct PlaybookStep: Codable, Hashable, Sendable {
         self.become = become
     }
 
-    /// The scripts that are there, in the order in which they run.
+    /// The scripts that are set, in the order in which they run.
     package var scripts: [(kind: ScriptKind, text: String)] {
         let all: [(ScriptKind, String?)] = [(.check, check), (.run, run), (.verify, verify), (.undo, undo)]
         return all.compactMap { kind, text in text.map { (kind, $0) } }
     }
 
-    /// Which of a step's scripts.
     package enum ScriptKind: String, Codable, Hashable, Sendable {
         case check
         case run

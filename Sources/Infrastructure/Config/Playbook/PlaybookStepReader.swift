@@ -1,17 +1,18 @@
-/// Turns the steps of a playbook document into values.
+/// Parses the steps of a playbook.
 final class PlaybookStepReader {
     private let uploads: PlaybookUploadReader
     private let includes: PlaybookIncludeResolver
-    /// The playbooks whose steps were included. Those steps need their inputs and functions.
+    /// The playbooks from which steps were included. The included steps need the inputs and shell functions of those
+    /// playbooks.
     private(set) var includedPlaybooks: [Playbook] = []
 
-    /// - Parameter inputs: what the playbook declares.
+    /// - Parameter inputs: the inputs that the playbook declares.
     init(inputs: [PlaybookInput], includes: PlaybookIncludeResolver) {
         self.includes = includes
         uploads = PlaybookUploadReader(variables: PlaybookEnvironment.names + inputs.map(\.name))
     }
 
-    /// The steps, each with the place of its name.
+    /// Parses a list of steps. Returns each with the YAML position of its name.
     func steps(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
         guard let items = node.items(of: "steps") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no step") }
@@ -22,7 +23,7 @@ final class PlaybookStepReader {
         }
     }
 
-    /// Scripts that only look.
+    /// Parses the read-only preflight checks.
     func preflight(_ node: LocatedYAML) -> [PlaybookStep]? {
         guard let items = node.items(of: "checks") else { return nil }
         guard !items.isEmpty else { return node.reportProblem("has no check") }
@@ -50,7 +51,7 @@ final class PlaybookStepReader {
         return other.steps(for: .worker).map { ($0, node) }
     }
 
-    /// Steps for nodes that are in service.
+    /// Parses the `prepare` steps. They run while the node is in service, so they must not reboot.
     func preparations(_ node: LocatedYAML) -> [(step: PlaybookStep, name: LocatedYAML)]? {
         guard let steps = steps(node) else { return nil }
         for (step, name) in steps where step.reboot {

@@ -1,4 +1,4 @@
-/// A playbook as people and programs read it.
+/// A playbook in the form that is printed for the user, as text or as JSON.
 package struct PlaybookSummary: Encodable, Sendable {
     struct Input: Encodable, Sendable {
         var name: String
@@ -13,7 +13,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         var to: String
         var sha256: String?
         var mode: String
-        /// True where `file` and `to` name folders; else nil.
+        /// True if `file` and `to` are folders. Otherwise nil.
         var isFolder: Bool?
     }
 
@@ -33,9 +33,9 @@ package struct PlaybookSummary: Encodable, Sendable {
     struct RoleSteps: Encodable, Sendable {
         var role: String
         var preflight: [Step]
-        /// Before any node leaves service.
+        /// Steps that run before any node is drained.
         var prepare: [Step]
-        /// While the node is out of service.
+        /// Steps that run while the node is out of service.
         var steps: [Step]
     }
 
@@ -46,12 +46,12 @@ package struct PlaybookSummary: Encodable, Sendable {
     var functions: [PlaybookFunctions]
     var inputs: [Input]
     var nodes: [String]?
-    /// The script that says whether a node has anything to be done on it.
+    /// The script that decides whether a node needs maintenance.
     var needed: String?
     var rebootTimeout: String
     var roles: [RoleSteps]
 
-    /// - Parameter roles: only what is done on these kinds of nodes.
+    /// - Parameter roles: the node roles whose steps are included.
     package init(_ playbook: Playbook, roles wanted: [PlaybookNodeRole]) {
         name = playbook.name
         description = playbook.description
@@ -108,7 +108,7 @@ extension PlaybookSummary.Step {
 // MARK: Text
 
 extension PlaybookSummary {
-    /// For people.
+    /// The playbook as text for the terminal.
     package func text(withScripts: Bool) -> String {
         var lines = ["\(name)\(description.isEmpty ? "" : ": \(description)")"]
         if let nodes { lines.append("only on \(nodes.joined(separator: ", "))") }
@@ -130,7 +130,8 @@ extension PlaybookSummary {
         return lines.joined(separator: "\n")
     }
 
-    /// Each list of steps once, with all the roles that it is for; nothing where there is no step at all.
+    /// Prints each distinct list of steps once, with all node roles that use the list. If the section has a title but
+    /// no steps, nothing is printed.
     private func section(_ title: String?, _ steps: KeyPath<RoleSteps, [Step]>, _ withScripts: Bool) -> [String] {
         if title != nil, roles.allSatisfy({ $0[keyPath: steps].isEmpty }) { return [] }
         var lines = title.map { ["", "\($0):"] } ?? []
@@ -181,7 +182,7 @@ extension PlaybookSummary.Step {
         return lines
     }
 
-    /// Which parts it has, in the order in which they are done, and its limits.
+    /// The step's parts in the order in which they run, followed by its timeout, retries and use of root.
     private var traits: [String] {
         let parts: [(String, Bool)] = [
             ("check", check != nil), ("upload", !upload.isEmpty), ("run", run != nil), ("reboot", reboot),

@@ -1,14 +1,14 @@
 /// A file, or a folder of files, that a step puts on the node.
 package struct PlaybookUpload: Codable, Hashable, Sendable {
-    /// The file on this machine; a path that does not begin with `/` is seen from the playbook's folder.
+    /// The local file. A relative path starts at the playbook's folder.
     package var file: PlaybookPathTemplate
     /// The absolute path on the node.
     package var target: PlaybookPathTemplate
-    /// What the file's SHA-256 digest has to be, in lower-case hexadecimal digits; nil for whatever it is.
+    /// The required SHA-256 digest, in lower-case hexadecimal digits. Nil accepts any content.
     package var sha256: String?
     /// The permission bits.
     package var mode: UInt32
-    /// `file` and `target` name folders, and every file below `file` is sent.
+    /// If true, `file` and `target` are folders, and every file below `file` is uploaded.
     package var isFolder = false
 
     package static let defaultMode: UInt32 = 0o644
@@ -26,14 +26,14 @@ package struct PlaybookUpload: Codable, Hashable, Sendable {
     }
 }
 
-/// Text with variables in it, written `${NAME}`. It names files and never reaches a shell.
+/// A file path that may contain variables, written as `${NAME}`. It is never passed to a shell.
 package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
     package var text: String
 
     package init(_ text: String) { self.text = text }
     package init(stringLiteral value: String) { self.init(value) }
 
-    /// The names of the variables, in the order of the text; nil where a `${` has no end or no name.
+    /// The names of the variables, in order. Nil if a `${` is not closed or has no valid name.
     package var variableNames: [String]? {
         var names: [String] = []
         var rest = text[...]
@@ -48,10 +48,10 @@ package struct PlaybookPathTemplate: Codable, Hashable, Sendable, ExpressibleByS
         return names
     }
 
-    /// The variable that the text begins with; nil where it begins with something else.
+    /// The variable at the start of the text. Nil if the text starts with something else.
     var leadingVariable: String? { text.hasPrefix("${") ? variableNames?.first : nil }
 
-    /// The text with the variables' values; one that is not there is empty, as in a shell.
+    /// Replaces the variables by their values. A missing variable is empty, as in a shell.
     package func expanded(with values: [String: String]) -> String {
         var result = ""
         var rest = text[...]

@@ -1,9 +1,9 @@
-/// Turns the `upload` of a step into values.
+/// Parses the `upload` key of a step.
 struct PlaybookUploadReader {
-    /// The variables that a path may have.
+    /// The variables that a path may use.
     let variables: [String]
 
-    /// One upload, or a list of them.
+    /// Parses one upload, or a list of uploads.
     func uploads(_ node: LocatedYAML) -> [PlaybookUpload]? {
         guard node.isList else { return upload(node).map { [$0] } }
         guard let items = node.items(of: "uploads") else { return nil }
@@ -64,7 +64,7 @@ struct PlaybookUploadReader {
         return line.lowercased()
     }
 
-    /// Octal digits as chmod(1) takes them.
+    /// Parses an octal file mode, as chmod(1) accepts it.
     private func mode(_ node: LocatedYAML) -> UInt32? {
         guard let written = node.scalarText, (3...4).contains(written.utf8.count), let mode = UInt32(written, radix: 8)
         else {

@@ -1,4 +1,4 @@
-/// The keys that a playbook may hold, by the mapping they stand in; the reader knows no others.
+/// The YAML mappings of a playbook, and the keys that each allows.
 package enum PlaybookYAMLSection: String, CaseIterable, Sendable {
     case document = ""
     case input = "inputs.NAME"

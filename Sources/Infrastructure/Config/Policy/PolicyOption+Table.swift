@@ -1,5 +1,6 @@
 extension PolicyOption {
-    /// In the order of the help. A new option is a property of ``PolicySettings`` and a row here.
+    /// All policy options, in the order of the help. To add an option, add a property to ``PolicySettings`` and a row
+    /// here.
     package static let table: [PolicyOption] = [
         PolicyOption(
             "maxOut",

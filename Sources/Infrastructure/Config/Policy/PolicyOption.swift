@@ -1,8 +1,8 @@
-/// One key under `policy` in the settings, with its flag if it has one: a row of ``table``.
+/// One key under `policy` in the settings, and its command-line flag if it has one.
 ///
-/// The reader of the settings, its list of keys, the command line, its help and its completion are all made from the rows.
+/// The settings parser, the command line, the help and the shell completion are all generated from ``table``.
 package struct PolicyOption: Sendable {
-    /// The commands that take a flag.
+    /// A command that accepts a flag.
     package enum CommandAcceptingFlag: Sendable {
         case plan
         case drain
@@ -10,22 +10,22 @@ package struct PolicyOption: Sendable {
         case run
     }
 
-    /// How a flag is typed.
+    /// The syntax of a flag on the command line.
     package enum FlagForm: Hashable, Sendable {
         /// `--name` or `--no-name`.
         case toggle
-        /// With a value, which is one of `choices` if there are any.
+        /// The flag takes one value. If `choices` is not empty, the value must be in it.
         case value(choices: [String])
-        /// With a value, and as often as one likes.
+        /// The flag takes a value, and can be repeated.
         case values
     }
 
     package struct Flag: Sendable {
-        /// Without its dashes.
+        /// The flag's name, without the leading dashes.
         package var name: String
         package var commands: Set<CommandAcceptingFlag>
         package var help: String
-        /// What the help calls its value; nil for the flag's own name.
+        /// The placeholder for the value in the help. If nil, the flag's name is used.
         package var valueName: String?
 
         init(_ name: String, of commands: Set<CommandAcceptingFlag>, value valueName: String? = nil, _ help: String) {
@@ -36,14 +36,16 @@ package struct PolicyOption: Sendable {
     package let key: String
     package let flag: Flag?
     package let form: FlagForm
-    /// Reads the key's value. What is wrong with it is reported at its place, and leaves the policy as it was.
+    /// Reads the key's value into the policy. An invalid value is reported at its YAML position and changes nothing.
     let read: @Sendable (LocatedYAML, inout PolicySettings) -> Void
-    /// Takes what was typed for the flag: its values in their order, or `true` or `false` for a toggle. Throws `BadValue`.
+    /// Applies the flag's values in order. A toggle passes `true` or `false`. Throws `InvalidOptionValueError`.
     package let applyFlag: @Sendable (_ typed: [String], inout PolicySettings) throws -> Void
-    /// The systems that can do what a policy asks by this option; nil where all can.
+    /// The orchestrators (such as Kubernetes or Docker Swarm) that support this option with the value that it has in
+    /// the given policy. Nil if all orchestrators support that value.
     package let supportedOrchestrators: @Sendable (PolicySettings) -> SupportedOrchestrators?
 
-    /// - Parameter only: the systems that it is for, and the value that asks nothing of the others.
+    /// - Parameter only: set if only some orchestrators support the option. `systems` lists them. `unless` is the value
+    ///   that turns the option off, which every orchestrator accepts.
     init<Value: Equatable & Sendable>(
         _ key: String,
         _ property: any WritableKeyPath<PolicySettings, Value> & Sendable,
@@ -64,9 +66,11 @@ package struct PolicyOption: Sendable {
 }
 
 extension PolicySettings {
-    /// Reads `policy` over the defaults, and refuses what would change nothing on the cluster's system.
+    /// Reads the `policy` section, and keeps the defaults for missing keys. Rejects options that have no effect on the
+    /// cluster's orchestrator.
     ///
-    /// - Parameter others: the systems that the settings name; none for Kubernetes.
+    /// - Parameter others: the orchestrators other than Kubernetes that the settings configure, such as Docker Swarm.
+    ///   Empty for a Kubernetes cluster.
     init(_ keys: YAMLMapping, on others: Set<NonKubernetesOrchestrator>) {
         self.init()
         for option in PolicyOption.table {

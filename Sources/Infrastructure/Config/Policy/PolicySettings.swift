@@ -1,12 +1,12 @@
 package import ClusterModel
 
-/// What the planner keeps to.
+/// The limits and rules for plans and runs: the `policy` section of the settings.
 package struct PolicySettings: Hashable, Sendable {
-    /// What a workload without a budget is held to.
+    /// The disruption limit for a workload without a PDB.
     package enum DefaultDisruptionBudget: Hashable, Sendable, CustomStringConvertible {
-        /// Nothing: all of its pods may be down at once.
+        /// No limit: all pods of the workload may be down at once.
         case none
-        /// As by a budget with this `maxUnavailable`.
+        /// The same limit as a PDB with this `maxUnavailable`.
         case maxUnavailable(CountOrPercent)
 
         package var description: String {
@@ -28,7 +28,7 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// A small first wave of workers, and how long it is watched.
+    /// A small first wave of workers, and how long it is observed before the other waves start.
     package struct Canary: Hashable, Sendable {
         package var nodes: Int
         package var soak: Duration
@@ -39,11 +39,11 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// What a drain does with the pods of Jobs.
+    /// How a drain handles the pods of Jobs.
     package enum JobHandling: Hashable, Sendable {
         case evict
         case wait(upTo: Duration)
-        /// They are never evicted.
+        /// Pods of Jobs are never evicted.
         case never
 
         /// Reads `evict`, `never` or `wait:DURATION`.
@@ -59,15 +59,16 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// An obstacle that somebody has answered for; the planner knows which rules there are.
+    /// The user's decision to accept one blocking finding until a date. The name of the finding's rule is validated
+    /// later, by the planner.
     package struct Waiver: Hashable, Sendable {
         package var rule: String
-        /// A node's name, or the `NAMESPACE/NAME` of a pod or budget.
+        /// A node's name, or the `NAMESPACE/NAME` of a pod or PDB.
         package var subject: String
-        /// A day, which counts to its end, or a moment in RFC 3339.
+        /// The expiry: a date, which includes that whole day, or an RFC 3339 time.
         package var until: String
         package var reason: String
-        /// Where it stands in the file, from 1.
+        /// The line in the settings file, starting at 1.
         package var line: Int
 
         package init(rule: String, subject: String, until: String, reason: String, line: Int) {
@@ -81,59 +82,62 @@ package struct PolicySettings: Hashable, Sendable {
 
     /// How many nodes may be out of service at once.
     package var maxOut = CountOrPercent.count(1)
-    /// The same for each zone; nil sets no limit.
+    /// How many nodes of one zone may be out of service at once. Nil sets no limit.
     package var perZone: CountOrPercent?
     package var pools: [Pool] = []
     package var oneZoneAtATime = false
     package var defaultBudget = DefaultDisruptionBudget.maxUnavailable(.count(1))
     package var canary: Canary?
     package var jobs = JobHandling.evict
-    /// Nodes that are left alone.
+    /// The names of nodes to skip.
     package var skip: [String] = []
-    /// Nodes still to come are marked so that the scheduler prefers others.
+    /// If true, nodes that wait for maintenance are tainted, so that the scheduler prefers other nodes.
     package var steering = true
-    /// After the last node pods move from full nodes to emptier ones.
+    /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
-    /// Single pods start elsewhere before they end here, where nothing speaks against it.
+    /// If true, the replacement of a single-replica pod starts before the old pod stops, where that is safe.
     package var startFirst = false
-    /// The images of pods that are down while they move are pulled beforehand where they are to go.
+    /// If true, the target node pulls a pod's images before the pod is evicted. This applies to workloads that are down
+    /// while their pod moves, and shortens the downtime.
     package var pullImages = true
     package var waivers: [Waiver] = []
-    /// How many nodes must have failed before nothing new starts.
+    /// Once the maintenance of this many nodes has failed, the run starts no further node.
     package var maxFailures = 1
     package var onFailure = OnFailure.hold
     package var onDrift = OnDrift.replan
     package var pace = NextWaveStartMode.eager
-    /// How many more nodes may be drained while as many as may be out are serviced; nil for none.
+    /// How many extra nodes may be drained in advance, while `maxOut` nodes are already in maintenance. Nil for none.
     package var drainAhead: CountOrPercent?
-    /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
+    /// The maximum number of concurrent evictions on all nodes together. Nil sets no limit.
     package var podsAtOnce: Int?
     package var onWindowClose = OnWindowClose.finish
 
-    /// When nodes of waves to come start.
+    /// Controls when the nodes of the next wave start.
     package enum NextWaveStartMode: String, CaseIterable, Hashable, Sendable {
-        /// Once the wave before is done.
+        /// A wave starts when the previous wave is done.
         case wave
-        /// As soon as their own proof holds beside those that are out.
+        /// A node does not wait for the previous wave. It starts as soon as Evenkeel has verified that it can be
+        /// drained in addition to the nodes that are already out of service.
         case eager
     }
 
-    /// What becomes of nodes that are out when a maintenance window closes.
+    /// The action for nodes that are out of service when a maintenance window closes.
     package enum OnWindowClose: String, CaseIterable, Hashable, Sendable {
         case finish
-        /// They stop after their present step until the next window.
+        /// The maintenance of these nodes pauses after the current playbook step, and continues in the next maintenance
+        /// window.
         case pause
     }
 
-    /// What becomes of a node whose service failed.
+    /// The action for a node whose maintenance failed.
     package enum OnFailure: String, CaseIterable, Hashable, Sendable {
-        /// It stays cordoned, for somebody to look at.
+        /// The node stays cordoned, so that the user can inspect it.
         case hold
-        /// What was done is taken back by the steps' `undo` where every one has it, and the node returns to service.
+        /// If every executed step has an `undo` script, the steps are undone and the node returns to service.
         case undo
     }
 
-    /// What a run does where the cluster is no longer as it was planned for.
+    /// The action of a run if the cluster has changed since the plan was made.
     package enum OnDrift: String, CaseIterable, Hashable, Sendable {
         case replan
         case halt

@@ -45,7 +45,7 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
 }
 
 extension PolicyValueParser<[PolicySettings.Pool]> {
-    /// A typed pool replaces the one of the settings that has the same selector.
+    /// A pool from the command line replaces the pool with the same selector in the settings.
     static let pools = Self(
         form: .values,
         read: { $0.items(of: "pools with `label` and `maxOut`")?.compactMap(pool(at:)) },
@@ -63,7 +63,7 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
         return PolicySettings.Pool(selector: selector, maxOut: maxOut)
     }
 
-    /// `SELECTOR=N` or `SELECTOR=N%`; the selector may contain equals signs of its own.
+    /// Parses `SELECTOR=N` or `SELECTOR=N%`. The selector may itself contain equals signs.
     private static func pool(typed text: String) throws -> PolicySettings.Pool {
         guard let sign = text.lastIndex(of: "="), sign > text.startIndex else {
             throw InvalidOptionValueError("write it as SELECTOR=N or SELECTOR=N%, for example pool=gpu=1")
@@ -79,7 +79,7 @@ extension PolicyValueParser<[PolicySettings.Pool]> {
 }
 
 extension PolicyValueParser<PolicySettings.Canary?> {
-    /// Typed as `none`, `N` or `N:SOAK`.
+    /// On the command line, the value is `none`, `N` or `N:SOAK`.
     static let canary = Self(
         read: { node in
             guard let keys = node.mapping(keys: SettingsSection.canary.keys) else { return nil }

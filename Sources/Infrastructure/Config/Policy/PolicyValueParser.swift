@@ -1,21 +1,22 @@
-/// Why a value on the command line is none; the option's name stands before it.
+/// A value on the command line is invalid. The option's name is printed before the description.
 package struct InvalidOptionValueError: Error, CustomStringConvertible {
     package var description: String
 
     package init(_ description: String) { self.description = description }
 }
 
-/// How the values of an option are written, in the settings and on the command line.
+/// Parses the value of a policy option, from the settings file and from the command line.
 struct PolicyValueParser<Value: Sendable>: Sendable {
     var form = PolicyOption.FlagForm.value(choices: [])
-    /// Answers nil for a value that it has complained of.
+    /// Reads the value from YAML. Returns nil after reporting a problem.
     var read: @Sendable (LocatedYAML) -> Value?
-    /// The value that is in force after what was typed; nil where that changes nothing. Throws `BadValue`.
+    /// Combines the command-line values with the current value. Nil if nothing changes. Throws
+    /// `InvalidOptionValueError`.
     var parse: @Sendable (_ typed: [String], _ current: Value?) throws -> Value? = { _, _ in nil }
 }
 
 extension PolicyValueParser {
-    /// A type whose flag replaces the settings' value.
+    /// Creates a parser whose command-line value replaces the value from the settings.
     init(
         _ form: PolicyOption.FlagForm = .value(choices: []),
         read: @escaping @Sendable (LocatedYAML) -> Value?,
@@ -24,9 +25,9 @@ extension PolicyValueParser {
         self.init(form: form, read: read, parse: { texts, _ in try texts.last.map(typed) })
     }
 
-    /// The same for an option that need not have a value.
+    /// The same parser for an optional value.
     ///
-    /// - Parameter orNone: the settings may say so by the word `none`.
+    /// - Parameter orNone: if true, the settings accept the word `none` for no value.
     func optional(orNone: Bool = false) -> PolicyValueParser<Value?> {
         PolicyValueParser<Value?>(
             form: form,
@@ -53,7 +54,7 @@ extension PolicyValueParser<Int> {
 }
 
 extension PolicyValueParser where Value: CaseIterable & RawRepresentable, Value.RawValue == String {
-    /// One of a few words.
+    /// A parser that accepts the raw values of an enum.
     static var choice: Self {
         let choices = Value.allCases.map(\.rawValue)
         return Self(

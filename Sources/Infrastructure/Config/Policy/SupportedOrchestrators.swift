@@ -1,13 +1,13 @@
-/// An orchestrator that is not Kubernetes.
 package enum NonKubernetesOrchestrator: Hashable, CaseIterable, Sendable {
     case swarm
     case compose
     case ecs
 }
 
-/// The orchestrators on which an option has an effect. On the others it is refused, so that nobody relies on it.
+/// The orchestrators on which an option has an effect. On the others, the option is rejected instead of silently
+/// ignored.
 package struct SupportedOrchestrators: Sendable {
-    /// Follows "it is for".
+    /// The text that follows "it is for" in the error message.
     package var name: String
     package var unsupported: Set<NonKubernetesOrchestrator>
 
@@ -19,7 +19,7 @@ package struct SupportedOrchestrators: Sendable {
         name: "a kubeconfig",
         unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
-    /// The others know nothing that ends by itself.
+    /// For options about Job pods. Docker Compose and ECS are excluded, because they have no workloads like Jobs.
     static let withJobs = SupportedOrchestrators(name: "Kubernetes and Docker Swarm", unsupported: [.compose, .ecs])
     static let withZones = SupportedOrchestrators(name: "hosts with zones", unsupported: [.compose])
 }

@@ -1,6 +1,6 @@
-/// Hosts with a Docker engine each, on which Compose runs the same projects.
+/// The settings for Docker Compose: hosts that each run the same projects on their own Docker engine.
 package struct ComposeSettings: Hashable, Sendable {
-    /// Each as `[USER@]HOST[:PORT]`.
+    /// Each host is written as `[USER@]HOST[:PORT]`.
     package var hosts: [String]
 
     package var isConfigured: Bool { !hosts.isEmpty }
@@ -8,19 +8,21 @@ package struct ComposeSettings: Hashable, Sendable {
     package init(hosts: [String] = []) { self.hosts = hosts }
 }
 
-/// How a load balancer is told that a host leaves and comes back: three lines of shell, which get the host's name as `$HOST`.
+/// Shell scripts that take a host out of a load balancer and put it back. They get the host's name in `$HOST`.
 package struct LoadBalancerSettings: Hashable, Sendable {
-    /// The machines on which they run, all of them; none for this machine.
+    /// The machines on which the load balancer scripts run. Each script runs on all of them. If empty, the scripts run
+    /// on the computer that runs Evenkeel.
     package var via: [String]
-    /// Sends the host nobody new.
+    /// Stops sending new connections to the host.
     package var drainScript: String
-    /// Ends with 0 as soon as nobody is served there any more; nil for no wait.
+    /// Exits with 0 when the host has no open connections. Nil means that Evenkeel does not wait.
     package var idleCheckScript: String?
-    /// Keeps even users with a session on the host away from it, once it is idle; nil where `out` does so.
+    /// A script that also blocks users with a sticky session from the host. It runs once the host is idle. Nil if
+    /// `drainScript` already blocks those users.
     package var disableScript: String?
-    /// Sends the host users again.
+    /// Sends traffic to the host again.
     package var enableScript: String
-    /// Ends with 0 where the balancer has the host; nil where that cannot be asked.
+    /// A script that exits with 0 if the host is configured in the load balancer. Nil if that cannot be checked.
     package var hasHostScript: String?
 
     package init(
@@ -35,17 +37,18 @@ package struct LoadBalancerSettings: Hashable, Sendable {
             (via, drainScript, idleCheckScript, disableScript, enableScript, hasHostScript)
     }
 
-    /// The lines for HAProxy's runtime API (management.txt, section 9.3).
+    /// Creates the scripts for HAProxy's runtime API (management.txt, section 9.3).
     ///
-    /// A server in the state `drain` still gets the users whose cookie or stick table names it; one in `maint` gets nobody.
+    /// A server in the state `drain` still gets users whose cookie or stick table names it. A server in `maint` gets no
+    /// traffic.
     ///
     /// - Parameters:
-    ///   - socket: with `level admin`.
+    ///   - socket: HAProxy's stats socket, with `level admin`.
     ///   - servers: each as `BACKEND/SERVER`.
     package init(via: [String], haproxy socket: String, servers: [String]) {
         let socat = "socat -t 5 stdio unix-connect:'\(socket)'"
-        // HAProxy answers an order with nothing but a line's end, and a mistake with words. A host that it does not know, such as
-        // one with a database only, is no mistake, as long as it knows others.
+        // HAProxy answers with an empty line on success, and with text on an error. The answer "No such server." is not
+        // treated as an error, because some hosts, such as database hosts, are not behind HAProxy.
         func set(_ state: String) -> String {
             servers.map { server in
                 """
@@ -55,14 +58,15 @@ package struct LoadBalancerSettings: Hashable, Sendable {
             }.joined(separator: "\n")
         }
         let names = servers.map { "\"\($0)\"" }.joined(separator: " ")
-        // The fifth column of the statistics has the sessions that are open.
+        // The fifth column of `show stat` is the number of open sessions.
         let idle = """
             open=$(echo 'show stat' | \(socat)) || exit 1
             for server in \(names); do
               echo "$open" | awk -F, -v server="$server" '$1 "/" $2 == server && $5 > 0 { busy = 1 } END { exit busy }' || exit 1
             done
             """
-        // One that does not answer says so as soon as it is given an order.
+        // If HAProxy does not answer, assume that the host is configured in HAProxy. The next command to HAProxy then
+        // reports the error.
         let known = """
             table=$(echo 'show stat' | \(socat)) || exit 0
             for server in \(names); do

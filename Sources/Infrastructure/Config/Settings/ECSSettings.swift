@@ -1,12 +1,12 @@
-/// A cluster of AWS ECS with hosts of its own.
+/// The settings for an AWS ECS cluster with its own container instances.
 package struct ECSSettings: Hashable, Sendable {
-    /// Its name or ARN.
+    /// The cluster's name or ARN.
     package var cluster: String?
-    /// Nil for that of the environment, or of the profile.
+    /// If nil, the region comes from the environment or the profile.
     package var region: String?
-    /// A profile of AWS's own tools, in `~/.aws`; nil for what the environment says.
+    /// A profile in `~/.aws`. If nil, the environment decides.
     package var profile: String?
-    /// A URL in place of AWS's own, as of a VPC endpoint.
+    /// A URL to use instead of the default AWS endpoint, such as a VPC endpoint.
     package var endpoint: String?
 
     package var isConfigured: Bool { cluster != nil }

@@ -1,39 +1,39 @@
 extension GateSettings {
-    /// What a gate looks at.
+    /// The condition that a gate checks. A gate is a health check that must pass before a run continues.
     package enum Kind: Hashable, Sendable {
-        /// Answers with a status from 200 to 399.
+        /// The URL answers with a status from 200 to 399.
         case http(String)
         /// `HOST:PORT` accepts a connection.
         case tcp(host: String, port: Int)
-        /// Every value that the query answers with is below or above the limits; `server` is the URL of Prometheus.
+        /// Every value of the query result is within the limits. `server` is the URL of Prometheus.
         case prometheus(query: String, server: String, below: Double?, above: Double?)
-        /// Exits with 0, run by `/bin/sh`.
+        /// The command exits with 0. It runs in `/bin/sh`.
         case command(String)
         /// Every control-plane node is Ready.
         case controlPlane
         /// Every workload has all of its pods Ready.
         case workloads
-        /// A person has said yes: the file with this path exists.
+        /// A person has approved by creating this file.
         case approval(file: String)
-        /// The error budget of the objective of this name burns less than `below` times as fast as its promise allows,
-        /// over the time up to now.
+        /// The burn rate of the named SLO's error budget is less than `below`. The rate is measured over the most
+        /// recent period of length `over`.
         case objective(name: String, below: Double, over: Duration)
     }
 }
 
-/// How each kind is written.
+/// Parses which kind of check a gate does. A gate is a health check that must pass before a run continues.
 extension GateSettingsReader {
     private static let kinds = [
         "http", "tcp", "prometheus", "command", "controlPlane", "workloads", "approval", "objective",
     ]
 
-    /// Keys that only some kinds have.
+    /// The YAML keys that only some kinds of entries under `gates` may have. Maps each key to those kinds.
     private static let kindsByKey = [
         "server": ["prometheus"], "below": ["prometheus", "objective"], "above": ["prometheus"],
         "over": ["objective"], "via": ["http", "tcp", "command"],
     ]
 
-    /// All that an entry of `gates` may hold.
+    /// All keys that an entry of `gates` may have.
     static let keys: [String] = ["name", "at", "timeout", "stable"] + kinds + kindsByKey.keys.sorted()
 
     static func kind(_ keys: YAMLMapping, _ objectives: [String]?) -> GateSettings.Kind? {

@@ -1,31 +1,32 @@
-/// Something that must be well before a campaign goes on.
+/// A health condition that must be true before a run continues.
 package struct GateSettings: Hashable, Sendable {
-    /// Where it stands.
+    /// The point in a run at which a gate (a health check that must pass) is checked.
     package enum GatePhase: String, CaseIterable, Hashable, Sendable {
-        /// Before the first wave.
+        /// The condition is checked before the first wave.
         case start = "campaign"
-        /// Before each wave.
+        /// The condition is checked before each wave.
         case waves
-        /// Before a node goes back to service.
+        /// The condition is checked before a node returns to service.
         case nodes
-        /// After the last wave.
+        /// The condition is checked after the last wave.
         case end
     }
 
-    /// 2 % of a 30-day budget in an hour: what Google's SRE Workbook (chapter 5) has people woken up for.
+    /// This burn rate uses 2 % of a 30-day error budget in one hour. It is the paging threshold in Google's SRE
+    /// Workbook (chapter 5).
     package static let defaultMaxBurnRate = 14.4
 
-    /// In `via`: the node that is about to go back to service.
+    /// If `via` has this value, the check runs from the node that is about to return to service.
     package static let currentNodePlaceholder = "$NODE"
 
     package var name: String
     package var phases: Set<GatePhase>
     package var kind: Kind
-    /// The node from which it is looked, over SSH; nil for this machine.
+    /// The node from which the check runs, over SSH. Nil to run it on the computer that runs Evenkeel.
     package var via: String?
-    /// How long it may take to open before the run halts.
+    /// How long to wait for the condition to become true. After this time, the run halts.
     package var timeout: Duration
-    /// How long it must be open on end.
+    /// How long the condition must stay true without interruption before the run continues.
     package var stableFor: Duration
 
     package init(

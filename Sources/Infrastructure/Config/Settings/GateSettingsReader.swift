@@ -1,6 +1,7 @@
-/// Turns the entries of `gates` into values.
+/// Parses the entries of `gates`.
 enum GateSettingsReader {
-    /// - Parameter objectives: the names of those that there are; nil where they are not known.
+    /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
+    ///   be read.
     static func gate(_ node: LocatedYAML, objectives: [String]?) -> GateSettings? {
         guard let keys = node.mapping(keys: SettingsSection.gate.keys) else { return nil }
         guard let name = keys.required("name")?.singleLine("the gate's name"), let kind = kind(keys, objectives) else {

@@ -1,4 +1,4 @@
-/// A pattern for names: `*` stands for any characters, `?` for one, everything else for itself.
+/// A pattern for names, in which `*` matches any number of characters and `?` matches one.
 package struct GlobPattern: Hashable, Sendable, CustomStringConvertible {
     package let description: String
 
@@ -10,7 +10,8 @@ package struct GlobPattern: Hashable, Sendable, CustomStringConvertible {
         description.contains { $0 == "*" || $0 == "?" }
     }
 
-    /// Whether the whole name fits. Takes time in proportion to both lengths at most.
+    /// True if the whole name matches. The running time is at most proportional to the pattern's length times the
+    /// name's length.
     package func matches(_ name: String) -> Bool {
         let pattern = Array(description)
         let text = Array(name)

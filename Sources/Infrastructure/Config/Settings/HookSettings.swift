@@ -1,27 +1,27 @@
-/// Tells others what a run does.
+/// A webhook or a command that is notified about the events of a run.
 package struct HookSettings: Hashable, Sendable {
     package enum Trigger: String, CaseIterable, Hashable, Sendable {
         case started, waveStarted, waveFinished, nodeStarted, nodeFinished, nodeFailed, halted, aborted, finished
-        /// `evenkeel maintain` cannot do a node, or cannot go on, without a person.
+        /// `evenkeel maintain` needs a person's help to maintain a node or to continue.
         case blocked
-        /// A maintenance window of `evenkeel maintain` has its outcome.
+        /// A maintenance window of `evenkeel maintain` has ended with a result.
         case windowEnded
-        /// `evenkeel maintain` is alive. A monitor raises an alarm when these messages stop.
+        /// `evenkeel maintain` is alive. An external monitor can raise an alarm when these messages stop.
         case heartbeat
     }
 
     package enum Target: Hashable, Sendable {
-        /// Gets the JSON by POST.
+        /// A URL that receives the JSON by POST.
         case webhook(String)
-        /// Gets the JSON on its standard input, run by `/bin/sh`.
+        /// A `/bin/sh` command that receives the JSON on its standard input.
         case command(String)
     }
 
     package var triggers: Set<Trigger>
     package var target: Target
-    /// The JSON in the receiver's own shape; nil for ours.
+    /// A template for the JSON in the receiver's format. Nil for Evenkeel's own format.
     package var body: HookTemplate?
-    /// For one try.
+    /// The timeout for one attempt.
     package var timeout: Duration
     package var retries: Int
 

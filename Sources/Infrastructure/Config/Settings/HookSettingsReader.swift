@@ -1,4 +1,4 @@
-/// Turns the entries of `hooks` into values.
+/// Parses the entries of `hooks`.
 enum HookSettingsReader {
     static func hook(_ node: LocatedYAML) -> HookSettings? {
         guard let keys = node.mapping(keys: SettingsSection.hook.keys) else { return nil }
@@ -18,7 +18,7 @@ enum HookSettingsReader {
         return hook
     }
 
-    /// Nil where a part of it is wrong.
+    /// Nil if any part of the template is invalid.
     private static func template(_ node: LocatedYAML) -> HookTemplate? {
         if node.isList {
             let items = node.items(of: "values")?.map(template) ?? []
@@ -38,7 +38,7 @@ enum HookSettingsReader {
         return .object(Dictionary(values.compactMap { key, value in value.map { (key, $0) } }) { first, _ in first })
     }
 
-    /// As YAML's core schema has it: only what stands without quotes may be something else than text.
+    /// As in YAML's core schema, only an unquoted scalar can be a number or a Boolean.
     private static func scalar(_ node: LocatedYAML) -> HookTemplate? {
         if node.isNull { return .null }
         guard let text = node.text() else { return nil }

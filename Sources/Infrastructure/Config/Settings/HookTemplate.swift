@@ -1,4 +1,4 @@
-/// JSON with places in its texts that a message fills: `{{node}}`.
+/// The JSON body of a hook, with placeholders such as `{{node}}` in its strings.
 package indirect enum HookTemplate: Hashable, Sendable {
     case text(String)
     case integer(Int)
@@ -8,14 +8,14 @@ package indirect enum HookTemplate: Hashable, Sendable {
     case list([HookTemplate])
     case object([String: HookTemplate])
 
-    /// What a message may have to say.
+    /// The names of all placeholders.
     package static let placeholders = [
         "event", "run", "cluster", "at", "text", "wave", "node", "reason", "nodesDone", "nodesTotal", "secondsDown",
         "maintenance", "outcome",
         "next",
     ]
 
-    /// With every place filled; what a message does not say leaves nothing.
+    /// Replaces all placeholders. A placeholder without a value becomes empty.
     package func filled(with values: [String: String]) -> HookTemplate {
         switch self {
         case .text(let text): .text(Self.fill(text, with: values))
@@ -25,12 +25,12 @@ package indirect enum HookTemplate: Hashable, Sendable {
         }
     }
 
-    /// In one pass, so that a value that looks like a place stays as it is.
+    /// Replaces the placeholders in one pass. So `{{…}}` inside an inserted value is not replaced again.
     private static func fill(_ text: String, with values: [String: String]) -> String {
         parts(of: text).map { part in part.isPlace ? values[part.text, default: ""] : part.text }.joined()
     }
 
-    /// The text cut at its places; an opening that nothing closes is text.
+    /// Splits a text into literal parts and placeholders. A `{{` that is not closed is literal text.
     static func parts(of text: String) -> [(text: String, isPlace: Bool)] {
         var parts: [(text: String, isPlace: Bool)] = []
         var rest = text[...]

@@ -1,13 +1,13 @@
-/// A settings file for a cluster that nobody has described yet.
+/// The first settings file for a cluster, which `evenkeel init` writes.
 package struct InitialSettingsFile: Sendable {
     private let name: String
     private let nodeZones: [String]
     private let timeZone: String
-    /// How the cluster's API was reached, as far as somebody has said it.
+    /// The options for the cluster's API, if the user gave them.
     package var kubeconfig: String?
     package var context: String?
     package var swarmManagers: String?
-    /// How the nodes were reached, as far as somebody has said it.
+    /// The SSH options for the nodes, if the user gave them.
     package var user: String?
     package var port: Int?
     package var identity: String?
@@ -15,14 +15,14 @@ package struct InitialSettingsFile: Sendable {
     package var jumps: [String] = []
 
     /// - Parameters:
-    ///   - name: the cluster's, in plans and reports.
-    ///   - nodeZones: those that its nodes are in, sorted.
-    ///   - timeZone: of this machine.
+    ///   - name: the cluster's name in plans and reports.
+    ///   - nodeZones: the zones of the nodes, sorted.
+    ///   - timeZone: the local time zone.
     package init(name: String, nodeZones: [String], timeZone: String) {
         (self.name, self.nodeZones, self.timeZone) = (name, nodeZones, timeZone)
     }
 
-    /// The file, explained line by line.
+    /// The file's content, with explanatory comments.
     package var text: String {
         let parts = [
             ["# Settings of Evenkeel, written by `evenkeel init`.", "# Every key is in docs/evenkeel.example.yaml."],
@@ -76,7 +76,7 @@ package struct InitialSettingsFile: Sendable {
         return lines
     }
 
-    /// A scalar of YAML: quoted where it could be taken for something else.
+    /// Formats a YAML scalar. Quotes it if YAML could read it as something other than text.
     private static func yamlScalar(_ text: String) -> String {
         let isPlain =
             text.first?.isLetter == true && text.allSatisfy { $0.isLetter || $0.isNumber || "@._-/".contains($0) }

@@ -1,6 +1,6 @@
 import FoundationEssentials
 
-/// Turns the entries of `kubernetes` into values.
+/// Parses the `kubernetes` section of the settings.
 enum KubernetesSettingsReader {
     static func kubernetes(_ keys: YAMLMapping) -> KubernetesSettings {
         let via = keys["via"]?.oneOrMore(of: "nodes") { $0.server() } ?? []
@@ -47,7 +47,7 @@ enum KubernetesSettingsReader {
 }
 
 extension LocatedYAML {
-    /// The items of a list, or the only one where no list is written.
+    /// Parses the items of a list. A single value counts as a list with one item.
     func oneOrMore<Item>(of what: String, _ item: (LocatedYAML) -> Item?) -> [Item]? {
         if scalarText != nil { return item(self).map { [$0] } }
         return items(of: what)?.compactMap(item)

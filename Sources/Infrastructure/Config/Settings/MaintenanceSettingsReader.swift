@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Turns the entries of `maintenance` into values.
+/// Parses the entries of `maintenance`.
 enum MaintenanceSettingsReader {
     static func all(_ node: LocatedYAML) -> [ScheduledMaintenanceSettings] {
         var names: Set<String> = []
@@ -32,7 +32,7 @@ enum MaintenanceSettingsReader {
         for input in keys["inputs"]?.mapping(of: "the playbook's inputs")?.entries ?? [] {
             entry.inputs[input.name] = input.value.singleLine("a value")
         }
-        // Read once, so that a wrong one is found now.
+        // Parse the selector only to report a syntax error early. The entry stores the selector's original text.
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.items(of: "windows")?.compactMap { $0.window() } ?? []
         entry.maxOut = keys["maxOut"].flatMap { $0.countOrPercent(zeroMeans: "no node could ever leave service") }

@@ -1,10 +1,10 @@
 /// A maintenance window as it is written: `Sat 01:00-05:00 Asia/Seoul`, `Mon-Fri 22:00-04:00`, `daily 01:00-03:00 UTC`.
 package struct MaintenanceWindowSettings: Hashable, Sendable {
-    /// 0 is Sunday; the day on which it opens.
+    /// The weekdays on which the window opens. 0 is Sunday.
     package var days: Set<Int>
-    /// Minutes from midnight.
+    /// The opening time, in minutes after midnight.
     package var start: Int
-    /// Minutes from midnight; at or before `start` it is on the next day.
+    /// The closing time, in minutes after midnight. If it is not after `start`, the window closes on the next day.
     package var end: Int
     /// A name of the IANA time zone database.
     package var zone: String
@@ -14,7 +14,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
 
     private static let dayNames = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
 
-    /// Nil for anything else; a window without a zone is in UTC.
+    /// Parses a window. Nil if the text is invalid. The default time zone is UTC.
     package init?(_ text: some StringProtocol) {
         let words = String(text).split(separator: " ")
         guard words.count == 2 || words.count == 3, let days = Self.days(words[0]) else { return nil }
@@ -27,7 +27,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         zone = words.count == 3 ? String(words[2]) : "UTC"
     }
 
-    /// As it can be written.
+    /// The window in the syntax of the settings.
     package var text: String {
         func time(_ minutes: Int) -> String {
             [minutes / 60, minutes % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
@@ -56,7 +56,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         return days
     }
 
-    /// `24:00` is the end of the day.
+    /// Parses `HH:MM` into minutes after midnight. `24:00` is the end of the day.
     private static func minutes(_ text: Substring) -> Int? {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count == 2, parts[0].count == 2, parts[1].count == 2 else { return nil }

@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What holds for the nodes that match.
+/// The settings for the nodes that match a name pattern or a label selector.
 package struct NodeSettings: Hashable, Sendable {
     package enum Match: Hashable, Sendable {
         case name(GlobPattern)
@@ -23,7 +23,7 @@ package struct NodeSettings: Hashable, Sendable {
     }
 }
 
-/// Where a node answers, and who asks.
+/// The SSH host, port and user of a node.
 package struct NodeSSHAddress: Hashable, Sendable {
     package var host: String
     package var port: Int
@@ -36,14 +36,14 @@ package struct NodeSSHAddress: Hashable, Sendable {
     }
 }
 
-/// What a site's settings say of the way to a node.
+/// The SSH options that the settings file gives for a node. Nil means that the file does not set the option.
 package struct NodeSSHSettings: Hashable, Sendable {
     package var host: String?
     package var port: Int?
     package var user: String?
-    /// The private key's file.
+    /// The path of the private key.
     package var identity: String?
-    /// Through which servers, first to last; empty for none.
+    /// The jump hosts, first to last. Empty means a direct connection.
     package var jump: [String]?
 
     package init(
@@ -62,8 +62,8 @@ package struct NodeSSHSettings: Hashable, Sendable {
 }
 
 extension Settings {
-    /// What this file says of the way to a node: each value from the first matching entry of `nodes` that has it, else
-    /// from `ssh`; nil where neither gives it, whatever the default is.
+    /// The SSH options for a node. Each value comes from the first matching entry of `nodes` that sets it, else from
+    /// `ssh`. Defaults are not applied.
     package func sshSettings(to nodeName: String, labels: Labels) -> NodeSSHSettings {
         let matching = nodes.filter { $0.match.matches(name: nodeName, labels: labels) }.map(\.ssh)
         func given<Value>(_ key: String, _ value: Value) -> Value? { ssh.explicitKeys.contains(key) ? value : nil }
@@ -76,7 +76,7 @@ extension Settings {
         )
     }
 
-    /// Whether a script that asks for root goes through sudo at a node.
+    /// True if the step's scripts run with sudo for this login user.
     package func usesSudo(step: PlaybookStep, user: String) -> Bool {
         step.become && ssh.become == .sudo && user != "root"
     }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Turns the entries of `nodes` into values.
+/// Parses the entries of `nodes`.
 enum NodeSettingsReader {
     static func entry(_ node: LocatedYAML) -> NodeSettings? {
         guard let keys = node.mapping(keys: SettingsSection.node.keys) else { return nil }

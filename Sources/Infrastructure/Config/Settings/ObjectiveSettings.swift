@@ -1,21 +1,21 @@
 package import ClusterModel
 
-/// A promise of availability, as a site writes it.
+/// An availability objective (SLO) from the settings.
 package struct ObjectiveSettings: Hashable, Sendable {
     package enum PlannedDowntime: String, CaseIterable, Hashable, Sendable {
-        /// Downtime in maintenance spends the error budget.
+        /// Planned downtime uses up the error budget.
         case counted
-        /// It does not, and its time is not counted at all.
+        /// Planned downtime is left out of both the downtime and the measured time.
         case excluded
     }
 
-    /// `NAMESPACE/NAME`, either of them a pattern.
+    /// `NAMESPACE/NAME`. Both parts may contain wildcards.
     package var workload: GlobPattern
-    /// Of these only workloads whose pods have such labels; nil for all.
+    /// Limits the objective to workloads whose pods match this selector. Nil for all.
     package var selector: LabelSelector?
-    /// As it is written.
+    /// The selector as the user wrote it.
     package var selectorText: String?
-    /// The part of the time, above 0 and below 1.
+    /// The target availability, as a fraction above 0 and below 1.
     package var availability: Double
     package var window: Duration
     package var maintenance: PlannedDowntime
@@ -36,13 +36,13 @@ package struct ObjectiveSettings: Hashable, Sendable {
         self.maintenance = maintenance
     }
 
-    /// - Parameter labels: What the workload's pods have in common.
+    /// - Parameter labels: The labels that all pods of the workload have in common.
     package func matches(_ id: WorkloadID, labels: @autoclosure () -> Labels) -> Bool {
         guard workload.matches("\(id.namespace)/\(id.name)") else { return false }
         return selector?.matches(labels()) ?? true
     }
 
-    /// How reports and plans name it.
+    /// The objective's name in reports and plans.
     package var name: String {
         guard let selectorText else { return workload.description }
         return workload.description == "*/*" ? selectorText : "\(workload) (\(selectorText))"

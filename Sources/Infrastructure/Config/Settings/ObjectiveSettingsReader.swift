@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Turns the entries of `objectives` into values.
+/// Parses the entries of `objectives`.
 enum ObjectiveSettingsReader {
     static func entry(_ node: LocatedYAML) -> ObjectiveSettings? {
         guard let keys = node.mapping(keys: SettingsSection.objective.keys) else { return nil }
@@ -54,7 +54,7 @@ enum ObjectiveSettingsReader {
 }
 
 extension LocatedYAML {
-    /// Whole days, `30d`.
+    /// Parses a number of whole days, such as `30d`.
     func days() -> Duration? {
         guard let text = singleLine("the time") else { return nil }
         guard text.hasSuffix("d"), let days = Int(text.dropLast()), (1...366).contains(days) else {

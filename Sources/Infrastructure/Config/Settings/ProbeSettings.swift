@@ -1,19 +1,19 @@
-/// How a workload is looked at from outside, again and again.
+/// A probe that repeatedly checks a workload's availability from outside.
 package struct ProbeSettings: Hashable, Sendable {
     package enum Target: Hashable, Sendable {
-        /// Answers with one of these statuses, and with this text in the body where one is given.
+        /// The URL answers with one of these statuses and, if `body` is set, with that text in the body.
         case http(url: String, statuses: ClosedRange<Int>, body: String?)
-        /// Accepts a connection.
+        /// The port accepts a TCP connection.
         case tcp(host: String, port: Int)
-        /// Exits with 0, run by `/bin/sh`.
+        /// The command exits with 0. It runs in `/bin/sh`.
         case command(String)
-        /// Every value of the query is this at least; asked for when a report is drawn up.
+        /// Every value of the query is at least `atLeast`. Prometheus is queried when a report is created.
         case prometheus(query: String, server: String, atLeast: Double)
-        /// The cluster's API says that it is ready.
+        /// The cluster's API server reports that it is ready.
         case api
     }
 
-    /// What every run and every watch looks at without being asked to.
+    /// The API server probe. Every run and every `evenkeel watch` includes it automatically.
     package static let controlPlane = ProbeSettings(
         workload: "kube-system/control-plane",
         name: "API",
@@ -22,14 +22,14 @@ package struct ProbeSettings: Hashable, Sendable {
         timeout: .seconds(4)
     )
 
-    /// `NAMESPACE/NAME`
+    /// The workload, as `NAMESPACE/NAME`.
     package var workload: String
     package var name: String
     package var target: Target
     package var interval: Duration
-    /// A look that takes longer has failed.
+    /// The timeout for one check. A check that takes longer counts as failed.
     package var timeout: Duration
-    /// The node whose SSH the look goes through; nil for straight from here.
+    /// The node through which the probe runs, over SSH. Nil to run the probe from the computer that runs Evenkeel.
     package var via: String?
 
     package init(
@@ -48,10 +48,10 @@ package struct ProbeSettings: Hashable, Sendable {
         self.via = via
     }
 
-    /// Whether it is looked at while somebody watches, and not only asked for afterwards.
+    /// True if Evenkeel runs the probe itself. False for a Prometheus query, which is read afterwards.
     package var isActive: Bool { if case .prometheus = target { false } else { true } }
 
-    /// `http`, `tcp`, `command`, `prometheus` or `api`.
+    /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
     package var source: String {
         switch target {
         case .http: "http"

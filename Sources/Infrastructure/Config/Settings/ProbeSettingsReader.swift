@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Turns the entries of `probes` into values.
+/// Parses the entries of `probes`.
 enum ProbeSettingsReader {
     private static let kinds = ["http", "tcp", "command", "prometheus"]
 
@@ -68,7 +68,7 @@ enum ProbeSettingsReader {
         return minimum.map { (.prometheus(query: query, server: server, atLeast: $0), query) }
     }
 
-    /// `200` or `200-299`.
+    /// Parses a status or a range of statuses: `200` or `200-299`.
     private static func statuses(_ node: LocatedYAML) -> ClosedRange<Int>? {
         guard let text = node.singleLine("the status") else { return nil }
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
@@ -80,7 +80,7 @@ enum ProbeSettingsReader {
 }
 
 extension LocatedYAML {
-    /// A duration that may be less than a second: `500ms`, `2s`.
+    /// Parses a duration that may be less than a second, such as `500ms` or `2s`.
     fileprivate func interval(in milliseconds: ClosedRange<Int64>) -> Duration? {
         guard let text = scalarText, let value = MillisecondDurationParser.parse(text) else {
             return reportProblem("expected a duration, found \(valueDescription)", fix: "write it as `500ms` or `2s`")
@@ -95,7 +95,7 @@ extension LocatedYAML {
     }
 }
 
-/// Durations down to the millisecond: `500ms`, else as ``DurationText`` has them.
+/// Parses milliseconds, such as `500ms`, and all forms that ``DurationText`` accepts.
 enum MillisecondDurationParser {
     static func parse(_ text: String) -> Duration? {
         guard text.hasSuffix("ms") else { return DurationText.parse(text) }

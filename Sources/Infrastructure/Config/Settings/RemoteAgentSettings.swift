@@ -1,21 +1,23 @@
-/// How `evenkeel agent` gets its orders, and where its reports go.
+/// Where `evenkeel agent` fetches its orders (signed instructions from outside the site), and where it sends its
+/// reports.
 package struct RemoteAgentSettings: Hashable, Sendable {
     /// The site's name in its reports.
     package var site: String?
-    /// A folder with orders, the URL of a Git repository, or that of a folder on a web server, which ends with a slash; nil for
-    /// no orders.
+    /// The source of the orders: a local folder, a Git URL, or a web folder URL that ends with a slash. Nil for no
+    /// orders.
     package var source: String?
-    /// With a repository: the branch that has the orders.
+    /// The branch with the orders, if the source is a Git repository.
     package var branch: String
-    /// A folder, a branch of the same repository, or a URL that takes files by PUT; nil for no reports.
+    /// The destination of the reports: a folder, a branch of the same repository, or a URL that accepts PUT. Nil for no
+    /// reports.
     package var reports: String?
-    /// The file that lists who may sign.
+    /// The file that lists the allowed signers.
     package var signers: String?
-    /// How many of them must have signed.
+    /// The number of signatures that an order needs.
     package var approvals: Int
     /// The private key that signs the reports; nil for none.
     package var key: String?
-    /// How often the agent looks.
+    /// How often the agent checks for new orders.
     package var pollInterval: Duration
 
     package init(
@@ -32,13 +34,13 @@ package struct RemoteAgentSettings: Hashable, Sendable {
         (self.signers, self.approvals, self.key, self.pollInterval) = (signers, approvals, key, pollInterval)
     }
 
-    /// Whether `from` is a folder on a web server.
+    /// True if `source` is a folder on a web server.
     package var isWebFolder: Bool {
         guard let source else { return false }
         return source.hasSuffix("/") && ["http://", "https://"].contains(where: source.hasPrefix)
     }
 
-    /// Whether `from` is a repository, and not a folder.
+    /// True if `source` is a Git repository.
     package var isRepository: Bool {
         guard let source, !isWebFolder else { return false }
         return source.contains("://") || source.hasSuffix(".git") || source.prefix { $0 != "/" }.contains(":")

@@ -1,28 +1,28 @@
 package import ClusterModel
 
-/// A maintenance that `evenkeel maintain` starts by itself in each window.
+/// A scheduled maintenance that `evenkeel maintain` starts automatically in each maintenance window.
 package struct ScheduledMaintenanceSettings: Hashable, Sendable {
     package enum OnBlockedNode: String, CaseIterable, Hashable, Sendable {
-        /// The other nodes are done all the same.
+        /// Nodes that cannot be drained are skipped, and the other nodes are maintained.
         case skip
-        /// No node is done.
+        /// If any node cannot be drained, no node is maintained.
         case halt
     }
 
     package var name: String
     /// The playbook's file.
     package var playbook: String
-    /// By name: values for the playbook's inputs.
+    /// The values of the playbook's inputs, by name.
     package var inputs: [String: String] = [:]
-    /// Which nodes take part, as for kubectl; nil for all.
+    /// A label selector for the nodes, as for kubectl. Nil for all nodes.
     package var selector: String?
-    /// When it may begin; empty for the site's windows.
+    /// The maintenance windows in which this maintenance may start. If empty, the top-level `windows` setting applies.
     package var windows: [MaintenanceWindowSettings] = []
-    /// How many nodes may be out at once; nil for what the policy says.
+    /// How many nodes may be out of service at once. If nil, the policy decides.
     package var maxOut: CountOrPercent?
     package var onObstacle = OnBlockedNode.skip
     package var isPaused = false
-    /// Days on which it does not begin, as `2027-01-02`, by the clocks of the window's zone.
+    /// Dates, such as `2027-01-02`, on which the maintenance does not start. They are in the window's time zone.
     package var skippedDays: Set<String> = []
 
     package init(name: String, playbook: String) { (self.name, self.playbook) = (name, playbook) }

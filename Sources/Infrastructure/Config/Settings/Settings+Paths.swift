@@ -1,8 +1,8 @@
 extension Settings {
-    /// The same settings with whole paths.
+    /// Returns the settings with all paths made absolute.
     ///
     /// - Parameters:
-    ///   - folder: The folder of the settings file, which relative paths start from.
+    ///   - folder: The folder of the settings file. Relative paths start there.
     ///   - home: The home folder, for `~/`.
     package func resolvingPaths(folder: String, home: String) -> Settings {
         var settings = self
@@ -12,7 +12,7 @@ extension Settings {
         settings.swarm.socket = swarm.socket.map { Self.resolve($0, folder: folder, home: home) }
         settings.ssh.identity = ssh.identity.map { Self.resolve($0, folder: folder, home: home) }
         settings.ssh.knownHosts = Self.resolve(ssh.knownHosts, folder: folder, home: home)
-        // `none` is no file, as for `ssh -F`.
+        // `none` means no file, as for `ssh -F`.
         if ssh.config != "none" { settings.ssh.config = Self.resolve(ssh.config, folder: folder, home: home) }
         settings.ssh.sudoPasswordFile = ssh.sudoPasswordFile.map { Self.resolve($0, folder: folder, home: home) }
         func whole(_ path: String?) -> String? { path.map { Self.resolve($0, folder: folder, home: home) } }
@@ -38,7 +38,7 @@ extension Settings {
         return settings
     }
 
-    /// A path as a settings file writes it, made whole.
+    /// Makes a path from the settings file absolute.
     package static func resolve(_ path: String, folder: String, home: String) -> String {
         if path.hasPrefix("/") { return path }
         if path.hasPrefix("~/") { return join(home, path.dropFirst(2)) }

@@ -20,8 +20,8 @@ extension Settings {
         var report: Report
     }
 
-    /// What a report needs of these settings, as a settings file of its own: it travels with the records. Nil where there is
-    /// nothing to say.
+    /// The availability objectives and the report settings as a separate YAML file. Evenkeel stores this file with its
+    /// recorded data. Nil if both are empty.
     package var reportSettingsYAML: String? {
         if objectives.isEmpty, report == ReportSettings() { return nil }
         let document = ReportSettingsDocument(
@@ -29,7 +29,7 @@ extension Settings {
                 ReportSettingsDocument.Objective(
                     workload: $0.workload.description,
                     selector: $0.selectorText,
-                    // Without the digits that only a computer sees.
+                    // Round to remove floating-point noise.
                     availability: "\(($0.availability * 100_000_000).rounded() / 1_000_000)%",
                     window: "\($0.window.components.seconds / 86_400)d",
                     maintenance: $0.maintenance.rawValue

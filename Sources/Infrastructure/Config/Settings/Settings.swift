@@ -1,4 +1,4 @@
-/// What a site sets once for every campaign, from `evenkeel.yaml`; each value has a default.
+/// The settings from `evenkeel.yaml`, which apply to all plans and runs. Each value has a default.
 package struct Settings: Hashable, Sendable {
     /// The cluster's name in plans and reports; nil for the name in the kubeconfig.
     package var cluster: String?
@@ -6,38 +6,40 @@ package struct Settings: Hashable, Sendable {
     package var swarm: SwarmSettings
     package var compose: ComposeSettings
     package var ecs: ECSSettings
-    /// Nil where nothing stands before the hosts that could be told.
+    /// The load balancer in front of the hosts. Nil if there is none to control.
     package var balancer: LoadBalancerSettings?
-    /// A file of certificate authorities, besides the machine's, that the web servers of probes, gates, hooks and Prometheus
-    /// may have.
+    /// A file with additional CA certificates. They are used for the HTTPS servers of probes, health checks (`gates`),
+    /// hooks and Prometheus.
     package var ca: String?
-    /// A private file with lines of `NAME=VALUE`: the secret inputs of this site's playbooks.
+    /// A private file with `NAME=VALUE` lines for the secret inputs of playbooks.
     package var secrets: String?
     package var ssh: SSHSettings
-    /// What holds for some nodes only; for each value the first entry that matches and has it wins.
+    /// Settings for specific nodes. For each value, the first matching entry that sets it wins.
     package var nodes: [NodeSettings]
     package var policy: PolicySettings
     /// When maintenance is allowed; empty means always.
     package var windows: [MaintenanceWindowSettings]
     package var gates: [GateSettings]
     package var hooks: [HookSettings]
-    /// Nil where the others find out by themselves that a database's primary has left.
+    /// The command that moves a database's primary role before an eviction. Nil if the database fails over by itself.
     package var switchOver: DatabaseSwitchoverSettings?
     package var timeouts: TimeoutSettings
-    /// What was promised to those who use the workloads.
+    /// The availability objectives (SLOs) of the workloads.
     package var objectives: [ObjectiveSettings]
-    /// Whom reports are for.
+    /// The customer and the contract that reports name.
     package var report: ReportSettings
-    /// How workloads are looked at from outside.
+    /// The probes that check workloads from outside.
     package var probes: [ProbeSettings]
-    /// What an agent does here for those who may not enter.
+    /// The settings of `evenkeel agent`, which executes signed instructions at a site that accepts no connections from
+    /// outside.
     package var orders: RemoteAgentSettings
-    /// What is done in each window without anybody at a keyboard.
+    /// The scheduled maintenances, which run unattended in each maintenance window.
     package var maintenance: [ScheduledMaintenanceSettings] = []
-    /// Nil where a person frees the pods of dead machines.
+    /// When Evenkeel automatically releases the pods of a powered-off node, so that they start elsewhere. Nil if a user
+    /// must do that manually.
     package var deadMachines: DeadMachineSettings?
 
-    /// What holds where there is no file.
+    /// The settings that apply if there is no file.
     package static let `default` = Settings()
 
     package init(
@@ -85,7 +87,7 @@ package struct Settings: Hashable, Sendable {
     }
 }
 
-/// What stands on a report besides its figures.
+/// The customer and the contract that a report names.
 package struct ReportSettings: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
@@ -96,9 +98,10 @@ package struct ReportSettings: Hashable, Sendable {
     }
 }
 
-/// How a pod that leads others, as a database's primary, hands over before it is evicted.
+/// How the primary of a database hands over its role before its pod is evicted.
 package struct DatabaseSwitchoverSettings: Hashable, Sendable {
-    /// A line of shell on this machine, with `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`. It ends once another pod leads.
+    /// A local shell command that gets `$NAMESPACE`, `$POD`, `$WORKLOAD` and `$NODE`. It must exit when another pod is
+    /// the primary.
     package var command: String
     package var timeout: Duration
 
@@ -110,18 +113,22 @@ package struct DatabaseSwitchoverSettings: Hashable, Sendable {
 
 /// How to reach the Kubernetes API.
 package struct KubernetesSettings: Hashable, Sendable {
-    /// Nil for `$KUBECONFIG`, else `~/.kube/config`; with `via`, a file on those nodes, and nil for the usual ones.
+    /// The kubeconfig file. If nil, `$KUBECONFIG` or `~/.kube/config` is used. If `via` is set, the file is read on the
+    /// nodes that `via` lists. Nil then means that the usual paths on those nodes are tried.
     package var kubeconfig: String?
     /// Nil for the kubeconfig's current context.
     package var context: String?
-    /// URLs of API servers to ask instead of the kubeconfig's; the next where one does not answer.
+    /// URLs of API servers to use instead of the kubeconfig's. If one does not answer, the next is tried.
     package var endpoints: [String]
-    /// Nodes through whose SSH the API is reached, each as `[USER@]NODE[:PORT]`; the next where one does not answer.
+    /// Nodes through which the API is reached over SSH, each as `[USER@]NODE[:PORT]`. If one does not answer, the next
+    /// is tried.
     package var via: [String]
-    /// How many requests the API is asked on end, and how many at once after a pause.
+    /// The sustained rate limit for API requests. `burst` is the number of requests that may be sent at once after an
+    /// idle period.
     package var requestsPerSecond = 50
     package var burst = 100
-    /// Whether nodes show their maintenance as conditions; nil for servers from 1.37 on.
+    /// Whether Evenkeel publishes a node's maintenance state as Node conditions. If nil, Evenkeel does so on Kubernetes
+    /// 1.37 and later.
     package var nodeConditions: Bool?
 
     package init(
@@ -137,11 +144,12 @@ package struct KubernetesSettings: Hashable, Sendable {
     }
 }
 
-/// How to reach a Docker Swarm; the cluster is one if any of this is given.
+/// How to reach a Docker Swarm. If any value is set, the cluster is a Swarm.
 package struct SwarmSettings: Hashable, Sendable {
-    /// Managers through whose SSH the API is reached, each as `[USER@]NODE[:PORT]`; the next where one does not answer.
+    /// Managers through which the API is reached over SSH, each as `[USER@]NODE[:PORT]`. If one does not answer, the
+    /// next is tried.
     package var via: [String]
-    /// The engine's socket on this machine, where that is a manager itself.
+    /// The local Docker socket, if the computer that runs Evenkeel is a Swarm manager.
     package var socket: String?
 
     package var isConfigured: Bool { !via.isEmpty || socket != nil }
@@ -160,40 +168,40 @@ package struct SSHSettings: Hashable, Sendable {
         case none
     }
 
-    /// Nil for the one that the ssh configuration gives.
+    /// The login user. If nil, the SSH configuration decides.
     package var user: String?
     package var port = 22
-    /// The private key's file; nil for those of the ssh configuration.
+    /// The path of the private key. If nil, the SSH configuration decides.
     package var identity: String?
-    /// Whether the keys of the agent that `SSH_AUTH_SOCK` names are tried before that file.
+    /// If true, the keys of the SSH agent at `SSH_AUTH_SOCK` are tried before key files.
     package var agent = true
     package var knownHosts = "~/.ssh/known_hosts"
-    /// Servers that are not listed are trusted, and listed from then on.
+    /// If true, servers that are not in `known_hosts` are trusted and added to it.
     package var acceptNewHostKeys = false
-    /// Through which servers the nodes are reached, first to last, each as `[USER@]HOST[:PORT]`.
+    /// The jump hosts, first to last, each as `[USER@]HOST[:PORT]`.
     package var jump: [String] = []
-    /// Of no matter where the user is root.
+    /// How a script becomes root. Ignored if the login user is root.
     package var become = Become.sudo
-    /// A private file that holds the password sudo asks for; nil where it asks for none.
+    /// A private file with the sudo password. Nil if sudo needs no password.
     package var sudoPasswordFile: String?
     package var connectTimeout: Duration = .seconds(10)
-    /// The user's ssh configuration, which gives what this file does not.
+    /// The user's SSH configuration file. It supplies the values that these settings leave out.
     package var config = "~/.ssh/config"
-    /// The keys that the file gives a value to.
+    /// The keys that the settings file sets explicitly.
     package var explicitKeys: Set<String> = []
 
     package init() {}
 }
 
-/// How long the cluster may take before a run halts.
+/// The timeouts after which a run halts.
 package struct TimeoutSettings: Hashable, Sendable {
-    /// For all pods to have left a node, refused evictions included.
+    /// The timeout for draining a node, including retries of refused evictions.
     package var drain: Duration = .seconds(1800)
-    /// For one pod to end after it was told to; nil for as long as the drain may take.
+    /// The timeout for one evicted pod to terminate. If nil, only the drain timeout applies.
     package var pod: Duration?
-    /// For a node to be Ready after its service.
+    /// The timeout for a node to become Ready after its maintenance.
     package var nodeReady: Duration = .seconds(600)
-    /// For the workloads to be healthy again after a wave.
+    /// The timeout for the workloads to become healthy again after a wave.
     package var recover: Duration = .seconds(900)
 
     package init() {}

@@ -1,10 +1,10 @@
 import Foundation
 
 extension Settings {
-    /// Reads the settings; everything that is wrong with them is reported at once. An empty file, and a key without a
-    /// value, mean the defaults.
+    /// Parses the settings, and reports all their problems at once. An empty file or a key without a value means the
+    /// default.
     ///
-    /// - Parameter file: The name to use in complaints.
+    /// - Parameter file: The file name for error messages.
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Settings {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .absent)
         let root = LocatedYAML.root(of: text, report: report)
@@ -12,13 +12,14 @@ extension Settings {
     }
 }
 
-/// Turns the parts of a settings document into values, over the defaults.
+/// Parses the YAML document of the settings. Missing values keep their defaults.
 private enum SettingsReader {
     static func settings(_ root: LocatedYAML) -> Settings {
         guard let document = root.mapping(keys: SettingsSection.document.keys) else { return .default }
         let objectiveEntries = document["objectives"]?.items(of: "entries with `workload` and `availability`") ?? []
         let objectives = objectiveEntries.compactMap(ObjectiveSettingsReader.entry)
-        // Where one could not be read, a gate that names it is not what is wrong.
+        // If an objective is invalid, pass no objective names. Otherwise each entry of `gates` that refers to the
+        // invalid objective would cause a second error.
         let names = objectives.count == objectiveEntries.count ? objectives.map(\.name) : nil
         let kubernetes =
             section(document, .kubernetes).map(KubernetesSettingsReader.kubernetes) ?? KubernetesSettings()
@@ -79,7 +80,7 @@ private enum SettingsReader {
         return settings
     }
 
-    /// Without hosts the cluster would be another one: that of the kubeconfig.
+    /// Rejects an empty host list. Otherwise Evenkeel would silently use the cluster of the kubeconfig.
     private static func rejectEmpty(_ list: LocatedYAML?, of what: String, in section: SettingsSection) {
         guard let list, list.isEmptyList else { return }
         list.reportProblem("the list of \(what) is empty", fix: "name at least one, or remove `\(section.rawValue)`")
@@ -161,7 +162,8 @@ private enum SettingsReader {
         )
     }
 
-    /// - Parameter objectives: the names of those that there are; nil where they are not known.
+    /// - Parameter objectives: the names of the availability objectives (SLOs) in the settings. Nil if they could not
+    ///   be read.
     private static func gates(_ document: YAMLMapping, objectives: [String]?) -> [GateSettings] {
         let entries = document["gates"]?.items(of: "gates") ?? []
         var names: Set<String> = []
@@ -266,7 +268,7 @@ extension LocatedYAML {
         return window
     }
 
-    /// A file's path, as written; `~/` stands for the home folder.
+    /// Parses a file path, without resolving it. `~/` is allowed, `~USER` is not.
     func filePath() -> String? {
         guard let path = singleLine("the path") else { return nil }
         guard !path.hasPrefix("~") || path.hasPrefix("~/") else {
@@ -275,7 +277,7 @@ extension LocatedYAML {
         return path
     }
 
-    /// Servers on the way to others, first to last.
+    /// Parses a list of jump hosts, first to last.
     func servers() -> [String]? { items(of: "servers")?.compactMap { $0.server() } }
 
     func server() -> String? {
@@ -286,7 +288,7 @@ extension LocatedYAML {
         return server
     }
 
-    /// A login name, without what belongs to other keys.
+    /// Parses a login name. Rejects a name that includes a host or a port.
     func userName() -> String? {
         guard let user = singleLine("the user") else { return nil }
         guard !user.contains(where: { $0.isWhitespace || $0 == "@" || $0 == ":" }) else {

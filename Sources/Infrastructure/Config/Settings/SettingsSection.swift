@@ -1,4 +1,4 @@
-/// The keys that `evenkeel.yaml` may hold, by the mapping they stand in; the reader knows no others.
+/// The YAML mappings of `evenkeel.yaml`, and the keys that each allows.
 package enum SettingsSection: String, CaseIterable, Sendable {
     case document = ""
     case kubernetes

@@ -1,6 +1,6 @@
 extension String {
-    /// The URL as people, records and reports may see it: without the login, and without what looks like a secret in its
-    /// query. Other text stays as it is.
+    /// The URL in a form that is safe to print and store: without credentials, and without query values that may be
+    /// secrets. A text that is not a URL is unchanged.
     package var urlWithoutSecrets: String {
         guard let scheme = firstRange(of: "://") else { return self }
         let rest = self[scheme.upperBound...]
@@ -12,7 +12,7 @@ extension String {
         return self[..<scheme.upperBound] + host + path + (shown.isEmpty ? "" : "?\(shown)")
     }
 
-    /// Only the server of a URL: the paths of many webhooks are secrets.
+    /// Only the scheme, host and port of a URL, because the path of a webhook is often a secret.
     package var urlWithoutPath: String {
         let shown = urlWithoutSecrets
         guard let scheme = shown.firstRange(of: "://") else { return shown }
@@ -23,7 +23,8 @@ extension String {
     private static let secretNames = [
         "token", "key", "secret", "sig", "pass", "auth", "cred", "jwt", "session", "code",
     ]
-    /// From this many characters on, a value may be a secret whatever its name is.
+    /// A value in a URL query with at least this many characters is treated as a secret, whatever the name of its
+    /// parameter.
     private static let minSecretLength = 16
 
     private static func withoutSecret(_ parameter: Substring) -> String {

@@ -2,7 +2,7 @@ import ClusterModel
 import Yams
 
 extension LocatedYAML {
-    /// The text as it was written; numbers and booleans are taken as text too.
+    /// Reads a scalar as text, exactly as written. Numbers and Booleans are accepted too.
     func text() -> String? {
         guard case .scalar(let scalar) = node else { return reportProblem("expected text, found \(valueDescription)") }
         let tag = scalar.tag.rawValue
@@ -13,7 +13,7 @@ extension LocatedYAML {
         return scalar.string
     }
 
-    /// Text of one line that is not empty.
+    /// Reads a text that is not empty and has only one line.
     func singleLine(_ what: String) -> String? {
         guard let text = text() else { return nil }
         guard !text.allSatisfy(\.isWhitespace) else { return reportProblem("\(what) is empty") }
@@ -44,7 +44,7 @@ extension LocatedYAML {
         return value
     }
 
-    /// - Parameter least: zero where no time at all makes sense too.
+    /// - Parameter minimum: the shortest valid duration. Pass zero to allow `0s`.
     func duration(min minimum: Duration = .seconds(1)) -> Duration? {
         guard let scalarText, let value = DurationText.parse(scalarText, upTo: .seconds(Int.max)) else {
             let number = scalarText.flatMap { Int($0) }
@@ -58,9 +58,9 @@ extension LocatedYAML {
         return value
     }
 
-    /// A whole number or a percentage, more than 0 and at most 100%.
+    /// Reads a whole number above 0, or a percentage above 0% and at most 100%.
     ///
-    /// - Parameter orElse: Another word that the caller takes.
+    /// - Parameter orElse: A keyword that the caller also accepts for this value. It is used only in the error message.
     func countOrPercent(zeroMeans: String, orElse: String? = nil) -> CountOrPercent? {
         guard let scalarText, let value = CountOrPercent(scalarText) else {
             let fix = "write it as `2` or `10%`" + (orElse.map { ", or \($0)" } ?? "")
@@ -73,7 +73,7 @@ extension LocatedYAML {
         }
     }
 
-    /// One of a few words.
+    /// Reads one of the raw values of an enum.
     func choice<Choice: CaseIterable & RawRepresentable>(_ type: Choice.Type) -> Choice?
     where Choice.RawValue == String {
         let allowed = type.allCases.map(\.rawValue)
@@ -88,7 +88,7 @@ extension LocatedYAML {
         return value
     }
 
-    /// A list with at least one of a few words.
+    /// Reads a non-empty list of the raw values of an enum.
     func choices<Choice: CaseIterable & RawRepresentable>(of what: String, _ type: Choice.Type) -> [Choice]?
     where Choice.RawValue == String {
         guard let items = items(of: what) else { return nil }
@@ -99,7 +99,7 @@ extension LocatedYAML {
         return items.compactMap { $0.choice(type) }
     }
 
-    /// The items of a list, each with its path.
+    /// The items of a YAML list. Each item has its key path in the document, for error messages.
     func items(of what: String) -> [LocatedYAML]? {
         guard case .sequence(let sequence) = node else {
             return reportProblem("expected a list of \(what), found \(valueDescription)", fix: "start each with `- `")

@@ -1,6 +1,7 @@
 import Yams
 
-/// A value of a YAML document that knows where it stands; its accessors report what is wrong and go on.
+/// A YAML value with its path, line and column. Its accessors report invalid values and return nil, so that parsing can
+/// continue.
 struct LocatedYAML {
     let node: Yams.Node
     let path: String
@@ -16,7 +17,7 @@ struct LocatedYAML {
         self.report = report
     }
 
-    /// The document's root; nil for a document without content, and for one that is not YAML, which is reported.
+    /// Parses a document and returns its root. Nil if the document is empty, or has a syntax error, which is reported.
     static func root(of text: String, report: YAMLDiagnosticCollector) -> LocatedYAML? {
         do {
             guard let node = try Yams.compose(yaml: text) else { return nil }
@@ -28,16 +29,16 @@ struct LocatedYAML {
         }
     }
 
-    /// Nothing was written after the key, or `null` or `~`.
+    /// True for a key without a value, `null` or `~`.
     var isNull: Bool {
         guard isPlain, let scalar = node.scalar else { return false }
         return ["", "~", "null", "Null", "NULL"].contains(scalar.string) && scalar.tag.rawValue.isEmpty
     }
 
-    /// Written without quotes.
+    /// True for a scalar without quotes.
     var isPlain: Bool { node.scalar.map { $0.style == .plain || $0.style == .any } ?? false }
 
-    /// As YAML reads `{{name}}`.
+    /// True if a key of this mapping is itself a mapping. YAML parses an unquoted `{{name}}` like that.
     var hasMappingAsKey: Bool { node.mapping?.keys.contains { $0.mapping != nil } ?? false }
 
     /// The scalar as it was written; nil for a mapping or a list.
@@ -47,7 +48,7 @@ struct LocatedYAML {
 
     var isEmptyList: Bool { node.sequence?.isEmpty == true }
 
-    /// Reports a complaint about this value. Answers nil, for accessors to return.
+    /// Reports a problem with this value. Returns nil, so that an accessor can return the result directly.
     @discardableResult
     func reportProblem<Value>(_ message: String, fix: String? = nil) -> Value? {
         report.add(message, fix: fix, path: path, line: line, column: column)
@@ -58,7 +59,7 @@ struct LocatedYAML {
         report.add(message, fix: fix, path: path, line: line, column: column)
     }
 
-    /// What stands here, in the operator's words.
+    /// Describes the value for an error message, such as "a list".
     var valueDescription: String {
         switch node {
         case .mapping: "a mapping"

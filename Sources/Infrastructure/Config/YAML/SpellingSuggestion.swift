@@ -1,6 +1,6 @@
-/// Finds the word that was probably meant.
+/// Finds the known word that the user probably meant, for "did you mean" messages.
 package enum SpellingSuggestion {
-    /// The known word nearest to `word`, where one is near enough to have been meant.
+    /// The known word that is most similar to `word`. Nil if none is similar enough.
     package static func nearest(to word: String, in known: [String]) -> String? {
         let lowered = word.lowercased()
         let ranked = known.map { (distance(lowered, $0.lowercased()), $0) }
@@ -8,13 +8,14 @@ package enum SpellingSuggestion {
         return best.0 <= max(1, min(word.count, best.1.count) / 3) ? best.1 : nil
     }
 
-    /// `a, b or c`.
+    /// Joins words in the form `a, b or c`.
     static func list(_ words: [String], last: String) -> String {
         guard words.count > 1, let final = words.last else { return words.first ?? "" }
         return words.dropLast().joined(separator: ", ") + " \(last) \(final)"
     }
 
-    /// Insertions, deletions, replacements and swaps of neighbours between two words (optimal string alignment).
+    /// The edit distance between two words: insertions, deletions, replacements and swaps of neighbours (optimal string
+    /// alignment).
     package static func distance(_ left: String, _ right: String) -> Int {
         let a = Array(left)
         let b = Array(right)

@@ -1,14 +1,15 @@
-/// One complaint about a file that an operator wrote, at the place that has to change.
+/// One problem in a YAML file that the user wrote, with its position.
 package struct YAMLDiagnostic: Hashable, Sendable, CustomStringConvertible {
     package var file: String
     /// Counted from 1.
     package var line: Int
     /// Counted from 1, in Unicode scalars.
     package var column: Int
-    /// Where the value stands in the document, as `steps[2].timeout` (lists count from 0); empty for the document.
+    /// The value's path in the document, such as `steps[2].timeout`. List indexes start at 0. Empty for the whole
+    /// document.
     package var path: String
     package var message: String
-    /// What to write instead.
+    /// A hint on how to correct the problem.
     package var fix: String?
 
     package init(file: String, line: Int, column: Int, path: String = "", message: String, fix: String? = nil) {
@@ -27,7 +28,7 @@ package struct YAMLDiagnostic: Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Everything that is wrong with a file, in the order of its lines.
+/// All problems of a YAML file, sorted by line.
 package struct YAMLValidationError: Error, Hashable, Sendable, CustomStringConvertible {
     package let diagnostics: [YAMLDiagnostic]
 

@@ -1,10 +1,10 @@
-/// Collects the complaints about one file while it is read.
+/// Collects the problems of one YAML file while it is parsed.
 final class YAMLDiagnosticCollector {
-    /// What a key without a value means.
+    /// How the parser treats a YAML key that has no value, such as `run:`.
     enum EmptyValuePolicy {
-        /// A mistake: in a playbook an empty `run:` would skip work in silence.
+        /// A key without a value is an error. In a playbook, an empty `run:` would silently skip work.
         case refused
-        /// The default, as if the key were not there.
+        /// A key without a value is treated as missing, so the key's default value applies.
         case absent
     }
 
@@ -25,10 +25,10 @@ final class YAMLDiagnosticCollector {
         )
     }
 
-    /// Adds the complaints about an included file.
+    /// Adds the problems of an included file.
     func add(_ others: [YAMLDiagnostic]) { diagnostics += others }
 
-    /// The finished value, or everything that was complained about.
+    /// Returns the value, or throws all collected problems.
     func finish<Value>(_ value: Value?) throws(YAMLValidationError) -> Value {
         guard diagnostics.isEmpty, let value else { throw YAMLValidationError(diagnostics) }
         return value

@@ -1,6 +1,6 @@
 import Yams
 
-/// A mapping whose keys were checked: each is text and stands there once.
+/// A YAML mapping whose keys are validated: each is text and occurs only once.
 struct YAMLMapping {
     struct Entry {
         let key: LocatedYAML
@@ -17,12 +17,12 @@ struct YAMLMapping {
         return value
     }
 
-    /// Whether the key stands there, with or without a value.
+    /// True if the key is present, with or without a value.
     func has(_ key: String) -> Bool {
         entries.contains { $0.name == key }
     }
 
-    /// The value of a key that must be there.
+    /// The value of a required key. Reports a problem if the key is missing.
     func required(_ key: String) -> LocatedYAML? {
         if !has(key) || (node.report.emptyValue == .absent && self[key] == nil) {
             return node.reportProblem("`\(key)` is missing")
@@ -32,10 +32,11 @@ struct YAMLMapping {
 }
 
 extension LocatedYAML {
-    /// More keys than this that resemble none of the known ones are not slips: somebody has named another file.
+    /// The maximum number of unknown keys in a mapping; misspellings of known keys are not counted. With more unknown
+    /// keys, the user has probably passed the wrong file.
     private static let maxUnknownKeys = 3
 
-    /// A mapping that may hold only these keys; others are reported and left out.
+    /// Reads a mapping that allows only these keys. Other keys are reported and dropped.
     func mapping(keys known: [String]) -> YAMLMapping? {
         guard let mapping = mapping(of: SpellingSuggestion.list(known, last: "and")) else { return nil }
         func nearest(_ entry: YAMLMapping.Entry) -> String? { SpellingSuggestion.nearest(to: entry.name, in: known) }
@@ -59,7 +60,7 @@ extension LocatedYAML {
         return YAMLMapping(node: self, entries: entries)
     }
 
-    /// A mapping whose keys the operator chooses.
+    /// Reads a mapping with arbitrary keys.
     func mapping(of what: String) -> YAMLMapping? {
         guard case .mapping(let mapping) = node else {
             return reportProblem("expected a mapping with \(what), found \(valueDescription)")

@@ -1,7 +1,7 @@
 import Yams
 
 extension YAMLDiagnosticCollector {
-    /// Turns what the YAML parser says into one line.
+    /// Reports an error of the YAML parser as a one-line diagnostic.
     func addSyntaxError(_ error: any Error, in text: String) {
         switch error as? YamlError {
         case .scanner(let context, let problem, let mark, _), .parser(let context, let problem, let mark, _):
@@ -39,7 +39,7 @@ extension YAMLDiagnosticCollector {
         add("not valid YAML: \(origin)\(problem)", fix: fix, line: mark.line, column: mark.column)
     }
 
-    /// The usual reason for a complaint about this character, which libYAML does not name.
+    /// A hint for the usual cause of a syntax error at this character. libYAML gives no such hint.
     private func hint(sign: Character?) -> String? {
         switch sign {
         case ":": "put a text that contains `: ` in quotes, and check the indentation"

@@ -1,8 +1,8 @@
-// One command on a session, from waiting for a channel until the channel is freed.
 import CLibSSH2
 import NIOCore
 
-/// The state of one command. Lives on the session's event loop.
+/// Runs one command in an SSH channel, from waiting for the channel until it is freed. Use it only on the session's
+/// event loop.
 final class RemoteCommandJob: SSHChannelJob {
     let id: UInt64
     let isSession = true
@@ -33,7 +33,7 @@ final class RemoteCommandJob: SSHChannelJob {
     var isFinished: Bool { promise == nil }
     func fail(_ error: any Error) { complete(.failure(error)) }
 
-    /// Gives the caller the outcome, once; what is open of the channel is still to be closed.
+    /// Passes the result to the caller, once. The channel may still have to be closed.
     private func complete(_ outcome: Result<SSHCommandResult, any Error>) {
         promise?.completeWith(outcome)
         promise = nil
@@ -43,7 +43,7 @@ final class RemoteCommandJob: SSHChannelJob {
         if case .streaming(let channel) = stage { stage = .closing(channel) }
     }
 
-    /// Opens the channel and asks for the command.
+    /// Opens the channel and sends the `exec` request.
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult {
         switch stage {
         case .waiting, .opening:
@@ -69,8 +69,10 @@ final class RemoteCommandJob: SSHChannelJob {
         }
         switch channel.execute(line) {
         case .wouldBlock:
-            // Right behind the request, which never stops half-sent: the server need not be woken for it once more. Where a
-            // key exchange holds the request back, it has used up all that has arrived, and holds this back too.
+            // If the command has no input, send EOF right after the `exec` request, so that the server wakes up only
+            // once. The EOF cannot overtake the request, because the request is never half sent. If a key exchange
+            // delays the request, that exchange has consumed all received data and cannot finish yet. So it delays the
+            // EOF too.
             if input.readableBytes == 0 { endInput(of: channel) }
             return .wouldBlock
         case .done:
@@ -140,7 +142,8 @@ final class RemoteCommandJob: SSHChannelJob {
 
     func dispose() -> Bool { stage.dispose() }
 
-    /// Only a channel that carried so little that libssh2 has no reason to touch its window any more.
+    /// Hands over the closed channel, so that the session can keep it instead of freeing it. Returns nil if the channel
+    /// has received so much data that libssh2 might still send a window adjustment (flow control) for it.
     func takeClosedChannel() -> (any SessionChannel)? {
         guard receivedBytes < 262_144, case .closing(let channel) = stage, channel.isAtEnd,
             case .done = channel.waitUntilClosed(), case .done = channel.close()
@@ -150,7 +153,7 @@ final class RemoteCommandJob: SSHChannelJob {
     }
 }
 
-/// What a caller wants to run.
+/// A command line to run, with its input and its output limit.
 struct CommandRequest: Sendable {
     let line: String
     let input: ByteBuffer

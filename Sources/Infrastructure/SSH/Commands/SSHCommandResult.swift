@@ -1,24 +1,23 @@
-// What came of a command.
 
 /// How a command ended.
 package enum SSHExit: Sendable, Equatable {
     /// The exit status, 0 for success.
     case status(Int)
-    /// The name of the signal that killed it, without `SIG`.
+    /// The name of the signal that killed the command, without `SIG`.
     case signal(String)
 }
 
-/// Bytes of one of a command's output streams, as they arrive.
+/// A piece of a command's standard output or standard error, as it arrives.
 package enum SSHOutput: Sendable, Equatable {
     case standardOutput([UInt8])
     case standardError([UInt8])
 }
 
-/// A stream's output within a limit: its head and its tail.
+/// The output of a stream, cut to a size limit: its first and its last bytes.
 package struct SSHCapturedOutput: Sendable, Equatable {
-    /// The first bytes; all of them when nothing was dropped.
+    /// The first bytes. Holds the whole output if nothing was dropped.
     package let head: [UInt8]
-    /// The last bytes, when some were dropped between.
+    /// The last bytes. Empty if nothing was dropped.
     package let tail: [UInt8]
     /// How many bytes between head and tail were not kept.
     package let droppedBytes: Int
@@ -34,7 +33,7 @@ package struct SSHCapturedOutput: Sendable, Equatable {
     }
 }
 
-/// The end and the output of a command that ran. A non-zero exit is a result like any other.
+/// The exit status and the output of a command. A non-zero status is a result, not an error.
 package struct SSHCommandResult: Sendable, Equatable {
     package let exit: SSHExit
     package let standardOutput: SSHCapturedOutput
@@ -62,7 +61,8 @@ struct OutputCollector {
         let forHead = min(headLimit - head.count, bytes.count)
         head.append(contentsOf: bytes.prefix(forHead))
         tail.append(contentsOf: bytes.dropFirst(forHead).suffix(tailLimit))
-        // Trimming only at twice the limit keeps appending linear.
+        // Trim the tail only when it reaches twice its limit. Trimming on every append would make the total time more
+        // than linear.
         if tail.count > 2 * tailLimit { tail.removeFirst(tail.count - tailLimit) }
     }
 

@@ -1,60 +1,59 @@
-// A configuration's answer for one server.
 
-/// How the configuration reaches a server.
+/// The settings that the SSH configuration gives for one server.
 package struct ResolvedSSHHost: Sendable {
-    /// By what the connection comes to the server.
+    /// How the connection reaches the server.
     package enum Proxy: Sendable, Hashable {
         case direct
-        /// `[USER@]HOST[:PORT],…`, first to last, with its tokens.
+        /// The value of `ProxyJump`: `[USER@]HOST[:PORT],…`. Tokens such as `%h` are not yet expanded.
         case jumps(String)
-        /// With its tokens.
+        /// The value of `ProxyCommand`. Tokens such as `%h` are not yet expanded.
         case command(String)
     }
 
     package enum Agent: Sendable, Hashable {
-        /// The one that `SSH_AUTH_SOCK` names.
+        /// Use the SSH agent whose socket is in the environment variable `SSH_AUTH_SOCK`.
         case environment
         case socket(String)
         case none
     }
 
-    /// As the user named it.
+    /// The server's name as the user wrote it.
     package var name: String
-    /// Where to connect to.
+    /// The host name or address to connect to.
     package var host: String
     package var port: Int
     package var user: String
     package var proxy = Proxy.direct
     /// Key files in the order to try.
     package var identityFiles: [String] = []
-    /// Nobody named those files: they are the usual ones.
+    /// True if no `IdentityFile` is set, so `identityFiles` holds the defaults of OpenSSH.
     package var usesDefaultIdentities = false
     package var certificateFiles: [String] = []
     package var agent = Agent.environment
-    /// The agent may offer only the keys of `identityFiles`.
+    /// True if only the keys of `identityFiles` may be used from the SSH agent (`IdentitiesOnly`).
     package var identitiesOnly = false
-    /// New servers are written to the first one.
+    /// The `known_hosts` files. Keys of new servers are written to the first file.
     package var knownHostsFiles: [String] = []
     package var acceptsNewHostKeys = false
-    /// The name under which the server's key is listed, where it is not `host`.
+    /// The name of the server in `known_hosts`. Nil if that name is `host`.
     package var hostKeyAlias: String?
     package var connectTimeout: Duration?
-    /// This machine's address to connect from.
+    /// The local address to connect from.
     package var bindAddress: String?
-    /// Options that would change the way and have no effect here, each with its place.
+    /// Warnings, with file and line, about options that affect the connection in `ssh` but are ignored here.
     package var unsupportedOptions: [String] = []
     var tokens: SSHConfigTokens
 }
 
 extension SSHConfig {
-    /// What holds for a server.
+    /// Resolves the settings for a server.
     ///
     /// - Parameters:
-    ///   - name: the server as the user names it.
-    ///   - settings: what comes before all files, as the options of `ssh` do.
-    ///   - host: where it is, whatever the files say.
-    ///   - address: where it is if no `HostName` says so.
-    /// - Throws: ``SSHConfigError`` for what cannot be followed for this server.
+    ///   - name: the server's name as the user wrote it.
+    ///   - settings: options that override all files, like the command line of `ssh`.
+    ///   - host: an address that overrides `HostName`.
+    ///   - address: the address to use if no `HostName` is set.
+    /// - Throws: ``SSHConfigError`` if the configuration cannot be applied to this server.
     package func host(
         _ name: String,
         _ settings: [SSHConfigSetting] = [],
@@ -66,7 +65,7 @@ extension SSHConfig {
         try lookup.read(sources)
         let known = host ?? (lookup.first(.hostName) == nil ? address : nil)
         if let known, known != name {
-            // The files may speak of the address, too.
+            // Read the files again: `Host` blocks may also match the address.
             (lookup.name, lookup.fixedHost) = (known, known)
             try lookup.read(sources)
         }
@@ -80,7 +79,7 @@ extension SSHConfig {
 }
 
 extension ResolvedSSHHost.Proxy {
-    /// The name of the server before the one asked for; empty for none.
+    /// The name of the last jump host. Empty if there is none.
     var lastJump: String {
         guard case .jumps(let list) = self else { return "" }
         return SSHJumpHost.parseList(list)?.last?.host ?? ""
@@ -88,7 +87,7 @@ extension ResolvedSSHHost.Proxy {
 }
 
 extension SSHConfigEnvironment {
-    /// `ssh` has the jump host in `%C` since 9.6.
+    /// True if the `%C` token of the installed `ssh` includes the jump host, as it does since OpenSSH 9.6.
     var hashesJump: Bool {
         guard let version = version(), let start = version.firstRange(of: "OpenSSH_") else { return true }
         let numbers = version[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
@@ -97,7 +96,7 @@ extension SSHConfigEnvironment {
 }
 
 extension SSHConfigResolver {
-    /// In the order of OpenSSH.
+    /// The default key types, in the order in which OpenSSH tries them.
     private static let defaultIdentities = ["rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa"]
 
     fileprivate func resolvedHost(host: String) throws(SSHConfigError) -> ResolvedSSHHost {
@@ -113,7 +112,8 @@ extension SSHConfigResolver {
         resolved.agent = try agent(tokens)
         resolved.identitiesOnly = isOn(.identitiesOnly) ?? false
         resolved.knownHostsFiles = try knownHostsFiles(tokens)
-        // A server whose key has changed stays refused, whatever the files say.
+        // These values of `StrictHostKeyChecking` accept the key of a server that is not yet known. A changed host key
+        // is always refused, even with `StrictHostKeyChecking no`.
         let trusting = ["accept-new", "no", "off", "false"]
         resolved.acceptsNewHostKeys = trusting.contains(first(.strictHostKeyChecking)?.lowercased() ?? "ask")
         resolved.hostKeyAlias = alias

@@ -1,17 +1,16 @@
-// The servers before a server.
 
-/// How a connection comes to a server.
+/// The proxy command and the jump hosts through which a server is reached.
 package struct SSHProxyRoute: Sendable {
-    /// Run here to reach the first server of the way; nil where the network leads there.
+    /// The local `ProxyCommand` that reaches the first server. Nil if that server is reached directly.
     package var command: String?
-    /// The servers on the way, first to last, without the one at its end.
+    /// The jump hosts, first to last, without the target server.
     package var jumps: [ResolvedSSHHost] = []
 }
 
 extension SSHConfig {
-    /// Follows `ProxyJump` and `ProxyCommand`, those of the servers on the way included.
+    /// Resolves `ProxyJump` and `ProxyCommand` for the server and for each of its jump hosts.
     ///
-    /// - Throws: ``SSHConfigError`` where the way has no end, or a server on it cannot be followed.
+    /// - Throws: ``SSHConfigError`` if the jump hosts form a cycle, or one of them cannot be resolved.
     package func route(to host: ResolvedSSHHost) throws(SSHConfigError) -> SSHProxyRoute {
         try route(to: host, passed: [])
     }
@@ -45,7 +44,8 @@ extension SSHConfig {
         return result
     }
 
-    /// The last server of a list is reached through the others, and by its own way where there are none.
+    /// Resolves the last host of a `ProxyJump` list. That host is reached through the earlier hosts of the list. If
+    /// there are none, the host's own proxy settings apply.
     private func lastJumpHost(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
         guard let server = SSHJumpHost.parseList(list)?.last else {
             throw SSHConfigError(location: nil, text: "ProxyJump \(list): is no server: write it as [USER@]HOST[:PORT]")

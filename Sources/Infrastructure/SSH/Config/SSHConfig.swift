@@ -1,23 +1,23 @@
-// What the ssh configuration says about servers, read as OpenSSH reads it (ssh_config(5)).
+// Reads the SSH configuration in the same way as OpenSSH (ssh_config(5)).
 
-/// A parsed configuration: the user's file and then that of the machine, or one file in place of both.
+/// A parsed SSH configuration: the user's file followed by the system file, or one file instead of both.
 package struct SSHConfig: Sendable {
-    /// One file with all that it includes.
+    /// A top-level configuration file with all files that it includes.
     struct RootFile: Sendable {
         let statements: [SSHConfigStatement]
-        /// Not the machine's.
+        /// False for the system file, `/etc/ssh/ssh_config`.
         let isUserConfig: Bool
     }
 
     let sources: [RootFile]
     let environment: SSHConfigEnvironment
-    /// The file that stands in place of the usual ones.
+    /// The file that is read instead of the default files. Nil if the default files are read.
     let file: String?
 
     private static let systemFile = "/etc/ssh/ssh_config"
 
-    /// - Parameter file: read in place of the usual files, as with `ssh -F`; `none` for no file at all.
-    /// - Throws: ``SSHConfigError`` for a line that `ssh` refuses, too.
+    /// - Parameter file: a file to read instead of the default files, as with `ssh -F`. `none` reads no file.
+    /// - Throws: ``SSHConfigError`` for a line that `ssh` would also reject.
     package init(file: String? = nil, _ environment: SSHConfigEnvironment) throws(SSHConfigError) {
         self.file = file
         self.environment = environment
@@ -36,16 +36,16 @@ package struct SSHConfig: Sendable {
     }
 }
 
-/// A line that is wrong, or that cannot be followed for a server.
+/// A line of the SSH configuration is invalid, or cannot be applied to a server.
 package struct SSHConfigError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// File and line, where it is about one.
+    /// Nil if the error is not about one line.
     package let location: SSHConfigLocation?
     package let text: String
 
     package var description: String { location.map { "\($0): \(text)" } ?? text }
 }
 
-/// Where something stands.
+/// A file and a line number in the SSH configuration.
 package struct SSHConfigLocation: Hashable, Sendable, CustomStringConvertible {
     package let file: String
     package let line: Int
@@ -53,16 +53,16 @@ package struct SSHConfigLocation: Hashable, Sendable, CustomStringConvertible {
     package var description: String { "\(file):\(line)" }
 }
 
-/// A line of a configuration, ready to be followed for any server.
+/// A parsed line of the SSH configuration, not yet applied to a server.
 enum SSHConfigStatement: Sendable {
     case host(SSHConfigPatterns)
     case match([SSHMatchCriterion], SSHConfigLocation)
     case set(SSHConfigSetting)
-    /// An option that nobody knows, which `IgnoreUnknown` may allow.
+    /// An unknown option. It is an error unless `IgnoreUnknown` lists it.
     case unknown(String, SSHConfigLocation)
-    /// The statements of each file.
+    /// The statements of each included file.
     case include([[SSHConfigStatement]])
-    /// Files whose names depend on the server.
+    /// An `Include` whose file names depend on the server, so the files are read later.
     case deferredInclude([String], SSHConfigReader.DeferredInclude)
 }
 
@@ -82,11 +82,11 @@ package struct SSHConfigSetting: Sendable {
         self.location = location
     }
 
-    /// As `ssh -l`.
+    /// The same as `ssh -l`.
     package static func user(_ name: String) -> SSHConfigSetting { SSHConfigSetting(.user, name) }
-    /// As `ssh -p`.
+    /// The same as `ssh -p`.
     package static func port(_ number: Int) -> SSHConfigSetting { SSHConfigSetting(.port, "\(number)") }
-    /// As `ssh -J`, whose list may be empty here.
+    /// The same as `ssh -J`. An empty list means no jump host.
     package static func jumps(_ servers: [String]) -> SSHConfigSetting {
         SSHConfigSetting(.proxyJump, servers.isEmpty ? "none" : servers.joined(separator: ","))
     }

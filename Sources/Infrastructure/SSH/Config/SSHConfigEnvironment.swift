@@ -1,12 +1,11 @@
-/// What a configuration refers to: the user, this machine, other files, names and commands.
+/// The parts of the local system that an SSH configuration can refer to: user, files, DNS and commands.
 package struct SSHConfigEnvironment: Sendable {
     package var home: String
     package var localUser: String
     package var userID: UInt32
-    /// This machine's own name.
     package var localHostName: String
     package var variable: @Sendable (_ name: String) -> String?
-    /// The home of another user; nil where there is no such user.
+    /// Returns the home directory of a user. Nil if the user does not exist.
     package var homeOf: @Sendable (_ user: String) -> String?
     /// A file's content; nil where it cannot be read.
     package var contents: @Sendable (_ path: String) -> String?
@@ -16,13 +15,13 @@ package struct SSHConfigEnvironment: Sendable {
     package var glob: @Sendable (_ pattern: String) -> [String]
     /// Whether a command ends with 0 in the user's shell.
     package var commandSucceeds: @Sendable (_ command: String) -> Bool
-    /// An address in its usual form; nil for what is none.
+    /// Returns the normalized form of an IP address. Nil if the text is not an address.
     package var address: @Sendable (_ text: String) -> String?
-    /// Whether this machine has an address in a network such as `10.0.0.0/8`; nil for what is no network.
+    /// Whether this machine has an address in a network such as `10.0.0.0/8`. Nil if the text is not a network.
     package var isInNetwork: @Sendable (_ network: String) -> Bool?
-    /// What `ssh -V` says of the installed program, such as `OpenSSH_9.2p1`; nil where there is none.
+    /// The version that `ssh -V` prints, such as `OpenSSH_9.2p1`. Nil if `ssh` is not installed.
     package var version: @Sendable () -> String?
-    /// The name that the resolver gives for another, empty where it gives none; nil for a name that does not resolve.
+    /// Returns the canonical DNS name (CNAME) of a host. Empty if it has none, nil if the host does not resolve.
     package var canonicalName: @Sendable (_ name: String) -> String?
 
     package init(
@@ -57,9 +56,9 @@ package struct SSHConfigEnvironment: Sendable {
         self.canonicalName = canonicalName
     }
 
-    /// This process's own.
+    /// The environment of this process.
     ///
-    /// - Parameter isInNetwork: whether this machine has an address in a network; nil for what is no network.
+    /// - Parameter isInNetwork: whether this machine has an address in a network. Nil if the text is not a network.
     package static func current(
         home: String,
         isInNetwork: @escaping @Sendable (String) -> Bool? = { _ in nil }

@@ -63,12 +63,12 @@ extension SSHConfigValueType {
         obscurekeystroketiming refuseconnection versionaddendum warnweakcrypto
         """.split(separator: " ").map(String.init)
 
-    /// Options that may change how a server is reached, and do not do so here.
+    /// Options that can change how `ssh` reaches a server, but that Evenkeel ignores.
     static let unsupportedKeywords: Set<String> = [
         "addressfamily", "bindinterface", "knownhostscommand", "pkcs11provider", "proxyusefdpass", "revokedhostkeys",
         "smartcarddevice",
     ]
 
-    /// Values by which such an option asks for nothing.
+    /// Values that turn an unsupported option off, so that it needs no warning.
     static let neutralValues: Set<String> = ["any", "no", "none", "false"]
 }

@@ -1,6 +1,5 @@
-// The options of ssh_config(5), and what each takes.
 
-/// The options that have an effect here.
+/// The options of ssh_config(5) that Evenkeel applies.
 enum SSHConfigOption: String, Sendable {
     case hostName = "hostname"
     case user
@@ -27,22 +26,22 @@ enum SSHConfigOption: String, Sendable {
     case canonicalizePermittedCNAMEs = "canonicalizepermittedcnames"
 }
 
-/// What an option takes. OpenSSH refuses a whole file for one wrong value, so all options are known, not only those that
-/// count here.
+/// The type of value that an SSH option takes. OpenSSH rejects a whole file for one invalid value. To behave the same,
+/// Evenkeel also validates the options that it does not use.
 enum SSHConfigValueType: Sendable {
     case word
     case words
-    /// A list that `none` must be alone in.
+    /// A list of names, or the single word `none`.
     case names
     case choice([String])
     case number
     case port
-    /// Such as `1h30m`, or `none`.
+    /// A duration such as `1h30m`, or `none`.
     case time
-    /// The rest of the line as it stands.
+    /// The rest of the line, unchanged.
     case line
     case servers
-    /// Not looked at.
+    /// The value is not validated.
     case anything
 
     /// - Returns: nil for an option that OpenSSH does not know.
@@ -51,7 +50,7 @@ enum SSHConfigValueType: Sendable {
         self = value
     }
 
-    /// What is wrong with the words of a line; nil where nothing is.
+    /// Describes why the values are invalid. Nil if they are valid.
     func validationError(about words: [String]) -> String? {
         switch self {
         case .anything, .line, .servers: return nil
@@ -78,7 +77,7 @@ enum SSHConfigValueType: Sendable {
         }
     }
 
-    /// Seconds, or parts such as `1h30m` (sshd_config(5), TIME FORMATS).
+    /// Parses a number of seconds, or a duration such as `1h30m` (sshd_config(5), TIME FORMATS).
     static func seconds(_ text: String) -> Int? {
         let units: [Character: Int] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400, "w": 604_800]
         var (total, digits) = (0, "")

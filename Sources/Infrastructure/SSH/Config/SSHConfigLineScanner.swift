@@ -1,8 +1,7 @@
-// A line of a configuration file, taken apart as OpenSSH does it.
 
-/// The bytes of a line that are still to be read.
+/// Splits a line of an SSH configuration file into words, in the same way as OpenSSH.
 struct SSHConfigLineScanner {
-    /// Nil once the last word was taken.
+    /// The unread bytes. Nil after the last word was read.
     private(set) var rest: ArraySlice<UInt8>?
 
     init(_ bytes: some Sequence<UInt8>) {
@@ -13,12 +12,12 @@ struct SSHConfigLineScanner {
 
     var isEmpty: Bool { rest?.isEmpty != false }
 
-    /// All that is left as one text, after blanks and equals signs.
+    /// The rest of the line, without leading blanks and equals signs.
     var text: String {
         String(decoding: (rest ?? []).drop { Self.isBlank($0) || $0 == UInt8(ascii: "=") }, as: UTF8.self)
     }
 
-    /// The next word: up to a blank, to one equals sign, or to the end of a quotation in double marks.
+    /// Reads the next word. A word ends at a blank, an equals sign or a closing double quote.
     mutating func nextWord() -> String? {
         guard let line = rest else { return nil }
         let ends: (UInt8) -> Bool = { Self.isBlank($0) || $0 == UInt8(ascii: "=") || $0 == UInt8(ascii: "\"") }
@@ -44,10 +43,10 @@ struct SSHConfigLineScanner {
         return String(decoding: line[..<start] + inside[..<end], as: UTF8.self)
     }
 
-    /// All words that are left, without a comment behind them. Quotation marks of both kinds and backslashes count as
-    /// they do for most options.
+    /// Returns the remaining words, without a trailing comment. Handles single quotes, double quotes and backslashes as
+    /// OpenSSH does for most options.
     ///
-    /// - Returns: nil where a quotation has no end.
+    /// - Returns: nil if a quote is not closed.
     func remainingWords() -> [String]? {
         var words: [String] = []
         var rest = (rest ?? []).drop(while: Self.isSeparator)

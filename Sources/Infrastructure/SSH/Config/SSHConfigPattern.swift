@@ -1,10 +1,10 @@
 // Patterns with `*` and `?` (ssh_config(5), PATTERNS).
 
-/// Patterns of which one has to match, and no negated one may.
+/// A list of patterns. It matches a text if at least one pattern matches and no negated pattern does.
 struct SSHConfigPatterns: Sendable {
     private let patterns: [(wildcard: WildcardPattern, isNegated: Bool)]
 
-    /// - Parameter ignoresCase: the text is then expected in lower case.
+    /// - Parameter ignoresCase: if true, the text to match must be passed in lower case.
     init(_ texts: [some StringProtocol], ignoresCase: Bool = false) {
         patterns = texts.map { text in
             let isNegated = text.hasPrefix("!")
@@ -13,7 +13,7 @@ struct SSHConfigPatterns: Sendable {
         }
     }
 
-    /// A list with commas.
+    /// Parses a comma-separated list of patterns.
     init(list: String, ignoresCase: Bool = false) {
         self.init(list.split(separator: ",", omittingEmptySubsequences: false), ignoresCase: ignoresCase)
     }
@@ -25,7 +25,7 @@ struct SSHConfigPatterns: Sendable {
     }
 }
 
-/// `*` stands for any bytes, `?` for one.
+/// A pattern in which `*` matches any number of bytes and `?` matches one byte.
 struct WildcardPattern: Sendable {
     private let pattern: [UInt8]
 

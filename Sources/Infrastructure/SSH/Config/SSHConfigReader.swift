@@ -5,9 +5,9 @@ struct SSHConfigReader {
     private let isUserConfig: Bool
     private var includedFileCount = 0
 
-    /// As deep as OpenSSH goes.
+    /// The maximum nesting depth of `Include` lines. OpenSSH has the same limit.
     private static let maxIncludeDepth = 16
-    /// Files that include each other many times over would never end otherwise.
+    /// Without this limit, files that include each other many times would be read almost forever.
     private static let maxIncludedFiles = 4_096
 
     init(_ environment: SSHConfigEnvironment, isUserConfig: Bool) {
@@ -15,9 +15,9 @@ struct SSHConfigReader {
         self.isUserConfig = isUserConfig
     }
 
-    /// The statements of a file; none where it is not there.
+    /// Returns the statements of a file. Empty if the file does not exist.
     ///
-    /// - Parameter isNamed: the user asked for this very file, and answers for it.
+    /// - Parameter isNamed: true if the user named this file explicitly. Its permissions are then not checked.
     mutating func read(_ path: String, isNamed: Bool, depth: Int = 0) throws(SSHConfigError) -> [SSHConfigStatement] {
         guard let text = environment.contents(path) else { return [] }
         if !isNamed, isUserConfig || depth > 0, !environment.hasSafePermissions(path) {
@@ -35,7 +35,7 @@ struct SSHConfigReader {
         return statements
     }
 
-    /// - Returns: nil for a line that says nothing.
+    /// - Returns: nil for an empty line or a comment.
     private mutating func statement(
         _ line: SSHConfigLineScanner,
         _ location: SSHConfigLocation,
@@ -61,7 +61,7 @@ struct SSHConfigReader {
                 throw SSHConfigError(location: location, text: error.text)
             }
         case "include":
-            // Since OpenSSH 9.9, a name may depend on the server.
+            // Since OpenSSH 9.9, the name of an included file may depend on the server.
             guard words.contains(where: { $0.contains("%") || $0.contains("${") }) else {
                 return .include(try include(words, location, depth))
             }
@@ -70,7 +70,7 @@ struct SSHConfigReader {
         }
     }
 
-    /// An option as `ssh -o` takes it; nil for what is none.
+    /// Parses an option in the form of `ssh -o`. Nil if the text is not a valid option.
     static func setting(_ text: String) -> SSHConfigSetting? {
         var line = SSHConfigLineScanner(text.utf8)
         guard let keyword = line.nextWord()?.lowercased(), !line.isEmpty, let words = line.remainingWords() else {
@@ -97,7 +97,8 @@ struct SSHConfigReader {
         case .line: return .set(SSHConfigSetting(keyword: keyword, values: [text], location: location))
         case .servers:
             let list = text.split(separator: "#", omittingEmptySubsequences: false)[0].trimmed
-            // `ssh` takes a blank for a part of the name, and refuses only what it has to follow.
+            // Ignore blanks in this check. `ssh` does not reject the file for a blank: it treats the blank as part of
+            // the host name. It fails only if it has to use that jump host.
             guard SSHJumpHost.parseList(list.filter { !$0.isWhitespace }) != nil else {
                 throw SSHConfigError(location: location, text: "proxyjump takes [USER@]HOST[:PORT],…, not `\(list)`")
             }
@@ -108,7 +109,7 @@ struct SSHConfigReader {
 
     // MARK: Include
 
-    /// Reads files once their names are known.
+    /// An `Include` line whose files are read when the server is known.
     struct DeferredInclude: Sendable {
         fileprivate let reader: SSHConfigReader
         fileprivate let location: SSHConfigLocation
@@ -147,7 +148,7 @@ struct SSHConfigReader {
         return files
     }
 
-    /// A relative path is one beside the main file.
+    /// Resolves a relative path against `~/.ssh`, or against `/etc/ssh` for the system configuration.
     private func absolutePath(_ path: String) -> String {
         if path.hasPrefix("/") { return path }
         if path.hasPrefix("~") { return environment.expandingTilde(path) }

@@ -1,9 +1,9 @@
-// Full names for short ones (ssh_config(5), CanonicalizeHostname).
+// Expands short host names to full names (ssh_config(5), CanonicalizeHostname).
 
 extension SSHConfigResolver {
     var canonicalizes: Bool { !["no", "false"].contains(first(.canonicalizeHostname)?.lowercased() ?? "no") }
 
-    /// The name or address that OpenSSH connects to in place of the one that the files give.
+    /// Returns the canonical name or address that OpenSSH would connect to for `host`.
     func canonicalHost(_ host: String) throws(SSHConfigError) -> String {
         if let address = environment.address(host) {
             return address.lowercased() == host.lowercased() ? host : address
@@ -11,7 +11,8 @@ extension SSHConfigResolver {
         let isLikeAddress = host.contains { $0 == "%" || $0 == ":" } || host.allSatisfy { $0.isNumber || $0 == "." }
         if isLikeAddress { return host }
         let host = host.lowercased()
-        // Names that another server resolves stay as they are, unless the user insists.
+        // If the server is behind a proxy, the proxy resolves the host name. So the name stays unchanged, unless
+        // `CanonicalizeHostname` is `always`.
         guard canonicalizes, isDirect || first(.canonicalizeHostname)?.lowercased() == "always" else { return host }
         if host.hasSuffix(".") {
             if let alias = environment.canonicalName(host) { return followingCNAME(String(host.dropLast()), alias) }
@@ -34,7 +35,9 @@ extension SSHConfigResolver {
         values[.canonicalizePermittedCNAMEs] == nil ? host : followingCNAME(host, environment.canonicalName(host) ?? "")
     }
 
-    /// - Parameter alias: the name that the resolver gives for the host.
+    /// Returns `alias` if the configuration permits following this CNAME, otherwise `host`.
+    ///
+    /// - Parameter alias: the canonical name that DNS gives for the host.
     private func followingCNAME(_ host: String, _ alias: String) -> String {
         let isPermitted = (values[.canonicalizePermittedCNAMEs] ?? []).contains { rule in
             if rule == "*" { return true }

@@ -1,19 +1,20 @@
-// One server's way through the configuration.
 
-/// Goes through the files and keeps the first value of each option whose conditions hold; of key files all.
+/// Resolves the SSH options for one server. The first matching value of each option wins. Key files and certificate
+/// files accumulate.
 struct SSHConfigResolver {
-    /// A file named in a configuration. The same name in the user's and in the machine's counts as two.
+    /// A file that the SSH configuration refers to. If the user's and the system configuration both name the same path,
+    /// it counts as two files.
     struct ReferencedFile: Hashable {
         let path: String
         let isUserConfig: Bool
     }
 
     let environment: SSHConfigEnvironment
-    /// As the user named the server.
+    /// The server's name as the user wrote it.
     let originalName: String
-    /// What `Host` is compared with: the name asked for, and in a second pass the one that it led to.
+    /// The name that `Host` patterns are matched against: first the original name, in a later pass the resolved name.
     var name: String
-    /// The server's address where nothing may change it any more.
+    /// The server's final address, which `HostName` cannot change. Nil until it is known.
     var fixedHost: String?
     var isFinalPass = false
     private(set) var wantsFinalPass = false
@@ -23,20 +24,21 @@ struct SSHConfigResolver {
     private var command: String?
     private var jumps: String?
     private(set) var unsupported: [SSHConfigSetting] = []
-    /// The user's name was given, and does not come from a file.
+    /// True if the caller set the user name, so it does not come from a file.
     private let hasExplicitUser: Bool
 
-    /// Whether the lines of a block count.
+    /// Whether the lines of a `Host` or `Match` block apply.
     private enum BlockState {
         case off
         case on
-        /// Nobody can tell. The error is for a line that would change something.
+        /// The block's condition cannot be evaluated. The error is thrown only if a line of the block would change a
+        /// setting.
         case undecidable(SSHConfigError)
 
         var isOff: Bool { if case .off = self { true } else { false } }
     }
 
-    /// - Parameter settings: what comes before all files.
+    /// - Parameter settings: options that override all files.
     init(_ name: String, _ settings: [SSHConfigSetting], _ environment: SSHConfigEnvironment) {
         originalName = name
         self.name = name
@@ -52,7 +54,7 @@ struct SSHConfigResolver {
         }
     }
 
-    /// - Parameter outer: whether the place counts where the file is included.
+    /// - Parameter outer: the state of the block that includes these statements.
     private mutating func applyStatements(
         _ statements: [SSHConfigStatement],
         _ state: inout BlockState,
@@ -74,7 +76,7 @@ struct SSHConfigResolver {
                 }
             case .deferredInclude(let patterns, let reader):
                 let tokens = try tokens()
-                // `ssh` passes over a name that has no meaning.
+                // Like `ssh`, skip a file name whose tokens cannot be expanded.
                 let paths = patterns.compactMap { pattern in
                     tryOrLog { try tokens.expand(in: pattern, variable: environment.variable) }
                 }
@@ -112,7 +114,7 @@ struct SSHConfigResolver {
         case .proxyJump:
             guard command == nil, jumps == nil else { return }
             jumps = value
-            // Only a jump host rules a later command out; `none` does not.
+            // A jump host disables a later `ProxyCommand`. `ProxyJump none` does not.
             if value.lowercased() != "none" { command = "none" }
         default: if values[option] == nil, !setting.values.isEmpty { values[option] = setting.values }
         }
@@ -132,7 +134,7 @@ struct SSHConfigResolver {
         var state = outer
         for criterion in criteria {
             if case .final = criterion.kind, !isFinalPass { wantsFinalPass = true }
-            // A command is run only where it decides.
+            // Skip the remaining criteria after one fails, so that `Match exec` runs no needless command.
             guard !state.isOff else { continue }
             if let holds = try evaluate(criterion.kind) {
                 if holds == criterion.isNegated { state = .off }
@@ -154,7 +156,7 @@ struct SSHConfigResolver {
         }
     }
 
-    /// - Returns: nil where nobody can tell.
+    /// - Returns: nil if the criterion cannot be evaluated.
     private func evaluate(_ kind: SSHMatchCriterion.Kind) throws(SSHConfigError) -> Bool? {
         switch kind {
         case .all: true
@@ -178,21 +180,21 @@ struct SSHConfigResolver {
         return answers.contains(nil) ? nil : answers.contains(true)
     }
 
-    /// A value that is not there matches an empty pattern, and no other.
+    /// True if `value` matches the patterns. An empty `value` matches only if the pattern is empty too (`isEmpty`).
     private static func matches(_ value: String, _ patterns: SSHConfigPatterns, isEmpty: Bool) -> Bool {
         value.isEmpty ? isEmpty : patterns.matches(value)
     }
 
-    /// What runs the scripts of steps.
+    /// The remote command that runs the scripts of playbook steps.
     private static let stepCommand = "sh -s"
 
-    /// As `ssh` calls a session with a command, unless the files ask for another.
+    /// The `SessionType` for `Match`. The default is `exec`, as for `ssh` with a command.
     private var sessionType: String {
         let configured = first(.sessionType)?.lowercased() ?? "default"
         return configured == "default" ? "exec" : configured
     }
 
-    /// What tokens stand for while the files are read.
+    /// The values of tokens such as `%h`, from the lines read so far.
     private func tokens() throws(SSHConfigError) -> SSHConfigTokens {
         let host = try host()
         return tokens(host: host, keyAlias: first(.hostKeyAlias) ?? host)
@@ -205,14 +207,14 @@ struct SSHConfigResolver {
         first(option).map { ["yes", "true"].contains($0.lowercased()) }
     }
     var user: String { first(.user) ?? environment.localUser }
-    /// The user's name with its tokens replaced. A name that was given has none.
+    /// The remote user name with its tokens expanded. A name that the caller set is not expanded.
     func finalUser(host: String, keyAlias: String) throws(SSHConfigError) -> String {
         guard !hasExplicitUser, let user = first(.user) else { return self.user }
         return try tokens(host: host, keyAlias: keyAlias).expand(in: user, .user, variable: environment.variable)
     }
     var port: Int { first(.port).flatMap { Int($0) } ?? 22 }
 
-    /// The server's address as far as the files have been read.
+    /// The server's address, from the lines read so far.
     func host() throws(SSHConfigError) -> String {
         if let fixedHost { return fixedHost }
         guard let text = first(.hostName) else { return name }
@@ -224,7 +226,7 @@ struct SSHConfigResolver {
         return command.flatMap { $0.lowercased() == "none" ? nil : .command($0) } ?? .direct
     }
 
-    /// Nothing between here and the server was ever spoken of.
+    /// True if there is no `ProxyCommand` and no `ProxyJump`, not even `ProxyJump none`.
     var isDirect: Bool { jumps == nil && proxy == .direct }
 
     func tokens(host: String, keyAlias: String, user: String? = nil) -> SSHConfigTokens {

@@ -1,8 +1,8 @@
 import LibCrypto
 
-/// What `%x` stands for (ssh_config(5), TOKENS).
+/// The values of tokens such as `%h` and `%p` (ssh_config(5), TOKENS).
 struct SSHConfigTokens: Sendable, Equatable {
-    /// As the user named the server.
+    /// The server's name as the user wrote it (`%n`).
     var originalName: String
     var host: String
     var port: Int
@@ -14,16 +14,16 @@ struct SSHConfigTokens: Sendable, Equatable {
     var localHostName: String
     /// The last server of `ProxyJump`; empty for none.
     var jump = ""
-    /// Whether the installed `ssh` has the jump host in its hash.
+    /// True if the installed `ssh` includes the jump host in the `%C` hash.
     var hashesJump = true
 
-    /// What may stand in the value of an option.
+    /// Selects the tokens that an option allows.
     enum Scope {
-        /// Files, and the commands of `Match exec`.
+        /// For file paths and the commands of `Match exec`.
         case all
-        /// `ProxyCommand` and `ProxyJump`.
+        /// For `ProxyCommand` and `ProxyJump`.
         case proxy
-        /// `User`, which is itself a part of the others.
+        /// For `User`. Excludes `%r` and `%C`, which contain the user name.
         case user
 
         fileprivate var tokens: Set<Character> {
@@ -35,7 +35,7 @@ struct SSHConfigTokens: Sendable, Equatable {
         }
     }
 
-    /// Replaces tokens, and `${NAME}` where variables are given.
+    /// Expands the tokens in `text`. Also expands `${NAME}` if `variable` is set.
     func expand(
         in text: String,
         _ scope: Scope = .all,
@@ -46,7 +46,7 @@ struct SSHConfigTokens: Sendable, Equatable {
         }
     }
 
-    /// - Parameter token: what a letter stands for; nil where it may not be used.
+    /// - Parameter token: returns the value of a token letter, or nil if the token is not allowed.
     static func expand(
         in text: String,
         variable: ((String) -> String?)? = nil,

@@ -1,19 +1,21 @@
-/// `ssh -W %h:%p SERVER` as a ProxyCommand: a jump host in older words, which needs no process.
+/// A `ProxyCommand` of the form `ssh -W %h:%p SERVER`. This is the old way to write a jump host. Evenkeel treats it
+/// like `ProxyJump`, and starts no `ssh` process.
 struct SSHForwardingCommand {
     private(set) var server = ""
     private(set) var settings: [SSHConfigSetting] = []
-    /// The configuration that it names.
+    /// The configuration file from the `-F` option.
     private(set) var file: String?
     private var forwards = false
 
-    /// Letters of options that change nothing here.
+    /// Flags of `ssh` that make no difference for a jump host.
     private static let ignoredFlags: Set<Character> = ["4", "6", "a", "A", "C", "k", "n", "N", "q", "T", "x"]
 
-    /// - Returns: nil for any other command, and for options that only `ssh` itself can follow.
+    /// - Returns: nil if the command is not of the form `ssh -W %h:%p SERVER`, or has options that only the `ssh`
+    ///   program supports.
     init?(_ command: String, _ tokens: SSHConfigTokens) {
         var text = command[...]
         for end in ["2>/dev/null", "2> /dev/null"] where text.hasSuffix(end) { text = text.dropLast(end.count) }
-        // A shell would do something with these.
+        // A command with these characters needs a shell.
         guard !text.contains(where: { "|&;<>()$`*?~\\\n".contains($0) }),
             var words = SSHConfigLineScanner(text.utf8).remainingWords()?[...]
         else { return nil }
@@ -34,7 +36,7 @@ struct SSHForwardingCommand {
         }
     }
 
-    /// Takes one word's options, and the next word where the last option needs a value.
+    /// Parses one group of option letters. Consumes the next word if the last option needs a value.
     private mutating func parseOptions(
         _ letters: Substring,
         _ words: inout ArraySlice<String>,

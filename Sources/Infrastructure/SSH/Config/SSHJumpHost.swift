@@ -1,10 +1,10 @@
-/// One server on the way to another, as ProxyJump writes it.
+/// A jump host, as written in `ProxyJump`.
 package struct SSHJumpHost: Sendable, Hashable {
     package let host: String
     package let port: Int?
     package let user: String?
 
-    /// `[USER@]HOST[:PORT]`, or an `ssh://` URI; the host may be an address in brackets.
+    /// Parses `[USER@]HOST[:PORT]` or an `ssh://` URI. The host may be an address in brackets.
     package init?(_ text: some StringProtocol) {
         var rest = String(text)[...]
         if rest.hasPrefix("ssh://") {
@@ -30,7 +30,7 @@ package struct SSHJumpHost: Sendable, Hashable {
         guard isPort, !host.isEmpty, user?.isEmpty != true, !host.contains(where: \.isWhitespace) else { return nil }
     }
 
-    /// A list with commas; empty for `none`.
+    /// Parses a comma-separated list. Empty for `none`, nil if an entry is invalid.
     package static func parseList(_ text: String) -> [SSHJumpHost]? {
         if text.lowercased() == "none" { return [] }
         let parts = text.split(separator: ",", omittingEmptySubsequences: false)

@@ -2,35 +2,34 @@
 struct SSHMatchCriterion: Sendable {
     enum Kind: Sendable {
         case all
-        /// In the second pass through the files.
+        /// `Match final`: makes `ssh` read the configuration files a second time, and matches only in that second pass.
         case final
-        /// Likewise, but asks for no second pass.
+        /// `Match canonical`: matches only if the configuration files are read a second time. Unlike `final`, it does
+        /// not cause that second pass.
         case canonical
         case host(SSHConfigPatterns)
         case originalHost(SSHConfigPatterns)
         case user(SSHConfigPatterns)
         case localUser(SSHConfigPatterns)
-        /// A command that ends well.
+        /// Matches if the command exits with 0.
         case exec(String)
-        /// Networks in which this machine has an address.
+        /// Matches if the computer that runs Evenkeel has an address in one of the networks.
         case localNetwork([String])
-        /// The value of `Tag`; empty for none.
+        /// Matches the value of `Tag`. An empty pattern matches if no tag is set.
         case tagged(SSHConfigPatterns, isEmpty: Bool)
-        /// The version of the installed `ssh`.
+        /// Matches the version of the installed `ssh`.
         case version(SSHConfigPatterns)
         case sessionType(SSHConfigPatterns)
-        /// The command to run there; empty for none.
+        /// Matches the remote command. An empty pattern matches if there is no command.
         case command(SSHConfigPatterns, isEmpty: Bool)
-        /// One of a later OpenSSH, or a mistake.
+        /// A criterion of a later OpenSSH version, or a typing error.
         case unknown(String)
     }
 
     let kind: Kind
     let isNegated: Bool
 
-    /// Reads all criteria of a line.
-    ///
-    /// - Throws: what is wrong with them.
+    /// Parses all criteria of a `Match` line.
     static func parseAll(_ line: SSHConfigLineScanner) throws(ParseError) -> [SSHMatchCriterion] {
         var line = line
         var criteria: [SSHMatchCriterion] = []
@@ -84,7 +83,7 @@ struct SSHMatchCriterion: Sendable {
 
     private static let mayBeEmpty = ["tagged", "command"]
 
-    /// Those of OpenSSH 10 that have a value.
+    /// The criteria of OpenSSH 10 that take a value.
     static let namesWithValue = [
         "host", "originalhost", "user", "localuser", "exec", "localnetwork", "tagged", "version", "sessiontype",
         "command",
@@ -92,7 +91,7 @@ struct SSHMatchCriterion: Sendable {
 }
 
 extension SSHMatchCriterion.Kind {
-    /// Why nobody can tell whether it holds.
+    /// The error message for a criterion that cannot be evaluated.
     var undecidableReason: String {
         switch self {
         case .unknown(let name):

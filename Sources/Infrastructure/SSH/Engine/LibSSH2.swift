@@ -1,24 +1,24 @@
-// The library as a whole: set up once, its version, what its answers mean.
+// The initialization, version and algorithms of libssh2.
 import CLibSSH2
 
 enum LibSSH2 {
-    /// Initialises the library on first use (it asks for once, before any thread uses it); 0 when that went well.
+    /// Initializes libssh2 once, on first use, before any thread uses it. 0 means success.
     static let initResult: CInt = libssh2_init(0)
 
-    /// The version of the library loaded, such as `1.10.0`.
+    /// The version of the loaded libssh2, such as `1.10.0`.
     static let version = String(cString: libssh2_version(0))
 
-    /// Whether RSA keys sign with SHA-2 (from 1.11 on); current servers refuse SHA-1.
+    /// True if libssh2 signs with SHA-2 for RSA keys, as it does since 1.11. Current servers refuse SHA-1.
     static let signsRSAWithSHA2 = libssh2_version(0x010b00) != nil
 
-    /// The algorithms to offer where the linked library has them, best first.
+    /// The algorithms to offer if the linked libssh2 supports them, best first.
     enum OfferedAlgorithms {
         static let hostKeys = [
             "ssh-ed25519", "ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521", "ssh-rsa",
         ]
 
-        /// - Parameter listedTypes: the types of the server's known keys. They come first, so that the server shows a key
-        ///   that is known.
+        /// - Parameter listedTypes: the server's key types in `known_hosts`. These types are offered first, so that the
+        ///   server sends a key that `known_hosts` lists.
         static func algorithms(_ kind: SSHAlgorithmKind, listedTypes: [String]) -> [String] {
             switch kind {
             case .keyExchange:
@@ -43,17 +43,17 @@ enum LibSSH2 {
             }
         }
 
-        /// The signatures that a key of this type makes (RFC 8332).
+        /// The signature algorithms for this key type (RFC 8332).
         static func signatures(_ type: String) -> [String] {
             type == "ssh-rsa" ? ["rsa-sha2-512", "rsa-sha2-256", "ssh-rsa"] : [type]
         }
     }
 }
 
-/// What one step of an operation on a session led to.
+/// The result of one non-blocking call on an SSH session.
 enum NonBlockingResult<Value> {
     case done(Value)
-    /// More bytes from the server are needed; call again then.
+    /// The call needs more bytes from the server. Repeat it when they arrive.
     case wouldBlock
     case failed(LibSSH2Error)
 }
@@ -63,7 +63,7 @@ struct LibSSH2Error: Error, Equatable {
     let code: CInt
     let message: String
 
-    /// Whether the session as a whole is broken, not just the operation.
+    /// True if the whole session is broken, not only this operation.
     var endsSession: Bool {
         switch code {
         case LIBSSH2_ERROR_SOCKET_SEND, LIBSSH2_ERROR_SOCKET_RECV, LIBSSH2_ERROR_SOCKET_DISCONNECT,

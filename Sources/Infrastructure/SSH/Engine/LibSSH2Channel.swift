@@ -1,8 +1,7 @@
-// An open channel of libssh2.
 import CLibSSH2
 import NIOCore
 
-/// The C calls on one open channel. The session frees channels that are left, so this holds no memory of its own.
+/// Wraps the libssh2 calls for one open channel. Owns no memory: the session frees any channel that is still open.
 struct LibSSH2Channel: SessionChannel {
     let session: LibSSH2Session
     let raw: OpaquePointer
@@ -24,7 +23,7 @@ struct LibSSH2Channel: SessionChannel {
                     scratch.baseAddress?.assumingMemoryBound(to: CChar.self),
                     scratch.count
                 )
-                // 0 without an end of file means "later", just as EAGAIN does.
+                // A count of 0 without EOF means "would block", the same as EAGAIN.
                 if count == 0 || count == Int(LIBSSH2_ERROR_EAGAIN) { return .success(total) }
                 if count < 0 { return .failure(session.failure(CInt(count))) }
                 body(UnsafeRawBufferPointer(rebasing: scratch[..<count]))

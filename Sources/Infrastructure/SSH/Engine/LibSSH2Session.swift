@@ -1,22 +1,23 @@
-// A libssh2 session: the C calls, each as a step that never blocks.
 import CLibSSH2
 import Synchronization
 
-/// One libssh2 session over a ``Wire``. It stays on one event loop, as libssh2 demands.
+/// One libssh2 session, with non-blocking calls over ``SSHSessionBuffers``. Use it on one event loop only, because
+/// libssh2 is not thread-safe.
 final class LibSSH2Session: SSHChannelProvider {
-    /// How many there are in this process.
+    /// The number of sessions that exist in this process.
     static let liveCount = Atomic<Int>(0)
 
     let buffers = SSHSessionBuffers()
     private let raw: OpaquePointer
     private let knownKeys: KnownHostKeyTypes
     private let hasNoFallback: Bool
-    /// A login by a signer waits for the server or its signature.
+    /// True while a login with a signer waits for the server or for the signature.
     private var isLoggingIn = false
 
     /// - Parameters:
-    ///   - known: what is known of the server's keys. Types that are listed are preferred.
-    ///   - isAlone: whether nothing else could ask the server for a key that libssh2 cannot ask for.
+    ///   - knownKeys: the server's key types in `known_hosts`. These types are preferred.
+    ///   - hasNoFallback: true if the `ssh` program is not available as a fallback. The fallback is used if libssh2
+    ///     supports none of the key types in `knownKeys`.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
             throw .libraryUnavailable(reason: "initialisation failed, code \(LibSSH2.initResult)")
@@ -47,7 +48,7 @@ final class LibSSH2Session: SSHChannelProvider {
         }
     }
 
-    /// Cuts the wire first: libssh2 then waits for no answers, so one call frees everything.
+    /// Disconnects the buffers first. libssh2 then waits for no replies, so one call frees everything.
     deinit {
         buffers.isDisconnected = true
         libssh2_session_free(raw)
@@ -62,7 +63,8 @@ final class LibSSH2Session: SSHChannelProvider {
         libssh2_session_banner_get(raw).map { String(cString: $0).hasPrefix("SSH-") } ?? false
     }
 
-    /// Why no handshake can lead to a server that is trusted. Found once, when the server has offered its algorithms.
+    /// Returns the kind of algorithm on which libssh2 and the server cannot agree, if any. Checks only once, after the
+    /// server has sent its algorithms.
     func findAlgorithmMismatch() -> SSHAlgorithmMismatch? {
         guard let algorithms = buffers.handshakeParser?.algorithms else { return nil }
         buffers.handshakeParser = nil
@@ -97,7 +99,7 @@ final class LibSSH2Session: SSHChannelProvider {
         )
     }
 
-    /// Asks again, with the same signer, after "later".
+    /// After `.wouldBlock`, call this again with the same signer.
     func authenticate(user: String, with signer: some LibSSH2AuthCallbackSigner) -> NonBlockingResult<Void> {
         if !isLoggingIn {
             let banner = libssh2_session_banner_get(raw).map { String(cString: $0) } ?? ""
@@ -108,7 +110,7 @@ final class LibSSH2Session: SSHChannelProvider {
         return step
     }
 
-    /// The login methods that the server offers; empty when it let the user in without any.
+    /// The login methods that the server offers. Empty if the server accepted the user without authentication.
     func offeredMethods(user: String) -> NonBlockingResult<[String]> {
         if let list = libssh2_userauth_list(raw, user, CUnsignedInt(user.utf8.count)) {
             return .done(String(cString: list).split(separator: ",").map(String.init))
@@ -121,7 +123,8 @@ final class LibSSH2Session: SSHChannelProvider {
 
     func openChannel() -> NonBlockingResult<any SessionChannel> { openChannel("session") }
 
-    /// - Parameter kind: a server refuses one that it does not know, which shows that it is alive.
+    /// - Parameter kind: the channel type. An unknown type can be used to test the connection: the server's refusal
+    ///   shows that the server is alive.
     func openChannel(_ kind: String) -> NonBlockingResult<any SessionChannel> {
         let window = CUnsignedInt(2 * 1_024 * 1_024)
         let packet = CUnsignedInt(32_768)
@@ -142,7 +145,7 @@ final class LibSSH2Session: SSHChannelProvider {
         _ = libssh2_session_disconnect_ex(raw, SSH_DISCONNECT_BY_APPLICATION, "closed by the client", "")
     }
 
-    /// Frees memory that libssh2 handed out.
+    /// Frees memory that libssh2 allocated for the caller.
     func release(_ memory: UnsafeMutableRawPointer) { libssh2_free(raw, memory) }
 
     func step(_ code: CInt) -> NonBlockingResult<Void> {

@@ -1,4 +1,4 @@
-// Commands that a configuration names, run by the user's own shell.
+// Runs local commands from the SSH configuration in the user's shell.
 #if canImport(Darwin)
 import Darwin
 #elseif canImport(Musl)
@@ -13,7 +13,7 @@ enum LocalShellCommand {
         return own.isEmpty ? "/bin/sh" : own
     }
 
-    /// Whether it ends with 0. Waits for that.
+    /// Runs the command and waits for it. True if it exits with 0.
     static func succeeds(_ command: String) -> Bool {
         let devNull = open("/dev/null", O_RDWR | O_CLOEXEC)
         defer { POSIXCalls.closeFile(devNull) }
@@ -25,7 +25,7 @@ enum LocalShellCommand {
         return status == 0
     }
 
-    /// What a short command says on its error stream. Waits for its end.
+    /// Runs a short command, waits for it, and returns the first 1,024 bytes of its standard error.
     static func standardError(of command: String) -> String {
         let (devNull, errors) = (open("/dev/null", O_RDWR | O_CLOEXEC), POSIXCalls.temporaryFile())
         defer { for file in [devNull, errors] { POSIXCalls.closeFile(file) } }
@@ -40,7 +40,7 @@ enum LocalShellCommand {
         return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
     }
 
-    /// - Returns: the process, which has to be waited for.
+    /// - Returns: the process ID. The caller must wait for the process.
     static func start(
         _ command: String,
         by shell: String = userShell,
@@ -64,15 +64,16 @@ enum LocalShellCommand {
         for (own, number) in [(input, CInt(0)), (output, 1), (errors, 2)] {
             posix_spawn_file_actions_adddup2(&actions, own, number)
         }
-        // A connection of this process would stay open in that one.
+        // Close all other descriptors. Otherwise the child would keep this process's connections open.
         for descriptor in openDescriptors() { posix_spawn_file_actions_addclose(&actions, descriptor) }
-        // The threads of the concurrency runtime block signals, and a child would inherit that.
+        // Reset the child's signals. The threads of Swift's concurrency runtime block signals, and the child would
+        // inherit that signal mask.
         var (none, all) = (sigset_t(), sigset_t())
         sigemptyset(&none)
         sigfillset(&all)
         posix_spawnattr_setsigmask(&attributes, &none)
         posix_spawnattr_setsigdefault(&attributes, &all)
-        // Ctrl-C is for this process alone, which ends its connections itself.
+        // Use a separate process group, so that Ctrl-C reaches only Evenkeel, which closes its connections itself.
         posix_spawnattr_setflags(
             &attributes,
             Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP)
@@ -85,7 +86,7 @@ enum LocalShellCommand {
         return id
     }
 
-    /// All but the three that every program has.
+    /// The open file descriptors, except standard input, output and error.
     private static func openDescriptors() -> [CInt] {
         POSIXCalls.files(matching: "/dev/fd/*").compactMap { $0.split(separator: "/").last.flatMap { CInt($0) } }
             .filter { $0 > 2 }

@@ -1,4 +1,4 @@
-// The few calls of the C library that this target needs.
+// Wrappers for the C library calls that the SSH module needs.
 #if canImport(Darwin)
 import Darwin
 #elseif canImport(Musl)
@@ -8,18 +8,18 @@ import Glibc
 #endif
 
 enum POSIXCalls {
-    /// A descriptor that is always valid and never blocks. libssh2 insists on a socket number although the
-    /// transport callbacks carry all bytes; it only asks whether this one blocks.
+    /// A valid, non-blocking file descriptor that libssh2 gets instead of a socket. libssh2 requires a socket, even
+    /// though callbacks carry all bytes. libssh2 only checks whether the descriptor is in blocking mode.
     static let placeholderSocket: CInt = open("/dev/null", O_RDWR | O_NONBLOCK | O_CLOEXEC)
 
-    /// Returned, negated, by a transport callback that has nothing to give yet.
+    /// A transport callback returns this code, negated, if it has no data yet.
     static let wouldBlock = EAGAIN
-    /// Returned, negated, by a transport callback of a connection that is gone.
+    /// A transport callback returns this code, negated, if the connection is closed.
     static let connectionReset = ECONNRESET
     static let connectionRefused = ECONNREFUSED
     static let addressNotAvailable = EADDRNOTAVAIL
 
-    /// The bytes in memory of C's, for a C library to free.
+    /// Copies the bytes into memory from `malloc`, which a C library will free.
     static func allocate(_ bytes: [UInt8]) -> UnsafeMutablePointer<UInt8>? {
         guard let memory = malloc(max(bytes.count, 1)) else { return nil }
         memory.copyMemory(from: bytes, byteCount: bytes.count)
@@ -42,9 +42,9 @@ enum POSIXCalls {
 
     static func message(ofErrno code: CInt) -> String { String(cString: strerror(code)) }
 
-    /// The content of a small file.
+    /// Reads a small file.
     ///
-    /// - Throws: ``PlatformError`` with the operating system's reason.
+    /// - Throws: ``SystemCallError`` with the operating system's reason.
     static func contents(ofFile path: String, limit: Int) throws(SystemCallError) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw SystemCallError(code: errno) }
@@ -61,7 +61,7 @@ enum POSIXCalls {
     }
 }
 
-/// What the operating system said when a file could not be read.
+/// A system call failed with this `errno`.
 struct SystemCallError: Error {
     let code: CInt
     var reason: String { POSIXCalls.message(ofErrno: code) }
@@ -106,12 +106,12 @@ extension POSIXCalls {
     }
 
     static func synchronise(_ descriptor: CInt) throws(SystemCallError) {
-        // A device such as /dev/null has nothing to bring to a disk.
+        // A device such as /dev/null cannot be synced and returns EINVAL.
         guard fsync(descriptor) == 0 || errno == EINVAL else { throw SystemCallError(code: errno) }
     }
 
-    /// Appends a line in one write, after ending one that was left without its end; the file and its folder are private if they
-    /// are new.
+    /// Appends a line in one write. Adds a missing newline to the previous line first. A new file or folder is
+    /// accessible only to this user.
     static func appendLine(_ line: String, toFile path: String) throws(SystemCallError) {
         func openFile() -> CInt { open(path, O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0o600) }
         var descriptor = openFile()
@@ -133,7 +133,7 @@ extension POSIXCalls {
         try synchronise(descriptor)
     }
 
-    /// A pipe that no other program inherits.
+    /// Creates a pipe that child processes do not inherit.
     static func makePipe() throws(SystemCallError) -> (reading: CInt, writing: CInt) {
         var ends: [CInt] = [-1, -1]
         guard pipe(&ends) == 0 else { throw SystemCallError(code: errno) }
@@ -141,7 +141,7 @@ extension POSIXCalls {
         return (ends[0], ends[1])
     }
 
-    /// A file without a name; it is gone when it is closed.
+    /// Creates an unnamed temporary file, which is deleted when it is closed.
     static func temporaryFile() -> CInt {
         guard let file = tmpfile() else { return open("/dev/null", O_RDWR | O_CLOEXEC) }
         defer { fclose(file) }
@@ -150,7 +150,7 @@ extension POSIXCalls {
 
     static func removeFile(_ path: String) { _ = unlink(path) }
 
-    /// Removes a folder and the files in it, also while somebody else does the same.
+    /// Removes a folder and its files. Safe if another process removes them at the same time.
     static func removeFolder(_ path: String) {
         for file in files(matching: "\(path)/*") { removeFile(file) }
         _ = rmdir(path)
@@ -162,7 +162,7 @@ extension POSIXCalls {
 extension POSIXCalls {
     static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
-    /// The paths that match a glob(7) pattern, sorted; a path without one stands for itself where it exists.
+    /// The paths that match a glob(7) pattern, sorted. A plain path matches itself if it exists.
     static func files(matching pattern: String) -> [String] {
         var found = glob_t()
         defer { globfree(&found) }
@@ -172,7 +172,7 @@ extension POSIXCalls {
 
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-    /// Whether a file can be run.
+    /// True for a regular file that this user may execute.
     static func isExecutable(_ path: String) -> Bool {
         var info = stat()
         return stat(path, &info) == 0 && info.st_mode & S_IFMT == S_IFREG && access(path, X_OK) == 0
@@ -180,10 +180,9 @@ extension POSIXCalls {
 
     static var userID: UInt32 { getuid() }
 
-    /// As the system has it, whatever `USER` says.
+    /// The user name from the password database. Ignores the `USER` variable.
     static var userName: String { getpwuid(getuid()).map { String(cString: $0.pointee.pw_name) } ?? "" }
 
-    /// This machine's name.
     static var hostName: String {
         var name = [CChar](repeating: 0, count: 256)
         gethostname(&name, name.count - 1)
@@ -192,7 +191,8 @@ extension POSIXCalls {
 
     static func home(of user: String) -> String? { getpwnam(user).map { String(cString: $0.pointee.pw_dir) } }
 
-    /// Whether a file belongs to the user or to root, and nobody else may write to it.
+    /// True if a file belongs to this user or to root, and only its owner may write to it. Also true if the file does
+    /// not exist.
     static func hasSafePermissions(_ path: String) -> Bool {
         var info = stat()
         guard stat(path, &info) == 0 else { return true }
@@ -203,7 +203,7 @@ extension POSIXCalls {
 // MARK: - Names
 
 extension POSIXCalls {
-    /// An address in its usual form; nil for a name.
+    /// The normalized form of an IP address. Nil for a host name.
     static func address(_ text: String) -> String? {
         withAddresses(of: text, flags: AI_NUMERICHOST) { first in
             var name = [CChar](repeating: 0, count: Int(NI_MAXHOST))
@@ -213,7 +213,7 @@ extension POSIXCalls {
         }
     }
 
-    /// The resolver's own name for a host, empty where it has none; nil for a name that does not resolve.
+    /// The canonical DNS name of a host. Empty if it has none, nil if the name does not resolve.
     static func canonicalName(_ name: String) -> String? {
         withAddresses(of: name, flags: AI_CANONNAME) { $0.ai_canonname.map { String(cString: $0) } ?? "" }
     }

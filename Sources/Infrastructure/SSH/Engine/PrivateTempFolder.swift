@@ -1,13 +1,13 @@
-// Sockets and files that no other user may see.
 import Foundation
 
-/// A folder in /tmp that only this user may enter.
+/// A folder in /tmp that only this user can access, for sockets and secret files.
 ///
-/// The path of a socket has room for 107 bytes (unix(7)), which the folders of some users fill by themselves.
+/// /tmp is used because a socket path is limited to 107 bytes (unix(7)). For some users, the paths of their own folders
+/// are already longer than that.
 struct PrivateTempFolder: Sendable {
     private let folder: String
 
-    /// - Throws: what the machine says where there can be no such folder.
+    /// - Throws: the system's error if the folder cannot be created.
     init() throws {
         folder = "/tmp/evenkeel-\(UUID().uuidString.prefix(13))"
         try FileManager.default.createDirectory(

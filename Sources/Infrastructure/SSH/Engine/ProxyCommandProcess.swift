@@ -8,19 +8,19 @@ import Musl
 import Glibc
 #endif
 
-/// A command that runs to reach a server: what it writes comes from there, and what it reads goes there.
+/// A running `ProxyCommand`. Its standard input goes to the server, and its standard output comes from the server.
 final class ProxyCommandProcess: Sendable {
-    /// Where the command's input is written.
+    /// The file descriptor that writes to the command's standard input.
     let input: CInt
-    /// Where its output is read.
+    /// The file descriptor that reads the command's standard output.
     let output: CInt
     private let errors: CInt
     private let id: pid_t
 
-    /// - Parameter shell: runs the command; the user's own for one that the user has written.
+    /// - Parameter shell: the shell that runs the command. Use the user's shell for a command that the user wrote.
     init(_ command: String, by shell: String = LocalShellCommand.userShell) throws(SystemCallError) {
         let (toCommand, fromCommand) = (try POSIXCalls.makePipe(), try POSIXCalls.makePipe())
-        // A file takes whatever it says without anybody reading along.
+        // Standard error goes to a file, because a pipe would need a reader.
         errors = POSIXCalls.temporaryFile()
         (input, output) = (toCommand.writing, fromCommand.reading)
         defer {
@@ -41,7 +41,7 @@ final class ProxyCommandProcess: Sendable {
         }
     }
 
-    /// The last line that it wrote to its standard error, as the end of a message.
+    /// The last line of the command's standard error, with ": " in front. Empty if there is none.
     var lastErrorLine: String {
         var bytes = [UInt8](repeating: 0, count: 4_096)
         let start = max(lseek(errors, 0, SEEK_END) - off_t(bytes.count), 0)
@@ -50,13 +50,13 @@ final class ProxyCommandProcess: Sendable {
         return lines.last.map { ": \($0)" } ?? ""
     }
 
-    /// Closes what nobody has taken over.
+    /// Closes both pipes. Call it only if no NIO channel took ownership of them.
     func closePipes() {
         POSIXCalls.closeFile(input)
         POSIXCalls.closeFile(output)
     }
 
-    /// Hangs up, as OpenSSH does, and sees to it that nothing is left of the process.
+    /// Sends SIGHUP, as OpenSSH does, and reaps the process. Kills it if it does not exit.
     func terminate(on loop: any EventLoop) {
         kill(-id, SIGHUP)
         wait(on: loop, polls: 0)
@@ -69,6 +69,6 @@ final class ProxyCommandProcess: Sendable {
         loop.scheduleTask(in: .milliseconds(50)) { self.wait(on: loop, polls: polls + 1) }
     }
 
-    /// Looks before a process that does not hang up is killed.
+    /// How many polls, 50 ms apart, to wait after SIGHUP before sending SIGKILL.
     private static let pollsBeforeKill = 40
 }

@@ -1,28 +1,27 @@
-// Whether libssh2 and a server can talk to each other.
 import CLibSSH2
 
-/// A kind of algorithm of which libssh2 has none that a server accepts.
+/// A kind of algorithm on which libssh2 and an SSH server cannot agree.
 package struct SSHAlgorithmMismatch: Sendable, Equatable {
-    /// Such as "MAC".
+    /// The kind of algorithm, such as "MAC".
     let kind: String
-    /// The keyword of sshd_config(5) that sets them.
+    /// The keyword of sshd_config(5) that configures this kind of algorithm.
     let keyword: String
-    /// Those that the server offers, and that would do.
+    /// The acceptable algorithms that the server offers.
     let offered: [String]
-    /// Those that libssh2 has.
+    /// The algorithms that libssh2 supports.
     let supported: [String]
 }
 
-/// What the lists of known hosts say about a server before it shows a key.
+/// The entries of `known_hosts` for a server, before the server has sent its key.
 struct KnownHostKeyTypes: Sendable {
-    /// The types of the server's listed keys.
+    /// The types of the server's keys in `known_hosts`.
     var keyTypes: [String] = []
-    /// Whether only an authority is listed that signs the server's keys.
+    /// True if `known_hosts` lists only a certificate authority for the server.
     var hasOnlyCertAuthority = false
 }
 
 extension LibSSH2 {
-    /// What the linked library has of each kind.
+    /// The algorithms that the linked libssh2 supports, by kind.
     private static let supported: [SSHAlgorithmKind: [String]] = {
         guard initResult == 0, let session = libssh2_session_init_ex(nil, nil, nil, nil) else { return [:] }
         defer { libssh2_session_free(session) }
@@ -37,21 +36,21 @@ extension LibSSH2 {
         return found
     }()
 
-    /// What this program offers of a kind, best first.
+    /// The algorithms of this kind that Evenkeel offers, best first.
     static func offer(_ kind: SSHAlgorithmKind, listedTypes: [String] = []) -> [String] {
         OfferedAlgorithms.algorithms(kind, listedTypes: listedTypes).filter(supported[kind, default: []].contains)
     }
 
-    /// Finds the first kind on which libssh2 and a server cannot agree.
+    /// Finds the first kind of algorithm on which libssh2 and a server cannot agree.
     ///
-    /// - Parameter known: where the server has a key of a listed type, but libssh2 cannot ask for it, the server would show
-    ///   another key, which is not known.
+    /// - Parameter known: the server's key types in `known_hosts`. It is also a mismatch if libssh2 supports none of
+    ///   these types. The server would then send a key of another type, which cannot be verified.
     static func mismatch(to server: SSHServerAlgorithms, _ known: KnownHostKeyTypes) -> SSHAlgorithmMismatch? {
         for kind in SSHAlgorithmKind.allCases {
             let ours = offer(kind)
             let needed = acceptableAlgorithms(of: server, kind, known)
             guard !needed.contains(where: ours.contains) else { continue }
-            // Such a cipher checks the data itself (RFC 5647; PROTOCOL.chacha20poly1305 in the OpenSSH sources).
+            // An authenticated cipher needs no MAC (RFC 5647; PROTOCOL.chacha20poly1305 in the OpenSSH sources).
             let cipher: SSHAlgorithmKind? =
                 switch kind {
                 case .macToServer: .cipherToServer
@@ -75,7 +74,7 @@ extension LibSSH2 {
         cipher.contains("-gcm@") || cipher.hasPrefix("chacha20-poly1305")
     }
 
-    /// The server's algorithms of which one has to be chosen.
+    /// The server's algorithms that the client can choose from. For host keys, prefers the types in `known_hosts`.
     private static func acceptableAlgorithms(
         of server: SSHServerAlgorithms,
         _ kind: SSHAlgorithmKind,
@@ -91,7 +90,7 @@ extension LibSSH2 {
 }
 
 extension SSHAlgorithmKind {
-    /// The number by which libssh2 knows the kind.
+    /// The libssh2 constant for this kind of algorithm.
     var method: CInt {
         switch self {
         case .keyExchange: LIBSSH2_METHOD_KEX

@@ -1,21 +1,21 @@
-// A channel that carries bytes both ways: a command's, or those of a TCP connection that the server makes.
 import CLibSSH2
 import DequeModule
 import NIOCore
 
-/// Takes what a stream brings. Called on the session's event loop, the end last and once.
+/// Receives the events of an SSH stream, on the session's event loop. `streamEnded` is called last, and only once.
 protocol SSHStreamConsumer: AnyObject {
     func streamOpened()
     func streamReceived(_ bytes: ByteBuffer)
-    /// All that has arrived so far was handed over.
+    /// All bytes received so far have been delivered.
     func streamReadComplete()
-    /// The stream takes more again, after ``ByteStream/isFull`` was true.
+    /// The stream accepts writes again, after ``SSHByteStream/isFull`` was true.
     func streamWritable()
-    /// - Parameter error: nil when the server ended it.
+    /// - Parameter error: nil if the server ended the stream.
     func streamEnded(_ error: (any Error)?)
 }
 
-/// A stream in a channel. Lives on the session's event loop.
+/// A two-way byte stream in an SSH channel, to a command or to a forwarded TCP port. Use it only on the session's event
+/// loop.
 final class SSHByteStream: SSHChannelJob {
     enum Destination {
         /// The standard input and output of a command (RFC 4254, section 6.5).
@@ -24,7 +24,7 @@ final class SSHByteStream: SSHChannelJob {
         case address(host: String, port: Int)
     }
 
-    /// What a stream holds back before it asks its owner to pause.
+    /// The number of buffered outgoing bytes at which the writer should pause.
     private static let highWaterMark = 1_048_576
 
     let id: UInt64
@@ -40,7 +40,7 @@ final class SSHByteStream: SSHChannelJob {
     private var outgoingBytes = 0
     private var endsAfterOutgoing = false
     private var wasFull = false
-    /// Set while the consumer takes no more; the server is held back then.
+    /// True while the consumer accepts no more data. The server then has to wait.
     var isPaused = false
 
     init(id: UInt64, to destination: Destination, on engine: SSHSessionDriver, consumer: any SSHStreamConsumer) {
@@ -64,7 +64,7 @@ final class SSHByteStream: SSHChannelJob {
         engine.drive()
     }
 
-    /// Tells the server that nothing follows what was written.
+    /// Sends EOF to the server after all buffered bytes.
     func endOutgoing() {
         guard !isFinished else { return }
         endsAfterOutgoing = true
@@ -77,7 +77,7 @@ final class SSHByteStream: SSHChannelJob {
         engine.drive()
     }
 
-    /// Ends the stream from this side; the consumer hears of it.
+    /// Ends the stream from this side, and notifies the consumer.
     func close(_ error: (any Error)?) {
         guard !isFinished else { return }
         complete(error)
@@ -149,7 +149,7 @@ final class SSHByteStream: SSHChannelJob {
         return .done
     }
 
-    /// Asks for what is to run at the channel's other end.
+    /// Starts the remote command, if the destination is a command.
     private func start(in channel: any SessionChannel) -> NonBlockingResult<Void> {
         switch destination {
         case .command(let line): channel.execute(line)
@@ -200,7 +200,7 @@ final class SSHByteStream: SSHChannelJob {
             consumer?.streamReceived(bytes)
         }
         if moved { consumer?.streamReadComplete() }
-        // What a command says on its error stream would keep the end of file from showing.
+        // Read and discard the command's standard error. While it has unread bytes, the channel would not report EOF.
         if isSession { _ = try channel.drain(.errors) { _ in } }
         return moved
     }
@@ -211,7 +211,7 @@ final class SSHByteStream: SSHChannelJob {
 }
 
 extension SSHByteStream.Destination {
-    /// The destination as a message names it.
+    /// The destination as text for error messages.
     var text: String {
         switch self {
         case .command(let line): line

@@ -1,30 +1,31 @@
-// What runs in a channel of a session.
 import NIOCore
 
-/// A command or a stream: opened when its turn comes, pumped until it ends, then disposed of.
+/// A command or a stream that runs in an SSH channel. Jobs open their channels one after another. Each job transfers
+/// data until it ends, and its channel is then freed.
 protocol SSHChannelJob: AnyObject {
     var id: UInt64 { get }
     /// Whether sshd counts its channel against `MaxSessions` (sshd_config(5)).
     var isSession: Bool { get }
     var stage: SSHChannelState { get }
-    /// Its outcome is known; what is open of the channel is still to be closed.
+    /// True if the job's result is known. Its channel may still have to be closed.
     var isFinished: Bool { get }
-    /// Ends the job when its time is up.
+    /// The timer that ends the job at its timeout.
     var deadline: Scheduled<Void>? { get set }
-    /// How often the server refused a channel for it.
+    /// How often the server refused to open a channel for this job.
     var refusalCount: Int { get set }
 
     func open(on session: any SSHChannelProvider) -> ChannelOpenResult
-    /// Moves bytes both ways and notices the end; returns whether anything moved.
+    /// Transfers data in both directions and detects the end. Returns true if there was progress.
     func pump() throws(LibSSH2Error) -> Bool
-    /// Frees the channel of a settled job; true when nothing of it is left.
+    /// Frees the channel of a finished job. Returns true when the channel is completely freed.
     func dispose() -> Bool
     func fail(_ error: any Error)
-    /// Its channel, if both ends have closed it and it may be kept in place of being freed.
+    /// Hands over the job's channel if both ends have closed it, and if the channel is safe to keep. The session keeps
+    /// one closed channel, through which libssh2 answers keepalive requests.
     func takeClosedChannel() -> (any SessionChannel)?
 }
 
-/// How far a job has come.
+/// The state of a job's SSH channel.
 enum SSHChannelState {
     case waiting
     case opening
@@ -36,7 +37,7 @@ enum SSHChannelState {
     var isWaiting: Bool { if case .waiting = self { true } else { false } }
 }
 
-/// What came of an attempt to open a channel.
+/// The result of an attempt to open a channel.
 enum ChannelOpenResult {
     case done
     case wouldBlock
@@ -46,7 +47,7 @@ enum ChannelOpenResult {
 }
 
 extension SSHChannelState {
-    /// Frees the channel of a job that is settled.
+    /// Frees the channel of a finished job. Returns true when it is completely freed.
     mutating func dispose() -> Bool {
         switch self {
         case .waiting, .ended: return true

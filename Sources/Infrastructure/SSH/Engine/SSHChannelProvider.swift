@@ -1,20 +1,20 @@
-// What the jobs of a connection need of a session, whoever speaks the protocol: libssh2 or the program `ssh`.
 import NIOCore
 
-/// A session that opens channels, as steps that never block. It stays on one event loop.
+/// An SSH session that opens channels, implemented by libssh2 or by the `ssh` program. No call blocks. Use it on one
+/// event loop only.
 protocol SSHChannelProvider: AnyObject {
     /// Carries the bytes between the session and its transport.
     var buffers: SSHSessionBuffers { get }
-    /// Whether the server has introduced itself as an SSH server.
+    /// True if the server has sent its SSH version banner.
     var hasBanner: Bool { get }
-    /// Whether the session has read that introduction.
+    /// True if the session has read the server's version banner.
     var hasReadBanner: Bool { get }
 
     /// Opens a channel for a command.
     func openChannel() -> NonBlockingResult<any SessionChannel>
     /// Opens a channel whose other end is a TCP connection from the server to this address.
     func openConnection(host: String, port: Int) -> NonBlockingResult<any SessionChannel>
-    /// Tells the server that this side leaves.
+    /// Sends a disconnect message to the server.
     func disconnect()
 }
 
@@ -24,9 +24,9 @@ enum CommandOutputStream: CInt {
     case errors = 1
 }
 
-/// An open channel. Its session frees what is left of it.
+/// An open SSH channel. If the channel is not freed explicitly, its session frees it.
 protocol SessionChannel {
-    /// Whether written bytes pile up on this side.
+    /// True if too many written bytes are waiting to be sent.
     var isCongested: Bool { get }
     /// Whether the server has ended its output and all of it was read.
     var isAtEnd: Bool { get }
@@ -35,22 +35,23 @@ protocol SessionChannel {
 
     func execute(_ command: String) -> NonBlockingResult<Void>
 
-    /// Hands over all that has arrived on a stream.
+    /// Passes all received bytes of a stream to `body`.
     ///
-    /// - Returns: how many bytes that was.
+    /// - Returns: the number of bytes.
     func drain(_ stream: CommandOutputStream, _ body: (UnsafeRawBufferPointer) -> Void) throws(LibSSH2Error) -> Int
-    /// What has arrived on the output stream; nil means "later", or the end.
+    /// Reads from standard output. Nil if no data is available now, or at EOF.
     func read(upTo limit: Int) throws(LibSSH2Error) -> ByteBuffer?
-    /// Writes what the server's window takes now; nil means "later".
+    /// Writes as many bytes as the server's flow-control window allows. Nil if the write would block.
     func write(_ bytes: UnsafeRawBufferPointer) throws(LibSSH2Error) -> Int?
     func sendEndOfInput() -> NonBlockingResult<Void>
 
-    /// Done once the server has closed the channel.
+    /// Returns `.done` when the server has closed the channel.
     func waitUntilClosed() -> NonBlockingResult<Void>
-    /// Closes this side and waits for the other.
+    /// Closes this side of the channel, and waits for the server to close its side.
     func close() -> NonBlockingResult<Void>
-    /// Closes this side, waits for the other, and frees the channel.
+    /// Closes this side of the channel, waits for the server to close its side, and frees the channel.
     func free() -> NonBlockingResult<Void>
-    /// Reads whatever has arrived for the session; the channel itself is long closed.
+    /// Processes messages that are meant for the whole session, such as keepalive requests. libssh2 does so only while
+    /// it reads from a channel, so call this method on a closed channel.
     func processSessionMessages()
 }

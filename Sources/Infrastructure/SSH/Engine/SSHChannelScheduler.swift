@@ -1,18 +1,19 @@
-// The jobs of one session: which wait for a channel, which run.
 import DequeModule
 import NIOCore
 
-/// Opens channels one at a time, within what the server allows, and lets the running jobs take turns.
+/// Schedules the jobs of one SSH session. Opens channels one at a time, within the server's limit, and lets the running
+/// jobs take turns.
 ///
-/// A job's callbacks may start and end other jobs of the same table while it is being advanced.
+/// During `advance`, a job's callbacks may start and end other jobs.
 final class SSHChannelScheduler {
     private let endpoint: SSHEndpoint
-    /// sshd's default MaxSessions; lowered when the server refuses before that.
+    /// The maximum number of session channels that are open at once. Starts at sshd's default `MaxSessions`, and is
+    /// lowered if the server refuses a channel below this limit.
     private var sessionLimit = 10
     private var waiting: Deque<any SSHChannelJob> = []
     private var open: [any SSHChannelJob] = []
-    /// A closed channel, kept because reading from a channel is libssh2's only way to serve the session itself:
-    /// without it an idle connection would not answer the server's keep-alive requests.
+    /// A closed channel that is kept for reading. libssh2 processes the session's own messages only while it reads from
+    /// a channel. Without this channel, an idle connection would not answer the server's keepalive requests.
     private var keptChannel: (any SessionChannel)?
     private var isPaused = false
 
@@ -22,7 +23,7 @@ final class SSHChannelScheduler {
 
     var isEmpty: Bool { waiting.isEmpty && open.isEmpty }
 
-    /// Whether a channel is half open.
+    /// True if a channel was requested, but is not completely open yet.
     var isOpening: Bool {
         guard let stage = waiting.first?.stage else { return false }
         return switch stage {
@@ -31,7 +32,8 @@ final class SSHChannelScheduler {
         }
     }
 
-    /// Whether a channel is half open whose opening takes a server no time, as a TCP connection's may.
+    /// True if a session channel (for a command) was requested, but is not open yet. A server opens session channels at
+    /// once, while a channel for TCP forwarding may take long.
     var isOpeningSession: Bool { isOpening && waiting.first?.isSession == true }
 
     func add(_ job: any SSHChannelJob) { waiting.append(job) }
@@ -49,9 +51,9 @@ final class SSHChannelScheduler {
         for job in jobs { job.fail(error) }
     }
 
-    /// Moves every job as far as possible; returns whether anything moved.
+    /// Advances every job as far as possible. Returns true if there was progress.
     ///
-    /// - Parameter wakeUp: asked to call again after a pause.
+    /// - Parameter wakeUp: schedules another call after the given delay.
     /// - Throws: a failure that ends the whole session.
     func advance(_ session: any SSHChannelProvider, wakeUp: (TimeAmount) -> Void) throws(LibSSH2Error) -> Bool {
         var moved = try openNext(session, wakeUp: wakeUp)
@@ -86,8 +88,9 @@ final class SSHChannelScheduler {
         job.isSession && open.count >= sessionLimit && open.count(where: \.isSession) >= sessionLimit
     }
 
-    /// A refusal means too many channels: the job waits for one of ours to end. When none is open, the server may
-    /// still be clearing up the last one, so it is asked again after a short pause, a few times.
+    /// Handles the server's refusal to open a channel. Usually too many channels are open, so the job waits until
+    /// another job ends. If no channel is open, the server may still be cleaning up the last one, so the job retries a
+    /// few times.
     private func handleRefusal(_ job: any SSHChannelJob, _ failure: LibSSH2Error, wakeUp: (TimeAmount) -> Void) {
         let sessions = open.count(where: \.isSession)
         guard sessions == 0 else {
@@ -102,7 +105,7 @@ final class SSHChannelScheduler {
         wakeUp(.milliseconds(10 << Int64(job.refusalCount)))
     }
 
-    /// Ends the pause after a refusal.
+    /// Ends the pause that began when the server refused to open a channel.
     func resume() { isPaused = false }
 
     private func pump(_ job: any SSHChannelJob) throws(LibSSH2Error) -> Bool {

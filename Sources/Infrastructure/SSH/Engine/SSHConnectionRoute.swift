@@ -1,15 +1,15 @@
 import NIOCore
 
-/// How one server is reached.
+/// How to connect to one SSH server: directly, or through an open connection to a jump host.
 struct SSHConnectionRoute: Sendable {
     let endpoint: SSHEndpoint
     let timeouts: SSHTimeouts
-    /// The connection through which the server is reached; nil from here.
+    /// The connection to the jump host. Nil if Evenkeel connects to the server directly.
     let jump: SSHConnection?
-    /// Everything about the connection happens here.
+    /// The event loop on which all work for the connection runs.
     let loop: any EventLoop
 
-    /// Opens a connection for a user that `makeUser` makes on the event loop.
+    /// Opens a connection. `makeClient` creates its client on the event loop.
     func open<User: SSHTransportDelegate>(
         _ makeClient: @escaping @Sendable (any EventLoop) throws -> User
     ) async throws -> NIOLoopBound<User> {

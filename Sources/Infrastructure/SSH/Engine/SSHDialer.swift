@@ -1,4 +1,3 @@
-// The connection under a session: TCP, or a command that makes one.
 import NIOCore
 import NIOPosix
 
@@ -10,14 +9,14 @@ import Musl
 import Glibc
 #endif
 
-/// Opens a connection to a server for one user of it.
+/// Opens the connection under an SSH session: a TCP socket, or the pipes of a `ProxyCommand`.
 struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     let endpoint: SSHEndpoint
     let timeouts: SSHTimeouts
-    /// Makes the user of a connection, on its event loop.
+    /// Creates the client of the connection, on the connection's event loop.
     let makeClient: @Sendable (any EventLoop) throws -> User
 
-    /// The user of a connection that stands.
+    /// Connects, and returns the client of the established connection.
     func connect(on loop: any EventLoop) async throws -> NIOLoopBound<User> {
         do {
             let clients = ClientBox.makeEmptyBox(valueType: [ObjectIdentifier: User].self, eventLoop: loop)
@@ -34,8 +33,8 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         }
     }
 
-    /// The user of each attempt; a host name may lead to several. A pipeline forgets its handlers when the channel
-    /// closes, and a busy server may close it before anyone could ask.
+    /// Holds the client of each connection attempt. A host name with several addresses has several attempts. The NIO
+    /// pipeline cannot hold the client: it drops its handlers if a busy server closes the channel at once.
     private typealias ClientBox = NIOLoopBoundBox<[ObjectIdentifier: User]?>
 
     private func open(on loop: any EventLoop, clients: ClientBox) -> EventLoopFuture<any Channel> {
@@ -54,7 +53,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
             }
             bootstrap = bootstrap.bind(to: address)
         }
-        // An address needs no resolver, which would occupy a thread.
+        // Skip the DNS resolver for an IP address, because the resolver would occupy a thread.
         if let address = try? SocketAddress(ipAddress: endpoint.host, port: endpoint.port) {
             return bootstrap.connect(to: address)
         }
@@ -101,7 +100,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         #if canImport(Darwin)
         return enabled.channelOption(.tcpOption(.init(rawValue: TCP_KEEPALIVE)), value: seconds)
         #else
-        // The user timeout covers the case that keep-alive does not: sent bytes that are never acknowledged.
+        // `TCP_USER_TIMEOUT` covers the case that keepalive misses: sent bytes that are never acknowledged.
         return
             enabled
             .channelOption(.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: seconds)
@@ -111,7 +110,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
         #endif
     }
 
-    /// Waits for a connection. When the task is cancelled first, the connection is closed as soon as it comes.
+    /// Waits for a connection. If the task is cancelled first, closes the connection as soon as it is established.
     private static func awaitCancellable(
         _ opening: EventLoopFuture<NIOLoopBound<User>>,
         on loop: any EventLoop
@@ -162,7 +161,7 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
             : .unreachable(endpoint, reason: POSIXCalls.message(ofErrno: error.errnoCode))
     }
 
-    /// A name may stand for several addresses: the last failure speaks for them, or the resolver's.
+    /// A name may have several addresses. Reports the last connection failure, or else the DNS failure.
     private func mapError(_ error: NIOConnectionError) -> any Error {
         if let last = error.connectionErrors.last { return mapError(last.error) }
         let resolver = error.dnsAError ?? error.dnsAAAAError

@@ -1,24 +1,24 @@
-// What a server says before its connection is encrypted (RFC 4253, sections 4.2, 6 and 7).
+// The unencrypted start of an SSH connection (RFC 4253, sections 4.2, 6 and 7).
 import NIOCore
 
-/// Follows a server's bytes from its banner until its host key has passed.
+/// Parses a server's first bytes, from its version banner up to its host key.
 struct SSHHandshakeParser {
     /// The algorithms that the server offers; nil until they have arrived.
     private(set) var algorithms: SSHServerAlgorithms?
     /// The key by which the server identifies itself; nil until it has arrived.
     private(set) var hostKey: SSHPublicKey?
     private var rest = ByteBuffer()
-    /// Up to where no line ends.
+    /// The buffer has no unread newline before this index.
     private var searchedUpTo = 0
     private(set) var hasBanner = false
-    /// Nothing more can be read: the rest is encrypted, or no SSH.
+    /// True when nothing more can be parsed: the remaining bytes are encrypted, or are not SSH.
     private var isFinished = false
 
     private enum Message {
         static let algorithms: UInt8 = 20
         static let newKeys: UInt8 = 21
-        /// The server's answer in a key exchange begins with its host key: 31 in most methods, 33 where the server also
-        /// chooses the group (RFC 4419).
+        /// The message numbers of the server's key exchange reply, which starts with the host key. The number is 31, or
+        /// 33 if the server also chooses the Diffie-Hellman group (RFC 4419).
         static let keyExchangeReplies: ClosedRange<UInt8> = 31...33
         static let maxPacketBytes = 262_144
         static let maxLineBytes = 65_536
@@ -32,7 +32,7 @@ struct SSHHandshakeParser {
         if isFinished { rest = ByteBuffer() }
     }
 
-    /// Other lines may come before the banner.
+    /// Skips the server's version banner, and any other lines that the server sends before the banner.
     private mutating func skipBanner() {
         while !hasBanner, let end = rest.readableBytesView[searchedUpTo...].firstIndex(of: UInt8(ascii: "\n")) {
             let line = rest.readSlice(length: end - rest.readerIndex + 1).map { String(buffer: $0) }
@@ -83,7 +83,7 @@ enum SSHAlgorithmKind: Int, CaseIterable {
     case macToServer
     case macToClient
 
-    /// As messages name it, and the keyword of sshd_config that sets it.
+    /// The name for error messages, and the sshd_config keyword that configures this kind.
     var text: (name: String, keyword: String) {
         switch self {
         case .keyExchange: ("key exchange", "KexAlgorithms")
@@ -98,8 +98,8 @@ enum SSHAlgorithmKind: Int, CaseIterable {
 struct SSHServerAlgorithms: Sendable {
     private let lists: [[String]]
 
-    /// - Parameter message: an SSH_MSG_KEXINIT without its number.
-    /// - Returns: nil for a damaged one.
+    /// - Parameter message: an SSH_MSG_KEXINIT without its message number.
+    /// - Returns: nil if the message is malformed.
     init?(_ message: ByteBuffer) {
         var message = message
         message.moveReaderIndex(forwardBy: min(Self.cookieLength, message.readableBytes))

@@ -1,27 +1,29 @@
-// The bytes between a session and the NIO channel.
 import CLibSSH2
 import NIOCore
 
-/// The two buffers that a session reads from and writes to in place of a socket.
+/// The two buffers that an SSH session reads and writes instead of a socket.
 ///
-/// Sending always succeeds into `outbound`, so no operation of libssh2 ever stops half-sent; whoever writes bulk data
-/// asks `outboundIsFull` first. Receiving says "later" when `inbound` is empty, even after the peer's end: what
-/// has arrived stays readable, and the handler ends what is left.
+/// Sending always succeeds, so libssh2 never stops with a half-sent packet. Writers of bulk data must check
+/// `outboundIsFull` first.
+///
+/// Receiving returns "would block" when `inbound` is empty, even after the server has closed the connection. So libssh2
+/// sees no error, and the bytes that it has already received stay readable. The code that drives the session ends the
+/// remaining work.
 final class SSHSessionBuffers {
     private static let outboundLimit = 262_144
 
     private(set) var inbound = ByteBuffer()
     private var outbound = ByteBuffer()
-    /// Set before the session is freed: libssh2 then sends into the void and waits for nothing.
+    /// Set before the session is freed. Sent bytes are then discarded, and libssh2 waits for nothing.
     var isDisconnected = false
 
-    /// Reads along until the server's algorithms are known.
+    /// Parses a copy of the received bytes until the server's algorithms are known.
     var handshakeParser: SSHHandshakeParser?
 
-    /// The login whose packet is being written.
+    /// Corrects the algorithm names in the login packet that libssh2 is writing. Needed only for libssh2 before 1.11.
     var loginPatch: LibSSH2AuthAlgorithmWorkaround?
 
-    /// Set while the channel asks for a pause in writing.
+    /// True while the underlying connection cannot take more data, so that writing should pause.
     var isCongested = false
 
     var outboundIsFull: Bool { isCongested || outbound.readableBytes >= Self.outboundLimit }
@@ -35,12 +37,13 @@ final class SSHSessionBuffers {
         inbound.writeImmutableBuffer(bytes)
     }
 
-    /// Whether the server's banner line waits to be read (RFC 4253, section 4.2: other lines may come before it).
+    /// True if the unread bytes contain the server's banner line. Other lines may come before it (RFC 4253, section
+    /// 4.2).
     var containsBanner: Bool {
         String(buffer: inbound).split(whereSeparator: \.isNewline).contains { $0.hasPrefix("SSH-") }
     }
 
-    /// What libssh2 has written since the last call, if anything.
+    /// Removes and returns the bytes that libssh2 has written. Nil if there are none.
     func takeOutbound() -> ByteBuffer? {
         guard outbound.readableBytes > 0 else { return nil }
         defer { outbound = ByteBuffer() }
@@ -69,13 +72,13 @@ final class SSHSessionBuffers {
 
     fileprivate func send(_ source: UnsafeRawBufferPointer) -> Int {
         guard !isDisconnected else { return source.count }
-        // Bulk data comes in many packets; growing to hold them one by one would copy them again and again.
+        // Reserve space for bulk data at once. Growing packet by packet would copy the buffer many times.
         if outbound.readableBytes == 0, source.count > 16_384 { outbound.reserveCapacity(Self.outboundLimit + 65_536) }
         outbound.writeBytes(source)
         return source.count
     }
 
-    /// Makes the session, created with this object as its context, read and write here.
+    /// Makes a libssh2 session read and write these buffers. The session must have this object as its context.
     static func attachCallbacks(to session: OpaquePointer) {
         evenkeel_set_receive_callback(session) { _, buffer, length, _, context in
             guard let buffer, let buffers = SSHSessionBuffers.from(context) else {

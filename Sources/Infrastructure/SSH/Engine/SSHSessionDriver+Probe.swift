@@ -1,13 +1,15 @@
-// Signs of life from a server that TCP says nothing about.
+// Detects a dead server when TCP does not report it.
 import CLibSSH2
 import NIOCore
 
 extension SSHSessionDriver {
-    /// After each silence of this length, asks the server for a channel of a kind that it does not know. It has to
-    /// refuse (RFC 4254, section 5.1), which shows that it lives; libssh2 would keep the answers to keep-alive
-    /// requests for ever. The connection is given up when no answer comes within three times the silence.
+    /// Probes the server after each `interval` without data. Closes the connection if no answer comes within three
+    /// intervals.
     ///
-    /// - Parameter missed: how many silences have passed since a question that is still open, such as a channel's.
+    /// The probe opens a channel of an unknown type, which a live server must refuse (RFC 4254, section 5.1). Keepalive
+    /// requests are not used, because libssh2 never frees the memory of their replies.
+    ///
+    /// - Parameter missed: the number of intervals for which a request to open a channel has been unanswered.
     func probe(every interval: Duration, missed: Int = 0) {
         let arrivalAtStart = lastArrival
         probeTask = loop.assumeIsolated().scheduleTask(in: TimeAmount(interval)) {
@@ -25,7 +27,8 @@ extension SSHSessionDriver {
 
     private func sendProbe(limit: Duration) {
         let answer = loop.makePromise(of: Void.self)
-        // An answer shows in `lastArrival`; its absence ends the connection, whose users hear of it.
+        // The probe's result is not needed here. Any answer of the server updates `lastArrival`. A timeout closes the
+        // connection, and fails its commands and streams.
         answer.futureResult.whenComplete { _ in }
         let operation = SSHSetupOperation(answer) { session in
             switch session.openChannel("sign-of-life") {

@@ -1,10 +1,10 @@
-// Drives one session on an event loop.
 import NIOCore
 
-/// Feeds a session with what arrives, sends what it writes, and steps its operations in between.
+/// Drives one SSH session on an event loop: passes received bytes to the session, advances its operations and sends its
+/// output.
 ///
-/// Set-up operations and channel openings go through one queue, first in, first out: libssh2 allows only one of
-/// them at a time. Jobs that run have channels, hence state, of their own and take turns.
+/// The handshake, the login and channel openings run one at a time, in order, as libssh2 requires. Jobs (commands and
+/// streams) have their own channels, and take turns transferring data.
 final class SSHSessionDriver: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
@@ -12,7 +12,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
     /// Fulfilled when the transport is closed and the session freed.
     let closed: EventLoopPromise<Void>
     var noBannerError: () -> SSHError
-    /// Called once, before anybody whose work fails with the connection is told.
+    /// Called once when the connection ends, before its operations and jobs fail.
     var onEnd: (() -> Void)?
     let jobs: SSHChannelScheduler
     private var session: (any SSHChannelProvider)?
@@ -24,9 +24,9 @@ final class SSHSessionDriver: SSHTransportDelegate {
     private var bytesBeforeBanner = 0
     /// When bytes last came from the server.
     private(set) var lastArrival: NIODeadline
-    /// The next look at the server's silence.
+    /// The next scheduled liveness probe.
     var probeTask: Scheduled<Void>?
-    /// Why nothing can run here any more.
+    /// The reason why the connection ended. Nil while it is open.
     private(set) var endError: SSHError?
 
     init(endpoint: SSHEndpoint, session: any SSHChannelProvider, loop: any EventLoop) {
@@ -65,7 +65,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     // MARK: Work
 
-    /// Queues a set-up operation; when `limit` passes first, the connection is given up.
+    /// Queues a setup operation, such as the handshake or a login. Closes the connection if the operation takes longer
+    /// than `limit`.
     func start<Value>(
         _ operation: SSHSetupOperation<Value>,
         limit: Duration,
@@ -80,7 +81,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
         drive()
     }
 
-    /// Queues a job; when `limit` passes before it ends, it ends with `timeout` and its channel is closed.
+    /// Queues a job: a command or a stream. If the job takes longer than `limit`, it fails with the error `timeout` and
+    /// its channel is closed.
     func start(_ job: any SSHChannelJob, limit: Duration? = nil, timeout: SSHError? = nil) {
         if let endError { return job.fail(endError) }
         if let limit, let timeout {
@@ -92,7 +94,7 @@ final class SSHSessionDriver: SSHTransportDelegate {
         drive()
     }
 
-    /// Ends a job from outside; the others go on.
+    /// Fails one job. Other jobs continue.
     func stop(_ id: UInt64, _ error: any Error) {
         jobs.fail(id, error)
         drive()
@@ -120,12 +122,14 @@ final class SSHSessionDriver: SSHTransportDelegate {
         transport?.close()
     }
 
-    /// Whether something is under way that must be finished before anything else is opened.
+    /// True while a handshake, a login or a channel opening is in progress. No other channel can be opened until that
+    /// operation ends.
     var isOpening: Bool { !setup.isEmpty || jobs.isOpening }
 
     // MARK: The drive
 
-    /// Moves everything as far as it goes. A call from within asks for another turn.
+    /// Advances all operations and jobs as far as possible. If a callback calls this method again, that call only makes
+    /// the outer call run one more pass.
     func drive() {
         guard endError == nil, let session else { return }
         guard !isDriving else {
@@ -148,7 +152,8 @@ final class SSHSessionDriver: SSHTransportDelegate {
         if endError != nil { self.session = nil }
     }
 
-    /// A server may say something before its banner (RFC 4253, section 4.2), but not without end.
+    /// A server may send text before its banner (RFC 4253, section 4.2). Closes the connection if the server sends too
+    /// much such text.
     private func checkBanner(_ session: any SSHChannelProvider) {
         hasReadBanner = session.hasReadBanner
         guard !hasReadBanner, bytesBeforeBanner > Self.maxBytesBeforeBanner else { return }
@@ -157,12 +162,12 @@ final class SSHSessionDriver: SSHTransportDelegate {
 
     private static let maxBytesBeforeBanner = 65_536
 
-    /// Only libssh2's sessions are set up here: `ssh` does that for its own.
+    /// Only libssh2 sessions have setup operations. The `ssh` program does its own handshake and login.
     private func advanceSetup(_ session: any SSHChannelProvider) -> Bool {
         guard let first = setup.first, let session = session as? LibSSH2Session, first.advance(session) else {
             return false
         }
-        // A caller's callback may have ended everything meanwhile.
+        // A callback may have closed the connection and emptied the queue.
         if !setup.isEmpty { setup.removeFirst() }
         return true
     }

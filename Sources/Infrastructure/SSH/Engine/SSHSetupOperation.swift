@@ -4,18 +4,19 @@ import NIOCore
 
 /// An operation that must be finished before another may start on its session, as libssh2 demands.
 protocol SSHSessionOperation: AnyObject {
-    /// Goes on as far as the bytes at hand allow; true when finished.
+    /// Advances as far as the received bytes allow. Returns true when finished.
     func advance(_ session: LibSSH2Session) -> Bool
-    /// Ends it from outside.
+    /// Aborts the operation with this error.
     func fail(_ error: any Error)
 }
 
-/// Runs a step again and again until it is done, and gives its value to the waiting caller.
+/// Repeats a non-blocking call, such as the handshake or a login, until it is done. Passes the result to the waiting
+/// caller.
 final class SSHSetupOperation<Value: Sendable>: SSHSessionOperation {
     private let promise: EventLoopPromise<Value>
     private let step: (LibSSH2Session) -> NonBlockingResult<Result<Value, SSHError>>
     private let mapError: (LibSSH2Error, LibSSH2Session) -> SSHError
-    /// Ends the operation when its time is up.
+    /// The timer that ends the operation at its timeout.
     var deadline: Scheduled<Void>?
 
     init(

@@ -1,29 +1,30 @@
-// What carries a session's bytes: a TCP connection, or a channel of another session.
 import NIOCore
 
-/// Takes a session's bytes to the server. Lives on the session's event loop.
+/// Carries an SSH session's bytes to the server, over TCP or through a channel of another session. Use it only on the
+/// session's event loop.
 protocol SSHTransport: AnyObject {
     func send(_ bytes: ByteBuffer)
-    /// Closes it; the engine hears of the end through `transportClosed`.
+    /// Closes the transport. The client is notified through `transportClosed`.
     func close()
 }
 
-/// Speaks with a server over a transport. Lives on one event loop.
+/// Exchanges bytes with a server over an `SSHTransport`. Use it on one event loop only.
 protocol SSHTransportDelegate: AnyObject, SendableMetatype {
     var endpoint: SSHEndpoint { get }
-    /// Owned by what feeds this user; gone once its bytes have nowhere to go.
+    /// The connection to the server. The code that delivers bytes to this client owns the transport. Nil after the
+    /// transport is gone.
     var transport: (any SSHTransport)? { get set }
-    /// What it means that the transport ends before the server's banner.
+    /// Returns the error to report if the transport closes before the server's banner.
     var noBannerError: () -> SSHError { get set }
     /// Whether the transport asks for a pause in writing.
     var isCongested: Bool { get set }
 
-    /// Takes bytes from the server; ``drive()`` goes on with them.
+    /// Buffers bytes from the server. ``drive()`` processes them.
     func append(_ bytes: ByteBuffer)
     func drive()
-    /// Ends everything; what has arrived before is still looked at.
+    /// Processes the bytes that were already received, then ends all work.
     func transportClosed(reason: String?)
-    /// Says goodbye to the server and ends everything.
+    /// Sends a disconnect message to the server and ends all work.
     func disconnect()
 }
 

@@ -1,12 +1,12 @@
-// A shell on the server that is given one script after another.
 import NIOCore
 
-/// `sh` in one channel, whatever the user's own shell is. Each of its replies ends with a NUL, which no path can hold.
+/// Runs scripts one after another in one remote `sh`, regardless of the user's login shell. A NUL byte marks the end of
+/// each script's reply, because no path in the output can contain NUL.
 final class RemoteShell {
-    /// What a script wrote to both streams, and its exit status.
+    /// The standard output and standard error of a script, and its exit status.
     struct Reply {
         let text: String
-        /// Nil while the script goes on.
+        /// The script's exit status. Nil for a progress message from a script that is still running.
         let status: Int?
     }
 
@@ -15,14 +15,15 @@ final class RemoteShell {
     private var unread = ByteBuffer()
 
     /// - Parameters:
-    ///   - variables: known to all scripts.
-    ///   - limit: how long the shell may take to answer.
+    ///   - variables: shell variables for all scripts.
+    ///   - limit: the timeout for the shell's first reply.
     init(on connection: SSHConnection, variables: [String: String], limit: Duration) async throws {
         let (output, arrivals) = AsyncThrowingStream<ByteBuffer, any Error>.makeStream()
         self.output = output
         input = try await RemoteShellInput(on: connection, arrivals)
         let values = variables.map { "\($0)='\($1.unicodeScalars.map { $0 == "'" ? #"'\''"# : "\($0)" }.joined())'" }
-        // The first reply takes along what the user's start-up files have printed.
+        // Ask the shell for a first reply (`printf '\0'`). Reading that reply also discards any output of the user's
+        // shell startup files.
         await input.write("\(values.joined(separator: " ")); export LC_ALL=C; umask go-w; printf '\\0'\n")
         _ = try await reply(within: limit)
     }
@@ -35,7 +36,7 @@ final class RemoteShell {
         return try await reply(within: limit)
     }
 
-    /// - Parameter start: from when the limit counts.
+    /// - Parameter start: the time from which `limit` is counted.
     func reply(within limit: Duration, of start: NIODeadline = .now()) async throws -> Reply {
         while true {
             guard let text = unread.readNullTerminatedString() else {
@@ -47,7 +48,7 @@ final class RemoteShell {
         }
     }
 
-    /// The next bytes as they come, for output that is no reply.
+    /// Returns the next raw bytes, for output that is not a NUL-terminated reply.
     func receive(within limit: Duration, of start: NIODeadline = .now()) async throws -> ByteBuffer {
         let stall = SSHError.transferStalled(input.connection.endpoint, after: limit)
         let timer = input.connection.loop.scheduleTask(deadline: start + TimeAmount(limit)) { [input] in
@@ -59,7 +60,7 @@ final class RemoteShell {
     }
 }
 
-/// The side of a shell that is written to, also while another task reads.
+/// Writes to a remote shell. Can be used while another task reads the shell's output.
 struct RemoteShellInput: Sendable {
     let connection: SSHConnection
     private let channel: NIOLoopBound<ShellChannel>
@@ -77,7 +78,8 @@ struct RemoteShellInput: Sendable {
 
     func write(_ text: String) async { await write(ByteBuffer(string: text)) }
 
-    /// Returns when there is room for more, or the shell has ended: whoever reads is told why.
+    /// Writes the bytes. Returns when the stream accepts more data, or when the shell has ended. A failure is reported
+    /// only to the task that reads the shell's output.
     func write(_ bytes: ByteBuffer) async {
         let room = connection.loop.makePromise(of: Void.self)
         connection.loop.execute { channel.value.write(bytes, room) }
@@ -92,7 +94,7 @@ struct RemoteShellInput: Sendable {
     func close(_ error: any Error) { connection.loop.execute { channel.value.stream?.close(error) } }
 }
 
-/// Lives on its connection's event loop.
+/// Connects the shell's SSH stream to async code. Use it only on the connection's event loop.
 private final class ShellChannel: SSHStreamConsumer {
     typealias OutputContinuation = AsyncThrowingStream<ByteBuffer, any Error>.Continuation
 

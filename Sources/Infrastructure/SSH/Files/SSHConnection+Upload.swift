@@ -1,16 +1,15 @@
-// Putting a file on the server, by its shell and the programs that every system has.
+// Uploads files using only the server's shell and standard Unix programs.
 import LibCrypto
 import NIOCore
 
 extension SSHConnection {
-    /// Puts a file at a path on the server: all of it, or none.
+    /// Uploads a file atomically. Creates missing folders.
     ///
-    /// It goes to a partial file beside `target`, whose SHA-256 digest is compared before it takes the place of
-    /// `target` in one step. What a broken upload has left there is built upon. A file that is there already with the
-    /// same content is left alone but for its permissions. Folders that are missing are made.
+    /// The data goes to a partial file next to `target`, which is renamed after its SHA-256 digest is verified. An
+    /// interrupted upload is resumed. If `target` already has the same content, only its permissions are set.
     ///
-    /// - Parameter target: an absolute path, or one from the login folder.
-    /// - Throws: ``SSHError``, or `CancellationError`. A partial file may stay, except when the disk is full.
+    /// - Parameter target: an absolute path, or a path relative to the login folder.
+    /// - Throws: ``SSHError``, or `CancellationError`. A partial file may remain, except when the disk is full.
     package func upload(
         _ file: SSHLocalFile,
         to target: String,
@@ -20,7 +19,8 @@ extension SSHConnection {
         let path = target.hasPrefix("/") ? target : "./\(target)"
         let name = path.reversed().prefix { $0 != "/" }.reversed()
         let folder = String(path.dropLast(name.count))
-        // Beside the target, so that it can take its place; the digest in its name keeps contents apart.
+        // The partial file is in the target's folder, so the rename is atomic. Its name contains the digest, so uploads
+        // of different contents never share a partial file.
         let partial = "\(folder).\(String(name.prefix(200))).\(file.sha256.prefix(12)).part"
         let variables = ["target": path, "folder": folder, "partial": partial, "mode": String(permissions, radix: 8)]
         let shell = try await RemoteShell(on: self, variables: variables, limit: options.stallTimeout)
@@ -34,13 +34,13 @@ extension SSHConnection {
     }
 }
 
-/// One upload under way.
+/// An upload in progress.
 private struct FileUpload {
     let shell: RemoteShell
     let file: SSHLocalFile
     let options: SSHTransferOptions
 
-    /// For what goes through a whole file on the server's disk.
+    /// The timeout for commands that read or sync a whole file on the server.
     private static let wholeFileTimeout = Duration.seconds(3_600)
 
     func run() async throws -> SSHUploadResult {
@@ -48,7 +48,8 @@ private struct FileUpload {
         var resumed = try await preparePartialFile()
         var found = try await push(from: resumed)
         if found != file.sha256, resumed > 0 {
-            // What was left there was not the beginning of this file.
+            // The partial file from an earlier upload does not match the beginning of the local file. Upload again from
+            // the first byte.
             resumed = 0
             found = try await push(from: 0)
         }
@@ -56,7 +57,7 @@ private struct FileUpload {
             try await run(#"rm -f "$partial""#)
             throw SSHTransferError.digestMismatch(expected: file.sha256, found: found)
         }
-        // `sync` of older systems would write everything to the disk, not only this file.
+        // Flush the file to disk with `dd`, because `sync` on older systems flushes all files, not only this one.
         try await run(#"dd of="$partial" conv=notrunc,fsync"#, within: Self.wholeFileTimeout)
         try await run(#"chmod "$mode" "$partial"; mv -f "$partial" "$target""#)
         return .uploaded(resumedAt: resumed)
@@ -72,21 +73,21 @@ private struct FileUpload {
         )
         if present == ["other"] { throw SSHTransferError.notAFile }
         guard present == ["\(file.size)"], try await digest(of: "$target") == file.sha256 else { return false }
-        // Another user's file cannot be given even the permissions that it has.
+        // Run `chmod` only if needed: it fails on another user's file, even if the mode is unchanged.
         try await run(#"test "$(stat -L -c %a "$target")" = "$mode" || chmod "$mode" "$target""#)
         return true
     }
 
-    /// Makes sure of the folder and of the room.
+    /// Creates the folder and the partial file, and checks the free disk space.
     ///
-    /// - Returns: how many bytes of the file are there already.
+    /// - Returns: the number of bytes that an earlier attempt already uploaded.
     private func preparePartialFile() async throws -> UInt64 {
         let words = try await run(
             #"mkdir -p "$folder"; umask 077; : >>"$partial"; wc -c <"$partial"; df -Pk "$folder" || :"#
         )
         let partialSize = words.first.flatMap { UInt64($0) } ?? 0
         let resumed = partialSize <= file.size ? partialSize : 0
-        // The free kibibytes stand before the share that is used.
+        // In the output of `df`, the free KiB come just before the percentage.
         let free = zip(words, words.dropFirst()).first { $1.hasSuffix("%") }.flatMap { UInt64($0.0) }
         let needed = file.size - resumed
         guard let free, free < (needed + 1_023) / 1_024 else { return resumed }
@@ -94,12 +95,13 @@ private struct FileUpload {
         throw SSHTransferError.noSpace(needed: needed, free: free * 1_024)
     }
 
-    /// Sends the file from an offset on.
+    /// Sends the file, starting at an offset.
     ///
-    /// - Returns: the digest of what the server has then.
+    /// - Returns: the digest of the partial file on the server afterwards.
     private func push(from start: UInt64) async throws -> String {
         await shell.input.write(receiveScript(at: start))
-        // A shell reads ahead: no byte of the file may come before it has taken the whole script.
+        // Send no file data until the shell has confirmed that it has read the whole script. A shell reads ahead, and
+        // would otherwise consume file data together with the script.
         _ = try await shell.reply(within: options.stallTimeout)
         report(start)
         let (file, input, limiter) = (file, shell.input, TransferRateLimiter(options))
@@ -118,11 +120,14 @@ private struct FileUpload {
         return try await digest(of: "$partial")
     }
 
-    /// A script that takes bytes from its input, and tells each second how long the file is.
+    /// A script that writes its input to the partial file, and prints the file's size every second.
     ///
-    /// It writes at the offset and does not append, as the script of a broken connection may still be writing. Unless all
-    /// bytes are in the file the shell must not read on: it would take the rest for commands. Bash 5.2 makes `0<>` of a
-    /// `1<>` within `$(…)`, and the `head` of BusyBox does not say that a disk is full.
+    /// The script writes at the offset instead of appending, because the script of an earlier, broken connection may
+    /// still be writing. After a failure the script discards the remaining input, which the shell would otherwise run
+    /// as commands.
+    ///
+    /// The script has two workarounds. It uses descriptor 3, because Bash 5.2 turns `1<>` into `0<>` inside `$(…)`. It
+    /// checks the size and `df`, because BusyBox's `head` does not report a full disk.
     private func receiveScript(at offset: UInt64) -> String {
         let seek = offset == 0 ? #": >"$partial""# : "dd bs=1 seek=\(offset) count=0 conv=notrunc </dev/null"
         return #"""
@@ -164,7 +169,8 @@ private struct FileUpload {
         } catch { input.close(error) }
     }
 
-    /// The SHA-256 digest of a file of this one's size: by the server's own `sha256sum`, or by reading all of it.
+    /// Returns the SHA-256 digest of a remote file, which must have the same size as the local file. If the server has
+    /// no `sha256sum`, downloads the file to compute the digest.
     private func digest(of path: String) async throws -> String {
         let reply = try await shell.run("sha256sum <\"\(path)\"", within: Self.wholeFileTimeout)
         let digest = reply.text.prefix(64)
@@ -180,7 +186,7 @@ private struct FileUpload {
         return hash.finish().hexadecimal
     }
 
-    /// - Returns: the words that the script wrote.
+    /// - Returns: the script's output, split at whitespace.
     @discardableResult
     private func run(_ script: String, within limit: Duration? = nil) async throws -> [Substring] {
         let reply = try await shell.run(script, within: limit ?? options.stallTimeout)
@@ -194,7 +200,7 @@ private struct FileUpload {
 }
 
 extension SSHTransferError {
-    /// By the complaint of a program, which ends with the words of strerror(3).
+    /// Classifies a program's error message, which ends with the text of strerror(3).
     fileprivate init(output: String, needed: UInt64) {
         let errorLine = output.split(separator: "\n").last { $0.contains(": ") } ?? ""
         let reason = errorLine.split(separator: ": ").last ?? "no reason"

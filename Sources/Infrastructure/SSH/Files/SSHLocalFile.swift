@@ -1,16 +1,15 @@
-// A file on this side of a transfer.
 import LibCrypto
 import NIOCore
 import NIOPosix
 
-/// A file to upload, with its size and digest; hashed once for all the servers that get it.
+/// A local file to upload, with its size and digest. The file is hashed only once for all servers.
 package struct SSHLocalFile: Sendable, Hashable {
     package let path: String
     package let size: UInt64
     /// The SHA-256 digest in lower-case hexadecimal digits.
     package let sha256: String
 
-    /// Reads the whole file once, off the event loops.
+    /// Reads the whole file once to compute its digest, without blocking an event loop.
     ///
     /// - Throws: ``SSHError/fileUnreadable(path:reason:)``, or `CancellationError`.
     package static func open(_ path: String) async throws -> SSHLocalFile {
@@ -34,7 +33,7 @@ package struct SSHLocalFile: Sendable, Hashable {
     }
 }
 
-/// An open file, read at any place from any thread.
+/// An open file that any thread can read at any offset.
 final class LocalFileReader: Sendable {
     let path: String
     private let descriptor: CInt

@@ -1,14 +1,13 @@
-// What a caller says about a transfer, and hears of it.
 
-/// How a file is transferred.
+/// The options of a file upload.
 package struct SSHTransferOptions: Sendable {
-    /// How long the server may be silent, or its file not grow, before the transfer is given up.
+    /// The transfer fails if the server is silent, or the remote file does not grow, for this long.
     package var stallTimeout: Duration
-    /// The most to send in a second; nil for as fast as it goes.
+    /// The rate limit. Nil for no limit.
     package var bytesPerSecond: Int?
-    /// Measures and waits for the rate.
+    /// The clock for the rate limit.
     package var clock: any Clock<Duration>
-    /// Called now and then, off the event loop.
+    /// Called periodically, not on the event loop.
     package var onProgress: (@Sendable (SSHTransferProgress) -> Void)?
 
     package init(
@@ -25,16 +24,16 @@ package struct SSHTransferOptions: Sendable {
 }
 
 package struct SSHTransferProgress: Sendable, Equatable {
-    /// Bytes that the other side has confirmed, those of an earlier, broken transfer included.
+    /// The bytes that the server has confirmed, including those of an earlier, interrupted transfer.
     package let done: UInt64
     package let total: UInt64
 }
 
-/// What an upload came to; the file is in its place in every case.
+/// The result of a successful upload.
 package enum SSHUploadResult: Sendable, Equatable {
-    /// The same content was there.
+    /// The target file already had the same content.
     case alreadyThere
-    /// `resumedAt`: how much of it an earlier, broken upload had left.
+    /// `resumedAt` is the number of bytes that an earlier, interrupted upload had written.
     case uploaded(resumedAt: UInt64)
 }
 
@@ -42,18 +41,18 @@ package enum SSHUploadResult: Sendable, Equatable {
 package enum SSHTransferError: Error, Sendable, Equatable {
     case noSuchFile
     case permissionDenied
-    /// Its file system is mounted read-only.
+    /// The target's file system is mounted read-only.
     case readOnly
-    /// In bytes.
+    /// The target's disk has too little free space. Both values are in bytes.
     case noSpace(needed: UInt64, free: UInt64)
     case notAFile
-    /// The content on the server has another SHA-256 digest than it should have.
+    /// The uploaded file has the wrong SHA-256 digest.
     case digestMismatch(expected: String, found: String)
-    /// The server's own words.
+    /// Any other error, with the server's message.
     case server(String)
 }
 
-/// Keeps a transfer below its rate.
+/// Limits a transfer to `bytesPerSecond`.
 struct TransferRateLimiter: Sendable {
     private let rate: Int?
     private let clock: any Clock<Duration>
@@ -66,7 +65,7 @@ struct TransferRateLimiter: Sendable {
         elapsed = Self.stopwatch(options.clock)
     }
 
-    /// How much goes at a time: no more than a second's worth, so that the file grows steadily.
+    /// The bytes to send at a time. At most one second of data, so that the remote file grows steadily.
     var chunkSize: Int { min(rate ?? .max, 262_144) }
 
     private static func stopwatch(_ clock: some Clock<Duration>) -> @Sendable () -> Duration {
@@ -74,7 +73,7 @@ struct TransferRateLimiter: Sendable {
         return { start.duration(to: clock.now) }
     }
 
-    /// Waits until `count` more bytes may go.
+    /// Waits until the rate limit allows `count` more bytes.
     mutating func waitToSend(_ count: Int) async throws {
         guard let rate else { return }
         let due = Duration.seconds(Double(sent) / Double(rate))

@@ -1,7 +1,6 @@
-// A channel of one session as the transport of another: what a jump host is.
 import NIOCore
 
-/// Lives on the event loop that both sessions share.
+/// Carries an SSH session through a channel of the jump host's session. Both sessions share one event loop.
 final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
     private let client: any SSHTransportDelegate
     private var stream: SSHByteStream?
@@ -52,7 +51,8 @@ final class JumpHostTransport: SSHStreamConsumer, SSHTransport {
 }
 
 extension SSHConnection {
-    /// The user of a connection that this server makes.
+    /// Connects to `endpoint` with this connection's server as the jump host, and returns the client of the new
+    /// connection.
     func dial<User: SSHTransportDelegate>(
         _ endpoint: SSHEndpoint,
         timeouts: SSHTimeouts,

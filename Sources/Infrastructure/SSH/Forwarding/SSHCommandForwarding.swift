@@ -1,10 +1,10 @@
-// Forwarding to a command: connections to a socket here come out at its standard input and output.
 import NIOCore
 import NIOPosix
 
-/// A Unix socket of this user's own whose connections each run a command on the server.
+/// A private Unix socket. For each connection to the socket, a remote command is run, and the connection carries the
+/// command's input and output.
 ///
-/// A port of the loopback would let every user of this machine run it.
+/// A loopback port is not used, because every local user could then run the command.
 package final class SSHCommandForwarding: Sendable {
     /// The socket's path.
     package let socket: String
@@ -17,7 +17,7 @@ package final class SSHCommandForwarding: Sendable {
         self.folder = folder
     }
 
-    /// Stops listening, closes every connection, and takes the socket away. Closing twice is fine.
+    /// Stops listening, closes all connections and removes the socket. Safe to call twice.
     package func close() async {
         await forwarding.close()
         folder.remove()
@@ -25,10 +25,10 @@ package final class SSHCommandForwarding: Sendable {
 }
 
 extension SSHConnection {
-    /// Listens on a Unix socket in a folder that only this user may enter; for each connection to it the server runs
-    /// `command`, whose output on the error stream is dropped.
+    /// Listens on a Unix socket that only this user can access. Runs `command` on the server for each connection, and
+    /// discards its standard error.
     ///
-    /// - Throws: what the machine says where there can be no such folder or socket.
+    /// - Throws: the system's error if the socket or its folder cannot be created.
     package func forward(toCommand command: String) async throws -> SSHCommandForwarding {
         log.record("forward", ["to": "command"])
         let folder = try PrivateTempFolder()

@@ -1,10 +1,10 @@
 import NIOCore
 
 extension SSHConnection {
-    /// Lets the server connect to `host` and `port`, and hang up again.
+    /// Checks that the server can connect to `host` and `port`, then closes that connection.
     ///
-    /// - Throws: ``SSHError/forwardingRefused(_:to:reason:)`` where it cannot, `.timedOut` after `limit`, or what has
-    ///   become of the connection itself.
+    /// - Throws: ``SSHError/forwardingRefused(_:to:reason:)`` if it cannot, `.timedOut` after `limit`, or the error of
+    ///   the SSH connection.
     package func checkForwarding(to host: String, port: Int, limit: Duration) async throws {
         try await log.measure("tcp-check", ["to": "\(host):\(port)"]) {
             try await openStream(to: host, port: port, limit: limit)
@@ -24,7 +24,7 @@ extension SSHConnection {
     }
 }
 
-/// Wants to know that a stream was opened, and nothing more. Lives on the session's event loop.
+/// Reports whether a stream opens, then closes it. Use it only on the session's event loop.
 private final class StreamOpenObserver: SSHStreamConsumer {
     weak var stream: SSHByteStream?
     private var promise: EventLoopPromise<Void>?

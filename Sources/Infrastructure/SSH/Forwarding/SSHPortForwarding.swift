@@ -1,8 +1,7 @@
-// Local port forwarding: connections to a port here come out at the server's side.
 import NIOCore
 import NIOPosix
 
-/// A port of this machine's loopback whose connections the server carries on.
+/// Local port forwarding, like `ssh -L`: connections to a loopback port are forwarded through the SSH server.
 package final class SSHPortForwarding: Sendable {
     /// The port on 127.0.0.1.
     package let port: Int
@@ -15,10 +14,10 @@ package final class SSHPortForwarding: Sendable {
         self.children = children
     }
 
-    /// Whether it still takes connections: not once the connection that carries them is gone.
+    /// True while the port accepts connections. False after the SSH connection has closed.
     package var isOpen: Bool { listener.isActive }
 
-    /// Stops listening and closes every connection. Closing twice is fine.
+    /// Stops listening and closes all connections. Safe to call twice.
     package func close() async {
         let children = children
         await tryOrLog { try await listener.close().get() }
@@ -29,11 +28,11 @@ package final class SSHPortForwarding: Sendable {
 }
 
 extension SSHConnection {
-    /// Listens on a free port of the loopback; each connection to it goes through the server to `host` and `port`.
+    /// Listens on a free loopback port, and forwards each connection through the server to `host` and `port`.
     ///
     /// - Parameters:
     ///   - connectLimit: how long the server may take to connect.
-    ///   - onFailure: called on the event loop when a connection could not be made from the server.
+    ///   - onFailure: called on the event loop if the server could not connect.
     /// - Throws: ``SSHError/portUnusable(reason:)``.
     package func forward(
         to host: String,
@@ -57,12 +56,12 @@ extension SSHConnection {
         }
     }
 
-    /// For what a listener is to accept.
+    /// Creates an empty set for the connections that a listener accepts.
     func makeConnectionSet() async throws -> NIOLoopBound<ForwardedConnections> {
         try await loop.submit { [loop] in NIOLoopBound(ForwardedConnections(), eventLoop: loop) }.get()
     }
 
-    /// Gives each connection that it accepts a stream of its own.
+    /// Creates a listener that opens one SSH stream for each accepted connection.
     func listener(
         to destination: SSHByteStream.Destination,
         _ children: NIOLoopBound<ForwardedConnections>,
@@ -85,7 +84,7 @@ extension SSHConnection {
     }
 }
 
-/// The open connections of one forwarding. Lives on the event loop.
+/// The open connections of one forwarding. Use it only on the event loop.
 final class ForwardedConnections {
     private var channels: [ObjectIdentifier: any Channel] = [:]
 
@@ -102,7 +101,7 @@ final class ForwardedConnections {
     }
 }
 
-/// One accepted connection, glued to its stream.
+/// Copies bytes between one accepted local connection and its SSH stream.
 final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     typealias InboundIn = ByteBuffer
 
@@ -142,7 +141,7 @@ final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
     private func setReading(_ isReading: Bool) {
-        // A channel that is gone needs neither.
+        // Ignore the error: the option does not matter for a closed channel.
         channel.setOption(.autoRead, value: isReading).whenFailure { logDropped($0) }
     }
 
@@ -162,7 +161,8 @@ final class ForwardedSocket: ChannelInboundHandler, SSHStreamConsumer {
     func streamEnded(_ error: (any Error)?) {
         stream = nil
         if let error, !isOpen { onFailure?(error) }
-        // Closing drops what a slow reader has not taken yet; nothing comes behind this last write.
+        // Write an empty buffer, and close only when that write completes: all earlier data is sent by then. Closing at
+        // once would drop data that a slow reader has not read.
         let channel = channel
         channel.writeAndFlush(ByteBuffer()).whenComplete { _ in channel.close(promise: nil) }
     }

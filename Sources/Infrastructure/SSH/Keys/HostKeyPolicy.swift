@@ -1,11 +1,10 @@
-// Which servers a connection may talk to.
 
-/// Decides whether a server's key is good enough to log in.
+/// Decides whether a server's host key is trusted.
 package enum HostKeyPolicy: Sendable {
-    /// Only servers whose key is listed.
+    /// Trusts only keys that `known_hosts` lists.
     case strict(KnownHosts)
-    /// Also servers that are not listed at all: each is written to the file before the login, and held to that key from
-    /// then on. A listed server with another key is refused all the same.
+    /// Trusts the keys in `known_hosts`, and also a server that is not listed there at all. The key of such a new
+    /// server is recorded before the login. A listed server with a different key is still refused.
     case acceptNew(KnownHostsFile)
 
     var knownHosts: KnownHosts {
@@ -15,7 +14,7 @@ package enum HostKeyPolicy: Sendable {
         }
     }
 
-    /// Returns when the key may be trusted.
+    /// Throws unless the key is trusted.
     func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         switch self {
         case .strict(let known): try Self.verify(key, of: endpoint, known) { refusal throws(SSHError) in throw refusal }
@@ -23,7 +22,8 @@ package enum HostKeyPolicy: Sendable {
         }
     }
 
-    /// - Parameter unknown: decides about a key that is not listed; it is given the error that refuses it.
+    /// - Parameter unknown: decides whether to trust a server that `known_hosts` does not list. The closure receives
+    ///   the error that it should throw to refuse the server.
     static func verify(
         _ key: SSHPublicKey,
         of endpoint: SSHEndpoint,

@@ -1,4 +1,4 @@
-// One line of a known_hosts file and how its names match.
+// Parses the lines of a `known_hosts` file, and matches their host names.
 import LibCrypto
 
 #if canImport(FoundationEssentials)
@@ -14,7 +14,7 @@ extension KnownHosts {
     }
 
     struct Entry: Sendable {
-        /// File and line.
+        /// The file and line of this entry, such as `known_hosts:12`.
         let location: String
         let marker: Marker?
         let names: HostMatcher
@@ -56,13 +56,13 @@ extension KnownHosts {
             self = .hashed(salt: [UInt8](salt), digest: [UInt8](digest))
         }
 
-        /// The names themselves where none needs matching.
+        /// The host names. Nil if they are hashed, negated or contain wildcards.
         var plainNames: [String]? {
             guard case .patterns(let patterns) = self, patterns.allSatisfy(\.isPlain) else { return nil }
             return patterns.map(\.text)
         }
 
-        /// Whether the entry is about the host of this lower-case name; a negated match excludes it.
+        /// True if the entry applies to this lower-case host name. A matching negated pattern excludes the host.
         func match(_ name: String) -> Bool {
             switch self {
             case .hashed(let salt, let digest):

@@ -1,8 +1,8 @@
-// The server keys a site trusts, as OpenSSH's known_hosts files list them (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT).
+// The trusted host keys, as OpenSSH's `known_hosts` files list them (sshd(8), SSH_KNOWN_HOSTS FILE FORMAT).
 
 /// A parsed `known_hosts` file.
 package struct KnownHosts: Sendable {
-    /// One listed key, with the place where it stands.
+    /// A key in `known_hosts`, with its file and line.
     package struct ListedKey: Sendable, Hashable {
         /// File and line, such as `known_hosts:12`.
         package let location: String
@@ -12,33 +12,33 @@ package struct KnownHosts: Sendable {
         package let fingerprint: String
     }
 
-    /// What the file says about a key that a server has shown.
+    /// The result of checking a server's key against `known_hosts`.
     package enum VerificationResult: Sendable, Equatable {
-        /// Listed for this host.
+        /// The key is listed for this host.
         case trusted
-        /// Not listed. The host may be listed with keys of other types; those are given.
+        /// The key is not listed. `listedTypes` are the types of any other keys of this host.
         case unknown(listedTypes: [String])
         /// The host is listed with other keys of this type.
         case mismatch(expected: [ListedKey])
-        /// Listed as revoked.
+        /// The key is marked `@revoked`.
         case revoked(ListedKey)
         /// The host is listed only through a certificate authority, which libssh2 cannot check.
         case certificateAuthorityOnly(ListedKey)
     }
 
-    /// The first file's name in messages.
+    /// The name of the first file, for error messages.
     package let source: String
     private var entries: [Entry] = []
     private var indexOfPlainNames: [String: [Int]] = [:]
     private var patternEntries: [Int] = []
 
-    /// Parses a file's text; nothing in it is an error.
+    /// Parses the text of a file. Invalid lines are ignored.
     package init(text: String, source: String = "known_hosts") {
         self.source = source
         append(text, source: source)
     }
 
-    /// Adds what another file lists.
+    /// Adds the entries of another file.
     package mutating func append(_ text: String, source: String) {
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         for (offset, line) in lines.enumerated() { append(line: line, number: offset + 1, source: source) }
@@ -47,7 +47,7 @@ package struct KnownHosts: Sendable {
     mutating func append(line: Substring, number: Int, source: String) {
         let fields = line.split(whereSeparator: \.isWhitespace)
         guard let first = fields.first, !first.hasPrefix("#") else { return }
-        // A line that is no entry is ignored, as OpenSSH does.
+        // Ignore an invalid line, as OpenSSH does.
         guard let entry = Entry(fields: fields, location: "\(source):\(number)") else { return }
         if let names = entry.names.plainNames {
             for name in names { indexOfPlainNames[name, default: []].append(entries.count) }
@@ -57,12 +57,13 @@ package struct KnownHosts: Sendable {
         entries.append(entry)
     }
 
-    /// The name under which a server is listed: `host`, or `[host]:port` beside port 22.
+    /// The name under which a server is listed: `host` for port 22, otherwise `[host]:port`.
     package static func name(host: String, port: Int) -> String { port == 22 ? host : "[\(host)]:\(port)" }
 
-    /// Judges the key that the server at this address has shown.
+    /// Checks the key that a server has sent.
     ///
-    /// As in OpenSSH, a key listed for the bare host is also good on another port, but never counts against it.
+    /// As in OpenSSH, a key that is listed without a port is also trusted on the host's other ports. If the server on
+    /// another port sends a different key, that key counts as unknown, not as a mismatch.
     package func verify(on key: SSHPublicKey, host: String, port: Int) -> VerificationResult {
         let listed = entries(for: Self.name(host: host, port: port))
         let bareHostEntries = port == 22 ? [] : entries(for: host)
@@ -79,7 +80,7 @@ package struct KnownHosts: Sendable {
         return .unknown(listedTypes: plain.map(\.key.type))
     }
 
-    /// What is listed of a server, before it has shown a key.
+    /// The key types that are listed for a server.
     func keyTypes(host: String, port: Int) -> KnownHostKeyTypes {
         let listed = allEntries(host: host, port: port)
         var seen: Set<String> = []
@@ -90,14 +91,14 @@ package struct KnownHosts: Sendable {
         )
     }
 
-    /// The lines of a file that lists only this server, under its bare name.
+    /// The `known_hosts` lines of this server only, rewritten to use the host name without a port.
     func lines(host: String, port: Int) -> [String] {
         allEntries(host: host, port: port).map { entry in
             (entry.marker.map { "\($0.rawValue) " } ?? "") + "\(host) \(entry.key.text)"
         }
     }
 
-    /// What is listed for the server's port, and for its bare name.
+    /// The entries for the host with its port, and for the host without a port.
     private func allEntries(host: String, port: Int) -> [Entry] {
         entries(for: Self.name(host: host, port: port)) + (port == 22 ? [] : entries(for: host))
     }

@@ -1,14 +1,13 @@
-// A known_hosts file that new servers are written to.
 import Synchronization
 
-/// The keys of a file, and of those that were added to it since. Many connections may share it.
+/// A `known_hosts` file to which the keys of new servers are added. Many connections may share it.
 package final class KnownHostsFile: Sendable {
     package let path: String
     private let state: Mutex<(known: KnownHosts, added: Int)>
 
     /// - Parameters:
-    ///   - path: the file; it is made with the first new server if it does not exist.
-    ///   - others: further files that are only read.
+    ///   - path: the file. If it does not exist, it is created for the first new server.
+    ///   - others: additional, read-only files.
     /// - Throws: ``SSHError/fileUnreadable(path:reason:)`` for a file that exists and cannot be read.
     package init(_ path: String, others: [String] = []) throws(SSHError) {
         self.path = path
@@ -26,9 +25,10 @@ package final class KnownHostsFile: Sendable {
         }
     }
 
-    /// Returns when the key may be trusted; a new server is on the disk by then.
+    /// Throws unless the key is trusted. The key of a new server is written to disk before it is trusted.
     ///
-    /// Under the lock, so that of two connections to a new server the second is held to the first one's key.
+    /// The lock is held during both the check and the write. So if two connections reach a new server at once, the
+    /// second accepts only the key that the first has recorded.
     func verify(_ key: SSHPublicKey, of endpoint: SSHEndpoint) throws(SSHError) {
         try state.withLock { state throws(SSHError) in
             let known = state.known

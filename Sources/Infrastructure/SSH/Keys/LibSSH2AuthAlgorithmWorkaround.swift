@@ -1,29 +1,31 @@
-// Names of algorithms that libssh2 before 1.11 does not know.
 import CLibSSH2
 
-/// A login's packet while libssh2 writes it.
+/// Corrects the algorithm names in the login packet of libssh2 before 1.11.
 ///
-/// Before 1.11, libssh2 takes the key's own type for the names of both algorithms in the packet. Current servers want
-/// others: `rsa-sha2-512` for an RSA key (RFC 8332), and before a signature never the type of a certificate. But it
-/// writes the packet into memory that this program gives it, one allocation after the other, and there the names are
-/// put right. Later versions need none of this, and earlier ones no longer change.
+/// The packet names two algorithms: one for the public key, and one for the signature. Old libssh2 versions use the key
+/// type for both. But current servers need `rsa-sha2-512` for an RSA key (RFC 8332), and reject a certificate type as a
+/// signature algorithm.
+///
+/// libssh2 builds the packet in memory from Evenkeel's allocator, so the names are corrected in that memory. This
+/// depends on the order of libssh2's allocations, which is safe because the old versions no longer change.
 final class LibSSH2AuthAlgorithmWorkaround {
-    /// Named in the request.
+    /// The algorithm name in the login request.
     private let algorithm: [UInt8]
-    /// Named before the signature.
+    /// The algorithm name in front of the signature.
     private let signatureAlgorithm: [UInt8]
     private let keyBlob: [UInt8]
-    /// What libssh2 takes for the key: at first only the algorithm, from which it takes the name.
+    /// The buffer that libssh2 reads as the public key. At first the buffer holds only the corrected algorithm name, so
+    /// that libssh2 copies this name. `willAllocate` then puts the real key into the buffer.
     private let memory: UnsafeMutableBufferPointer<UInt8>
     private var hasName = false
     private var packet: UnsafeMutableRawBufferPointer?
     private var signature: (address: UnsafeMutableRawPointer, bytes: [UInt8])?
 
-    /// - Returns: nil where libssh2 finds the names itself.
+    /// - Returns: nil if libssh2 chooses the correct names by itself.
     init?(showing key: SSHPublicKey, to banner: String) {
         let plain =
             key.type.hasSuffix(SSHUserCertificate.suffix) ? key.type.dropLast(SSHUserCertificate.suffix.count) : nil
-        // libssh2 knows certificates of ECDSA keys since 1.10.
+        // libssh2 supports certificates of ECDSA keys since 1.10, so they need no patch.
         guard !LibSSH2.signsRSAWithSHA2, key.type == "ssh-rsa" || plain == "ssh-rsa" || plain == "ssh-ed25519" else {
             return nil
         }
@@ -42,20 +44,22 @@ final class LibSSH2AuthAlgorithmWorkaround {
 
     deinit { memory.deallocate() }
 
-    /// OpenSSH signs with SHA-2 since 7.2, under certificates since 7.8.
+    /// OpenSSH supports RSA signatures with SHA-2 since 7.2, and for certificates since 7.8.
     private static func rsaAlgorithm(for banner: String, isCertificate: Bool) -> String {
         guard let start = banner.firstRange(of: "OpenSSH_") else { return "rsa-sha2-512" }
         let numbers = banner[start.upperBound...].split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
         return numbers.lexicographicallyPrecedes([7, isCertificate ? 8 : 2]) ? "ssh-rsa" : "rsa-sha2-512"
     }
 
-    /// Without a length from the second step on: libssh2 then asks for the packet's memory anew before it adds a
-    /// signature.
+    /// The public key to pass to libssh2. From the second call of libssh2's login function on, the key's length is 0.
+    /// This makes libssh2 reallocate the packet before adding the signature, which reveals the packet's address to
+    /// `didReallocate`.
     var key: UnsafeBufferPointer<UInt8> {
         UnsafeBufferPointer(start: memory.baseAddress, count: hasName ? 0 : keyBlob.count)
     }
 
-    /// The length to tell libssh2, such that the packet gets the one that it has with the right name.
+    /// The signature length to report to libssh2, adjusted so that the packet has the right size for the corrected
+    /// name.
     func length(of bytes: [UInt8], at address: UnsafeMutablePointer<UInt8>) -> Int {
         signature = (UnsafeMutableRawPointer(address), bytes)
         return bytes.count - algorithm.count + signatureAlgorithm.count
@@ -63,7 +67,8 @@ final class LibSSH2AuthAlgorithmWorkaround {
 
     // MARK: Memory
 
-    /// First comes the memory for the name, then that for the packet with the key.
+    /// Called before each allocation by libssh2, which first allocates the algorithm name and then the login packet.
+    /// Just before the packet is allocated, replaces the name in `memory` with the real public key.
     func willAllocate(_ count: Int) {
         guard !hasName, count > keyBlob.count else { return }
         hasName = true
@@ -75,7 +80,9 @@ final class LibSSH2AuthAlgorithmWorkaround {
         packet = UnsafeMutableRawBufferPointer(start: address, count: count)
     }
 
-    /// The signature's memory is given back once it stands in the packet, at its end.
+    /// Called before libssh2 frees memory. libssh2 frees the signature after copying it to the end of the login packet.
+    /// At that moment, this method overwrites the end of the packet with the corrected algorithm name and the
+    /// signature.
     func willFree(_ address: UnsafeMutableRawPointer?) {
         guard let signature, let packet, signature.address == address else { return }
         let end = SSHWireReader.encodeString(
@@ -86,7 +93,7 @@ final class LibSSH2AuthAlgorithmWorkaround {
     }
 }
 
-/// The memory of a session, whose draft is told what becomes of it.
+/// Allocator callbacks for libssh2 that report each call to the session's `LibSSH2AuthAlgorithmWorkaround`.
 enum LibSSH2AuthWorkaroundAllocator {
     typealias Address = UnsafeMutableRawPointer
     typealias Context = UnsafeMutablePointer<Address?>?

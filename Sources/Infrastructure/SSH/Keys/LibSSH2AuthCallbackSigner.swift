@@ -1,17 +1,16 @@
-// Signatures for libssh2's logins by public key.
 import CLibSSH2
 
-/// Makes the signature of one login. Lives on the event loop of the session.
+/// Signs one public key login for libssh2. Use it only on the session's event loop.
 protocol LibSSH2AuthCallbackSigner: AnyObject {
-    /// The public key or certificate that the server is shown.
+    /// The public key or certificate that is sent to the server.
     var offeredKey: SSHPublicKey { get }
-    /// Signs libssh2's bytes, without the name of the algorithm before the signature.
+    /// Signs the bytes. The result has no algorithm name in front.
     ///
-    /// - Returns: "later" until it is made; libssh2 then asks again for the same bytes, when the login goes on.
+    /// - Returns: `.wouldBlock` until the signature is ready. libssh2 then calls again with the same bytes.
     func sign(_ data: UnsafeRawBufferPointer) -> NonBlockingResult<[UInt8]>
 }
 
-/// What the callback finds its signer by.
+/// The context pointer through which the C callback finds its signer.
 private final class LibSSH2AuthCallbackContext {
     let signer: any LibSSH2AuthCallbackSigner
     let patch: LibSSH2AuthAlgorithmWorkaround?
@@ -21,9 +20,9 @@ private final class LibSSH2AuthCallbackContext {
 }
 
 extension LibSSH2AuthCallbackSigner {
-    /// Takes a step of the login of `user` with this key.
+    /// Advances the login of `user` with this key, without blocking.
     ///
-    /// - Parameter draft: names the algorithms; nil where libssh2 knows them itself.
+    /// - Parameter draft: corrects the algorithm names. Nil if libssh2 needs no correction.
     func authenticate(_ user: String, _ session: OpaquePointer, _ draft: LibSSH2AuthAlgorithmWorkaround?) -> CInt {
         guard let draft else {
             return offeredKey.blob.withUnsafeBufferPointer {
@@ -39,7 +38,7 @@ extension LibSSH2AuthCallbackSigner {
         _ key: UnsafeBufferPointer<UInt8>,
         _ box: LibSSH2AuthCallbackContext
     ) -> CInt {
-        // libssh2 keeps the pointer no longer than the call.
+        // libssh2 uses the pointer to `box` only during this call, so `box` need not live longer.
         withExtendedLifetime(box) {
             var context: UnsafeMutableRawPointer? = Unmanaged.passUnretained(box).toOpaque()
             return withUnsafeMutablePointer(to: &context) { context in
@@ -73,7 +72,7 @@ extension LibSSH2AuthCallbackContext {
         case .wouldBlock: return LIBSSH2_ERROR_EAGAIN
         case .failed(let failure): return failure.code
         case .done(let bytes):
-            // libssh2 frees it with the session's own `free`, which is C's.
+            // libssh2 frees this memory with C's `free`, so it must come from `malloc`.
             guard let memory = POSIXCalls.allocate(bytes) else { return LIBSSH2_ERROR_ALLOC }
             signature = memory
             length = patch?.length(of: bytes, at: memory) ?? bytes.count
@@ -82,9 +81,9 @@ extension LibSSH2AuthCallbackContext {
     }
 }
 
-/// What a client signs to log in (RFC 4252, section 7).
+/// Parses the data that a client signs to log in (RFC 4252, section 7).
 enum SSHLoginRequest {
-    /// The algorithm that it names: after session id, message, user, service, method and "true".
+    /// Reads the algorithm name. It follows the session ID, message number, user, service, method and a Boolean.
     static func algorithm(in data: UnsafeRawBufferPointer) -> String? {
         var reader = SSHWireReader(data)
         guard reader.string() != nil, reader.skip(count: 1), reader.string() != nil, reader.string() != nil,

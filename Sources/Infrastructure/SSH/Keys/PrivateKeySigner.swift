@@ -1,15 +1,14 @@
-// Signatures by a key whose secret half is at hand.
 import CLibSSH2
 import LibCrypto
 
-/// The secret half of a key. libssh2 would parse its file anew for each connection, which costs as much as the rest of a
-/// login together.
+/// A private key that is parsed once and then reused. Otherwise libssh2 would parse the key file for each connection,
+/// which doubles the cost of a login.
 struct SSHSigningKey: Sendable {
     private let algorithm: SigningKey.Algorithm
     private let key: SigningKey
 
-    /// - Parameter section: the unencrypted private section of OpenSSH's own format: a number twice, the key's type, its
-    ///   parts, a comment (PROTOCOL.key in the OpenSSH sources).
+    /// - Parameter section: the unencrypted private section of an OpenSSH key: a check number twice, the key type, the
+    ///   key's fields and a comment (PROTOCOL.key in the OpenSSH sources).
     init?(section: [UInt8]) {
         var reader = SSHWireReader(section)
         guard let check = reader.uint32(), check == reader.uint32(), let type = reader.string() else { return nil }
@@ -27,7 +26,7 @@ struct SSHSigningKey: Sendable {
         }
         guard let first = reader.string(), let second = reader.string() else { return nil }
         let isEd25519 = algorithm == .ed25519
-        // An Ed25519 key's second part is the seed and the public half once more.
+        // The second field of an Ed25519 key is the seed followed by the public key.
         if isEd25519, second.suffix(32) != first[...] { return nil }
         let secret = isEd25519 ? Array(second.prefix(32)) : Self.scalar(&reader, algorithm.length)
         guard let key = SigningKey(algorithm, secret: secret) else { return nil }
@@ -41,13 +40,13 @@ struct SSHSigningKey: Sendable {
         self.key = key
     }
 
-    /// A number of a fixed length; the wire's has no leading zeros but one before a high bit.
+    /// Reads an `mpint` and pads it with leading zeros to `count` bytes. Empty if it is too long.
     private static func scalar(_ reader: inout SSHWireReader, _ count: Int) -> [UInt8] {
         let digits = (reader.string() ?? []).drop { $0 == 0 }
         return digits.count <= count ? [UInt8](repeating: 0, count: count - digits.count) + digits : []
     }
 
-    /// As the server wants it: an ECDSA signature is two numbers (RFC 5656, section 3.1.2).
+    /// Signs the data in SSH format. An ECDSA signature consists of two numbers (RFC 5656, section 3.1.2).
     func signature(of data: UnsafeRawBufferPointer) -> [UInt8]? {
         let hash: SigningKey.Digest =
             switch SSHLoginRequest.algorithm(in: data) {
@@ -61,12 +60,12 @@ struct SSHSigningKey: Sendable {
     }
 }
 
-/// Signs at once.
+/// Signs a login with a private key in memory. Never blocks.
 final class PrivateKeySigner: LibSSH2AuthCallbackSigner {
     let offeredKey: SSHPublicKey
     private let secret: SSHSigningKey
 
-    /// - Parameter shown: the public half, or a certificate for it.
+    /// - Parameter offeredKey: the public key, or a certificate for that key.
     init(_ offeredKey: SSHPublicKey, _ secret: SSHSigningKey) {
         self.offeredKey = offeredKey
         self.secret = secret

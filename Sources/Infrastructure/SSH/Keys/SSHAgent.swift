@@ -1,8 +1,8 @@
-// What an agent holds, asked before anybody logs in.
+// Lists the keys of an SSH agent, outside of a login.
 package import NIOCore
 
 package enum SSHAgent {
-    /// The keys of the agent that listens on a socket; none where it cannot be asked.
+    /// The keys of the agent at this socket. Empty if the agent does not answer.
     package static func keys(_ socket: String, on group: any EventLoopGroup) async -> [SSHPublicKey] {
         let loop = group.next()
         guard let agent = await tryOrLog({ try await SSHAgentConnection.open(socket, on: loop, limit: .seconds(5)) })
@@ -17,13 +17,13 @@ package enum SSHAgent {
 }
 
 extension SSHPublicKey {
-    /// The key itself, for a certificate the one that it is about.
+    /// The plain public key. For a certificate, the key that it certifies.
     package var subject: SSHPublicKey { SSHUserCertificate(self)?.subject ?? self }
 }
 
 extension SSHPrivateKey {
-    /// The public half that belongs to a file: of the private key in it, of the public one in it, or of the one beside
-    /// it. An agent may hold the private key of a file that is not there.
+    /// Returns the public key for an identity file. The file may contain a private key or a public key; otherwise its
+    /// `.pub` file is read. The private key file may be missing if an SSH agent holds the key.
     package static func publicKey(of path: String) -> SSHPublicKey? {
         if let key = tryOrLog({ try publicInfo(path).publicKey }) { return key }
         for file in [path, path + ".pub"] {
@@ -34,7 +34,8 @@ extension SSHPrivateKey {
         return nil
     }
 
-    /// What a key's file shows without its passphrase; the public half only in OpenSSH's own format.
+    /// Reads what a key file reveals without its passphrase. An encrypted file reveals its public key only in OpenSSH
+    /// format.
     package static func publicInfo(_ path: String) throws(SSHError) -> (publicKey: SSHPublicKey?, isEncrypted: Bool) {
         let key = try SSHPrivateKey(path: path, passphrase: "")
         return (key.publicKey, key.isEncrypted)

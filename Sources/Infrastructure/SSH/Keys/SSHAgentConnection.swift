@@ -1,23 +1,22 @@
-// The conversation with an SSH agent (draft-miller-ssh-agent): which keys it holds, and signatures by them.
+// A client for the SSH agent protocol (draft-miller-ssh-agent): lists keys and requests signatures.
 import CLibSSH2
 import DequeModule
 import NIOCore
 import NIOPosix
 
-/// A key that an agent holds.
+/// A key that an SSH agent holds.
 struct SSHAgentKey: Sendable, Hashable {
     let publicKey: SSHPublicKey
     let comment: String
 
-    /// What can be logged in with; libssh2 knows no security keys.
+    /// True if libssh2 can log in with this key. libssh2 does not support hardware security keys.
     var isSupported: Bool {
         LibSSH2.OfferedAlgorithms.hostKeys.contains(publicKey.type) || SSHUserCertificate(publicKey) != nil
     }
-    /// The key itself, for a certificate the one that it is about.
+    /// The plain public key. For a certificate, the key that it certifies.
     var subject: SSHPublicKey { SSHUserCertificate(publicKey)?.subject ?? publicKey }
 }
 
-/// What an agent does not do.
 enum SSHAgentError: Error, CustomStringConvertible {
     case unreachable(String)
     case refused
@@ -32,7 +31,7 @@ enum SSHAgentError: Error, CustomStringConvertible {
     }
 }
 
-/// One connection to an agent, on the event loop of the session that logs in with it.
+/// One connection to an SSH agent. Runs on the event loop of the session that logs in with it.
 final class SSHAgentConnection: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
@@ -49,7 +48,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
     private var pendingRequests: Deque<EventLoopPromise<ByteBuffer>> = []
     private var inbound = ByteBuffer()
 
-    /// - Parameter limit: until the agent has to be connected.
+    /// - Parameter limit: the connect timeout.
     static func open(
         _ path: String,
         on loop: any EventLoop,
@@ -111,7 +110,8 @@ final class SSHAgentConnection: ChannelInboundHandler {
         }
     }
 
-    /// RSA keys sign with the digest that the request names (RFC 8332).
+    /// Returns the flags that tell the agent which hash to use with an RSA key. The hash must be the one that the login
+    /// request in `data` names (RFC 8332).
     private static func flags(forSigning data: ByteBuffer) -> UInt32 {
         let algorithm = data.withUnsafeReadableBytes { SSHLoginRequest.algorithm(in: $0) } ?? ""
         return algorithm.hasPrefix("rsa-sha2-256") ? 2 : algorithm.hasPrefix("rsa-sha2-512") ? 4 : 0
@@ -164,7 +164,7 @@ final class SSHAgentConnection: ChannelInboundHandler {
 }
 
 extension ByteBuffer {
-    /// A length and so many bytes (RFC 4251, section 5).
+    /// Reads an SSH string: a 32-bit length, followed by that many bytes (RFC 4251, section 5).
     mutating func readSSHString() -> ByteBuffer? {
         guard let length = readInteger(as: UInt32.self) else { return nil }
         return readSlice(length: Int(length))

@@ -1,11 +1,10 @@
-// A signature that an agent makes while libssh2 waits for it without blocking.
 import CLibSSH2
 import NIOCore
 
-/// Answers libssh2's request for a signature by asking an agent.
+/// Gets a login signature from an SSH agent, without blocking libssh2.
 ///
-/// libssh2 asks through a callback that has to answer at once, but takes "later" for an answer. So the first call sends
-/// the bytes to the agent, and the login goes on when the signature is there.
+/// The callback of libssh2 must return at once, but may return "would block". So the first call sends the request, and
+/// the login continues when the signature arrives.
 final class SSHAgentSigner: LibSSH2AuthCallbackSigner {
     private enum State {
         case idle
@@ -20,8 +19,8 @@ final class SSHAgentSigner: LibSSH2AuthCallbackSigner {
     private var state = State.idle
 
     /// - Parameters:
-    ///   - certificate: shown in place of the key itself.
-    ///   - goOn: called when it makes sense to take the login's next step.
+    ///   - certificate: sent to the server instead of the plain key.
+    ///   - onSigned: called when the agent has answered, so that the login can continue.
     init(
         _ key: SSHAgentKey,
         _ agent: SSHAgentConnection,

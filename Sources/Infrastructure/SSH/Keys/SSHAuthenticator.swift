@@ -1,7 +1,6 @@
-// Logging in: one credential after the other.
 import CLibSSH2
 
-/// Tries a user's keys in order, then asks what else the server would accept.
+/// Logs in by trying the user's keys in order. If all fail, asks the server which methods it accepts.
 final class SSHAuthenticator {
     enum CandidateKey {
         /// A key that libssh2 reads itself.
@@ -17,7 +16,7 @@ final class SSHAuthenticator {
             self = .key(key, PrivateKeySigner(publicKey, secret))
         }
 
-        /// - Returns: nil where the key is another one, or cannot sign without libssh2.
+        /// - Returns: nil if the certificate is for another key, or only libssh2 can sign with the key.
         init?(_ certificate: SSHUserCertificate, for key: SSHPrivateKey) {
             guard key.publicKey == certificate.subject, let secret = key.secret else { return nil }
             self = .key(key, PrivateKeySigner(certificate.certificate, secret))
@@ -30,7 +29,7 @@ final class SSHAuthenticator {
     private var next = 0
     private var undecryptedKey: SSHPrivateKey?
 
-    /// - Parameter notes: what could not even be tried, for the message.
+    /// - Parameter notes: descriptions of credentials that could not be tried, for the error message.
     init(endpoint: SSHEndpoint, candidates: [CandidateKey], notes: [String]) {
         self.endpoint = endpoint
         self.candidates = candidates
@@ -59,7 +58,8 @@ final class SSHAuthenticator {
 
     private func recordFailure(_ failure: LibSSH2Error) {
         guard case .file(let key) = candidates[next], key.isEncrypted, undecryptedKey == nil else { return }
-        // The server wanted this key, and then no valid signature came: the passphrase did not open it.
+        // These errors mean that the server accepted the public key, but signing failed. For an encrypted key, this
+        // shows that the passphrase was wrong.
         let passphraseErrors = [LIBSSH2_ERROR_PUBLICKEY_UNVERIFIED, LIBSSH2_ERROR_FILE]
         if passphraseErrors.contains(failure.code) { undecryptedKey = key }
     }
@@ -75,7 +75,7 @@ final class SSHAuthenticator {
 }
 
 extension SSHAuthenticator.CandidateKey {
-    /// Nil for a key that only libssh2 can read.
+    /// The object that signs the login with this key. Nil for a key file that only libssh2 can read.
     var signer: (any LibSSH2AuthCallbackSigner)? {
         switch self {
         case .file: nil
@@ -86,7 +86,7 @@ extension SSHAuthenticator.CandidateKey {
 
     var isRSASignedByLibSSH2: Bool { if case .file(let key) = self { key.isRSA } else { false } }
 
-    /// As messages name it.
+    /// A description for error messages.
     var text: String {
         switch self {
         case .file(let key): "publickey (\(key.path))"

@@ -1,7 +1,7 @@
 import NIOCore
 
 extension SSHConnection {
-    /// Logs in with the credentials in order: certificates, the keys of agents, the files of keys.
+    /// Logs in. Tries certificates first, then agent keys, then key files.
     func logIn(with credentials: LoadedSSHCredentials, limit: Duration) async throws {
         let keys = await SSHLoginKeys(credentials, on: loop, limit: limit)
         defer { keys.close() }

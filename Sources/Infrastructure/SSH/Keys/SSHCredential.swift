@@ -1,28 +1,29 @@
-// What proves to a server who logs in.
 
-/// A way to log in. A connection tries those of agents first, then keys, each in order.
+/// A credential for an SSH login. A connection tries agents first, then keys, each in the given order.
 package enum SSHCredential: Sendable, Hashable {
-    /// The keys of an agent that listens on this socket; an agent that is not there is passed over.
+    /// The keys of the agent at this socket. A missing agent is skipped.
     ///
-    /// - Parameter only: these keys of it; nil for all. Servers count each against `MaxAuthTries`.
+    /// - Parameter only: the keys to offer, or nil for all. Each key counts against the server's `MaxAuthTries`.
     case agent(socket: String, only: [SSHPublicKey]? = nil)
     /// A private key in OpenSSH's or PEM format, read for each connection.
     case privateKeyFile(path: String, passphrase: String?)
-    /// A private key that was read, and decrypted, before.
+    /// A private key that is already loaded and decrypted.
     case privateKey(SSHPrivateKey)
-    /// A certificate for a key that an agent or another credential holds; tried before all others.
+    /// A certificate file. The private key for the certificate comes from an SSH agent or from another credential.
+    /// Certificates are tried before plain keys.
     case certificateFile(path: String)
 }
 
-/// Credentials made ready: agents, and keys that were read.
+/// SSH credentials, sorted by kind, after their files were read.
 struct LoadedSSHCredentials: Sendable {
     var agents: [(socket: String, only: [SSHPublicKey]?)] = []
     var keys: [SSHPrivateKey] = []
     var certificates: [SSHUserCertificate] = []
-    /// What cannot be tried, for messages.
+    /// Descriptions of credentials that cannot be used, for error messages.
     var notes: [String] = []
 
-    /// - Throws: why a key cannot be used, where that leaves nothing to log in with; else it is only noted.
+    /// - Throws: the error of an unusable key, but only if no other key or agent is left. Otherwise the error is added
+    ///   to `notes`.
     init(_ credentials: [SSHCredential]) throws(SSHError) {
         var failures: [SSHError] = []
         for credential in credentials {

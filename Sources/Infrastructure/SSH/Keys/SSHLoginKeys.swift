@@ -1,25 +1,25 @@
-// What a login can try: certificates, the keys of agents, the files of keys.
 import NIOCore
 
-/// The credentials of one login, with the agents that answer. Close it after the login.
+/// The certificates, agent keys and key files for one login, with open connections to the agents. Close it after the
+/// login.
 struct SSHLoginKeys: Sendable {
-    /// An agent that answers.
+    /// An SSH agent that accepted the connection.
     private struct ConnectedAgent: Sendable {
         let connection: NIOLoopBound<SSHAgentConnection>
         var allKeys: [SSHAgentKey] = []
-        /// Those that may be offered by themselves, in this order.
+        /// The keys that may be offered without a certificate file, in order.
         var offeredKeys: [SSHAgentKey] = []
     }
 
     private let credentials: LoadedSSHCredentials
     private let loop: any EventLoop
     private var agents: [ConnectedAgent] = []
-    /// What cannot be tried, for messages.
+    /// Descriptions of credentials that cannot be used, for error messages.
     private(set) var notes: [String]
 
-    /// Asks the agents for their keys. One that does not answer is only noted.
+    /// Asks the agents for their keys. An agent that does not answer is only added to `notes`.
     ///
-    /// - Parameter limit: for each answer.
+    /// - Parameter limit: the timeout for each answer.
     init(_ credentials: LoadedSSHCredentials, on loop: any EventLoop, limit: Duration) async {
         (self.credentials, self.loop, notes) = (credentials, loop, credentials.notes)
         for (path, only) in credentials.agents {
@@ -37,7 +37,8 @@ struct SSHLoginKeys: Sendable {
         for agent in agents { loop.execute { agent.connection.value.close() } }
     }
 
-    /// Keys that were asked for by name come first: servers take few attempts (`MaxAuthTries`, sshd_config(5)).
+    /// Returns the agent's usable keys, with those that match a configured key file first. The order matters, because
+    /// servers allow few attempts (`MaxAuthTries`, sshd_config(5)).
     private static func keysToOffer(
         _ held: [SSHAgentKey],
         only: [SSHPublicKey]?,
@@ -62,9 +63,9 @@ struct SSHLoginKeys: Sendable {
         } catch { throw error as? SSHAgentError ?? .unreachable("\(error)") }
     }
 
-    /// The keys in the order in which they are tried. To be called on the event loop.
+    /// The keys in the order in which they are tried. Call this on the event loop.
     ///
-    /// - Parameter goOn: called when an agent has signed.
+    /// - Parameter onSigned: called when an agent has signed.
     func candidates(onSigned: @escaping () -> Void) -> [SSHAuthenticator.CandidateKey] {
         var candidates: [SSHAuthenticator.CandidateKey] = []
         var offered: Set<SSHPublicKey> = []

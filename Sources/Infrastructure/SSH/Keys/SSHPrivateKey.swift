@@ -1,4 +1,3 @@
-// A private key file, read far enough to know its type and whether it needs a passphrase.
 import LibCrypto
 
 #if canImport(FoundationEssentials)
@@ -7,17 +6,17 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A private key as libssh2 takes it: the file's text, and the public half where the file shows it.
+/// A private key file: its text for libssh2, its type and, where readable, its public key.
 package struct SSHPrivateKey: Sendable, Hashable {
     package let path: String
     let text: String
     let passphrase: String?
-    /// The key's type, such as `ssh-ed25519`; nil where the format hides it.
+    /// The key's type, such as `ssh-ed25519`. Nil if the file format does not reveal it.
     let type: String?
-    /// The public half; OpenSSH's format has it in clear even in an encrypted file.
+    /// The public key. The OpenSSH format stores it unencrypted, even in an encrypted file.
     let publicKey: SSHPublicKey?
     let isEncrypted: Bool
-    /// The secret half, where it is at hand and of a type that signs without libssh2.
+    /// The parsed private key. Nil if only libssh2 can sign with this key.
     let secret: SSHSigningKey?
 
     package static func == (left: SSHPrivateKey, right: SSHPrivateKey) -> Bool {
@@ -29,15 +28,15 @@ package struct SSHPrivateKey: Sendable, Hashable {
         hasher.combine(text)
     }
 
-    /// The public half as an `authorized_keys` line.
+    /// The public key as an `authorized_keys` line.
     var publicLine: String? { publicKey?.text }
 
     static let maxFileBytes = 65_536
 
-    /// Reads a key once, for many connections.
+    /// Loads a key once, for many connections.
     ///
-    /// - Parameter passphrase: asked, with the key's path, only where the key is encrypted; nil gives up.
-    /// - Throws: ``SSHError``, and what `passphrase` throws.
+    /// - Parameter passphrase: called with the key's path if the key is encrypted. Returning nil cancels the loading.
+    /// - Throws: ``SSHError``, or the error of `passphrase`.
     package static func load(
         _ path: String,
         passphrase: (_ path: String) async throws -> String?
@@ -84,7 +83,6 @@ package struct SSHPrivateKey: Sendable, Hashable {
         var type: String?
         var publicKey: SSHPublicKey?
         var isEncrypted: Bool
-        /// The passphrase does not open it.
         var hasWrongPassphrase = false
         var secret: SSHSigningKey?
     }
@@ -114,7 +112,7 @@ package struct SSHPrivateKey: Sendable, Hashable {
                 rounds: rounds
             )
             parsed.secret = plain.flatMap(SSHSigningKey.init)
-            // A section begins with the same number twice.
+            // A correctly decrypted private section starts with the same number twice.
             parsed.hasWrongPassphrase = plain.map { $0.prefix(4) != $0.dropFirst(4).prefix(4) } ?? false
         }
         return parsed

@@ -1,4 +1,3 @@
-// The public key by which a server identifies itself.
 import LibCrypto
 
 #if canImport(FoundationEssentials)
@@ -7,7 +6,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A server's public key in SSH wire format (RFC 4253, section 6.6).
+/// A public key or certificate of a server or a user, in SSH wire format (RFC 4253, section 6.6).
 package struct SSHPublicKey: Sendable, Hashable {
     /// The key's type, such as `ssh-ed25519`.
     package let type: String
@@ -56,12 +55,12 @@ struct SSHWireReader {
         return Array(rest.prefix(length))
     }
 
-    /// A field as it stands on the wire.
+    /// Encodes bytes as an SSH string, with their length in front.
     static func encodeString(_ bytes: [UInt8]) -> [UInt8] {
         withUnsafeBytes(of: UInt32(bytes.count).bigEndian) { Array($0) } + bytes
     }
 
-    /// A number that is not negative; a high bit needs a zero before it.
+    /// Encodes a non-negative big-endian number as an `mpint`. Adds a leading zero if the high bit is set.
     static func encodeMPInt(_ digits: [UInt8]) -> [UInt8] {
         encodeString((digits.first ?? 0) & 0x80 != 0 ? [0] + digits : digits)
     }

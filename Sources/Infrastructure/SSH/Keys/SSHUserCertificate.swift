@@ -1,17 +1,17 @@
-/// A user's public key with the signature of an authority (PROTOCOL.certkeys in the OpenSSH sources).
+/// A user's public key, signed by a certificate authority (PROTOCOL.certkeys in the OpenSSH sources).
 struct SSHUserCertificate: Sendable, Hashable {
     static let suffix = "-cert-v01@openssh.com"
 
-    /// What the server is shown.
+    /// The whole certificate, as it is sent to the server.
     let certificate: SSHPublicKey
-    /// The key that the certificate is about.
+    /// The public key that is certified.
     let subject: SSHPublicKey
 
-    /// - Returns: nil for another key, for a server's certificate, and for a type that no login here can sign with.
+    /// - Returns: nil for a plain key, a host certificate, or an unsupported key type.
     init?(_ key: SSHPublicKey) {
         guard key.type.hasSuffix(Self.suffix) else { return nil }
         let plainType = String(key.type.dropLast(Self.suffix.count))
-        // How many fields the plain key has.
+        // The number of fields in the plain public key.
         guard let count = ["ssh-ed25519": 1, "ssh-rsa": 2][plainType] ?? (plainType.hasPrefix("ecdsa-") ? 2 : nil)
         else {
             return nil
@@ -23,7 +23,7 @@ struct SSHUserCertificate: Sendable, Hashable {
             guard let field = reader.string() else { return nil }
             plain += SSHWireReader.encodeString(field)
         }
-        // A serial number of two words, then 1 for a user's certificate.
+        // Skip the 64-bit serial number. Type 1 is a user certificate.
         guard reader.uint32() != nil, reader.uint32() != nil, reader.uint32() == 1,
             let subject = SSHPublicKey(blob: plain)
         else { return nil }

@@ -1,34 +1,34 @@
-// A channel of RFC 4254, whose messages the program `ssh` passes on.
+// An SSH channel (RFC 4254) whose messages go through the ControlMaster of the `ssh` program.
 import CLibSSH2
 import NIOCore
 
 struct ControlMasterChannel: SessionChannel {
-    /// How much the server may send before this side has read it.
+    /// The number of bytes that the server may send before this side reads them.
     static let windowSize = 2 * 1_024 * 1_024
     static let maxPacketBytes = 32_768
 
     let session: ControlMasterSession
     let state: State
 
-    /// What both sides have said on the channel so far.
+    /// The protocol state of the channel.
     final class State {
         let id: UInt32
         /// The server's number for the channel.
         private(set) var remoteID: UInt32 = 0
         private(set) var isOpen = false
-        /// Why the server has not opened it.
+        /// The server's reason for refusing to open the channel. Nil if it did not refuse.
         private(set) var openFailureReason: String?
-        /// How much the server takes now, and in one message.
+        /// The number of bytes that the server accepts now.
         fileprivate var remoteWindow = 0
         fileprivate var remoteMaxPacketBytes = 0
         fileprivate var received = [CommandOutputStream.output: ByteBuffer(), .errors: ByteBuffer()]
-        /// What was read since the server heard of it.
+        /// The number of bytes read since the last flow-control message (window adjustment) to the server.
         fileprivate var unacknowledgedBytes = 0
         fileprivate var isRequestPending = false
         fileprivate var requestSucceeded: Bool?
         fileprivate var hasSentEnd = false
         fileprivate var hasSentClose = false
-        /// Nobody reads what still comes.
+        /// True if the channel was freed, so further data is discarded.
         fileprivate var isAbandoned = false
         fileprivate var hasEnded = false
         fileprivate var isClosed = false
@@ -44,12 +44,13 @@ struct ControlMasterChannel: SessionChannel {
         return (state.hasEnded || state.isClosed) && state.received.values.allSatisfy { $0.readableBytes == 0 }
     }
 
-    /// A server may close a channel without a word on the command; ssh(1) ends with 255 then.
+    /// How the command ended. As in ssh(1), the status is 255 if the server closed the channel without an exit status.
     var exit: SSHExit { state.exit ?? .status(255) }
 
     // MARK: Requests
 
-    /// Asks once; the next calls look for the answer.
+    /// Starts the command without blocking. The first call sends the `exec` request, and later calls check for the
+    /// reply.
     func execute(_ command: String) -> NonBlockingResult<Void> {
         session.receive()
         do throws(LibSSH2Error) { try session.throwIfFailed() } catch { return .failed(error) }
@@ -156,9 +157,9 @@ struct ControlMasterChannel: SessionChannel {
 }
 
 extension ControlMasterChannel.State {
-    /// Takes what the server says on the channel.
+    /// Handles a message from the server for this channel.
     ///
-    /// - Returns: false for a damaged message.
+    /// - Returns: false if the message is malformed.
     func handle(
         _ kind: ControlMasterSession.Message,
         _ message: inout ByteBuffer,
@@ -199,7 +200,7 @@ extension ControlMasterChannel.State {
         if !isAbandoned { received[stream]?.writeImmutableBuffer(bytes) }
     }
 
-    /// How the command ended, or a question whether this side is alive: any answer will do.
+    /// Handles a channel request: the command's exit status, or a keepalive, for which any reply is enough.
     private func handleRequest(_ message: inout ByteBuffer, on session: ControlMasterSession) -> Bool {
         guard let kind = message.readSSHString().map({ String(buffer: $0) }),
             let wantsAnswer = message.readInteger(as: UInt8.self)

@@ -1,9 +1,8 @@
-// Channels through the program `ssh`, which holds the connection to the server.
 import CLibSSH2
 import NIOCore
 
-/// Speaks the connection protocol (RFC 4254) with a multiplexing master of `ssh`, which encrypts it for the server: the
-/// "proxy mode" of PROTOCOL.mux in the OpenSSH sources.
+/// Opens channels (RFC 4254) through a ControlMaster of the `ssh` program, which holds the encrypted connection. Uses
+/// the "proxy mode" of PROTOCOL.mux in the OpenSSH sources.
 final class ControlMasterSession: SSHChannelProvider {
     let buffers = SSHSessionBuffers()
     let hasBanner = true
@@ -12,9 +11,9 @@ final class ControlMasterSession: SSHChannelProvider {
     private var lastID: UInt32 = 0
     private var opening: ControlMasterChannel.State?
     private var rest = ByteBuffer()
-    /// The master's answers that come before the first message of the server.
+    /// The replies that the ControlMaster must send before the first message from the server.
     private var expectedReplies = [MuxProtocol.hello, MuxProtocol.proxyReply]
-    /// Why nothing more can be understood.
+    /// The protocol error that broke the session. Nil while it works.
     private var failure: LibSSH2Error?
 
     private enum MuxProtocol {
@@ -25,7 +24,7 @@ final class ControlMasterSession: SSHChannelProvider {
         static let maxMessageBytes = 1_048_576
     }
 
-    /// Asks for the proxy mode right away; the master answers in order.
+    /// Requests proxy mode without waiting for the hello reply. The ControlMaster answers in order.
     init() {
         buffers.write { bytes in
             for message in [[MuxProtocol.hello, MuxProtocol.version], [MuxProtocol.proxy, 0]] {
@@ -48,7 +47,7 @@ final class ControlMasterSession: SSHChannelProvider {
         }
     }
 
-    /// Asks once; the next calls look for the answer.
+    /// Opens a channel without blocking. The first call sends the request, and later calls check for the reply.
     private func open(_ kind: String, _ details: (inout ByteBuffer) -> Void) -> NonBlockingResult<any SessionChannel> {
         receive()
         if let failure { return .failed(failure) }
@@ -78,12 +77,12 @@ final class ControlMasterSession: SSHChannelProvider {
 
     func forget(_ channel: ControlMasterChannel.State) { channels[channel.id] = nil }
 
-    /// Nothing to say: the master hears that its socket is closed.
+    /// No message is needed: the ControlMaster notices that its socket is closed.
     func disconnect() {}
 
     // MARK: Messages
 
-    /// Numbers of RFC 4254, section 9.
+    /// The message numbers of RFC 4254, section 9.
     enum Message: UInt8 {
         case open = 90
         case openConfirmation
@@ -98,7 +97,7 @@ final class ControlMasterSession: SSHChannelProvider {
         case failure
     }
 
-    /// In the form that the master takes: without encryption and padding.
+    /// Sends a message to the ControlMaster, without encryption and padding.
     func send(_ message: Message, _ body: (inout ByteBuffer) -> Void) {
         buffers.write { bytes in
             let start = bytes.writerIndex
@@ -110,7 +109,7 @@ final class ControlMasterSession: SSHChannelProvider {
         }
     }
 
-    /// Takes in whatever has arrived.
+    /// Processes all complete messages that have arrived.
     func receive() {
         guard failure == nil, buffers.inbound.readableBytes > 0 else { return }
         let bytes = buffers.takeInbound()
@@ -135,7 +134,7 @@ final class ControlMasterSession: SSHChannelProvider {
         guard message.readInteger(as: UInt8.self) != nil, let number = message.readInteger(as: UInt8.self),
             let id = message.readInteger(as: UInt32.self)
         else { return fail("a damaged message") }
-        // A channel that this side has forgotten is closed at both ends.
+        // Ignore messages for a channel that is no longer in `channels`. Both ends have already closed that channel.
         guard let kind = Message(rawValue: number), let channel = channels[id] else { return }
         if !channel.handle(kind, &message, on: self) { fail("a damaged message") }
     }
@@ -144,6 +143,6 @@ final class ControlMasterSession: SSHChannelProvider {
         failure = LibSSH2Error(code: LIBSSH2_ERROR_PROTO, message: "the program ssh sent \(reason)")
     }
 
-    /// - Throws: why the session can no longer be understood.
+    /// - Throws: the protocol error that broke the session.
     func throwIfFailed() throws(LibSSH2Error) { if let failure { throw failure } }
 }

@@ -1,9 +1,8 @@
-// Shows the keys of a login to the program `ssh`, and signs with them.
 import NIOCore
 import NIOPosix
 
-/// Answers as an agent does (draft-miller-ssh-agent), on a socket that only this user can reach. So `ssh` needs no file and no
-/// passphrase, and tries the same keys in the same order as libssh2 would.
+/// An SSH agent (draft-miller-ssh-agent) that serves the keys of one login to the `ssh` program, on a private socket.
+/// So `ssh` needs no key file or passphrase, and tries the same keys in the same order as libssh2.
 final class EmbeddedSSHAgent {
     private var candidates: [SSHAuthenticator.CandidateKey] = []
     private let notes: [String]
@@ -22,10 +21,10 @@ final class EmbeddedSSHAgent {
         candidates = keys.candidates { [weak self] in self?.answerPendingRequests() }
     }
 
-    /// Everything that is tried, and what cannot be, for messages.
+    /// Descriptions of all credentials, including unusable ones, for error messages.
     var triedCredentials: [String] { candidates.map(\.text) + notes }
 
-    /// The files of keys that cannot sign here, and have to be read by `ssh` itself.
+    /// The unencrypted key files that this agent cannot sign with. `ssh` must read them itself.
     var keyFiles: [String] {
         candidates.compactMap { candidate in
             if case .file(let key) = candidate, !key.isEncrypted { key.path } else { nil }
@@ -36,7 +35,7 @@ final class EmbeddedSSHAgent {
         candidates.compactMap { candidate in candidate.signer.map { ($0, candidate.text) } }
     }
 
-    /// Goes on with requests for which a signature has arrived.
+    /// Answers the requests whose signatures have arrived.
     private func answerPendingRequests() { for connection in connections.values { connection.answerAll() } }
 
     /// - Returns: the listening socket.
@@ -84,7 +83,8 @@ final class EmbeddedSSHAgent {
         return answer
     }
 
-    /// The signature behind the name of its algorithm, which is never that of a certificate.
+    /// Returns the algorithm name followed by the signature. For a certificate, the algorithm name is that of the
+    /// certified key, not the certificate's type.
     private func signature(of data: ByteBuffer, by key: [UInt8]) -> NonBlockingResult<ByteBuffer> {
         guard let signer = signers.first(where: { $0.signer.offeredKey.blob == key })?.signer else {
             return .failed(.noKey)
@@ -108,7 +108,7 @@ extension LibSSH2Error {
     fileprivate static let noKey = LibSSH2Error(code: -1, message: "no such key")
 }
 
-/// The requests on one connection to the agent, answered in order.
+/// Answers the requests on one connection to the agent, in order.
 private final class AgentRequestHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer

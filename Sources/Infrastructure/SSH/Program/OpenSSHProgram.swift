@@ -1,13 +1,12 @@
-// The program `ssh`, OpenSSH's client, where it is installed.
 #if canImport(FoundationEssentials)
 import FoundationEssentials
 #else
 import Foundation
 #endif
 
-/// Carries the connections to servers with which libssh2 has no algorithm in common.
+/// The installed `ssh` program. It is the fallback for servers that have no algorithm in common with libssh2.
 package struct OpenSSHProgram: Sendable, Hashable {
-    /// The program's file.
+    /// The path of the executable.
     package let path: String
 
     package init(path: String) { self.path = path }
@@ -31,25 +30,27 @@ package struct OpenSSHProgram: Sendable, Hashable {
         "'\(path.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#))'"
     }
 
-    /// A shell command that logs in and then waits for requests. Its input and output lead to the server.
+    /// The shell command that starts `ssh` as a ControlMaster. Its standard input and output must be connected to the
+    /// server.
     func command(_ files: OpenSSHTempFiles) -> String { "\(quotedPath) -F \(files.configuration) -N -T server" }
 }
 
-/// The private folder of one connection through `ssh`.
+/// The temporary files and sockets of one connection through the `ssh` program.
 struct OpenSSHTempFiles: Sendable {
     let folder: PrivateTempFolder
 
     var configuration: String { folder.path("config") }
     var knownHosts: String { folder.path("known_hosts") }
-    /// The socket on which ``LoginAgent`` listens.
+    /// The socket on which ``EmbeddedSSHAgent`` listens.
     var agentSocket: String { folder.path("agent") }
     /// The socket on which `ssh` listens once it is logged in.
     var controlSocket: String { folder.path("master") }
 
-    /// Writes the configuration of one connection. `ssh -F` reads no other file, neither the user's nor the system's.
+    /// Writes the configuration of one connection. With `-F`, `ssh` reads neither the user's nor the system
+    /// configuration.
     ///
-    /// - Parameter identities: files of private keys that ``LoginAgent`` cannot sign with.
-    /// - Throws: ``SSHError/notDialled(_:reason:)`` for a name that would be more than a name there.
+    /// - Parameter identities: the private key files that ``EmbeddedSSHAgent`` cannot sign with.
+    /// - Throws: ``SSHError/localSetupFailed(_:reason:)`` if a user or host name could inject configuration.
     func write(_ endpoint: SSHEndpoint, identities: [String], keepalive: Duration) throws {
         for name in [endpoint.user, endpoint.listedHost] where name.contains(where: Self.endsQuotedValue) {
             throw SSHError.localSetupFailed(
@@ -58,7 +59,8 @@ struct OpenSSHTempFiles: Sendable {
             )
         }
         let options = [
-            // The connection stands already, at the program's own input and output.
+            // `ProxyCommand -` makes `ssh` use its standard input and output, which are already connected to the
+            // server.
             "ProxyCommand -",
             "User \(Self.quoted(endpoint.user))",
             "HostKeyAlias \(Self.quoted(endpoint.listedHost))",
@@ -81,13 +83,13 @@ struct OpenSSHTempFiles: Sendable {
         try Data((lines.joined(separator: "\n") + "\n").utf8).write(to: URL(filePath: configuration))
     }
 
-    /// Writes which keys the server may show.
+    /// Writes a `known_hosts` file with the trusted keys of this server.
     func write(_ known: KnownHosts, about endpoint: SSHEndpoint) throws {
         let lines = known.lines(host: endpoint.listedHost, port: endpoint.listedPort)
         try Data(lines.map { $0 + "\n" }.joined().utf8).write(to: URL(filePath: knownHosts))
     }
 
-    /// Whether a quoted value would end here.
+    /// True for a character that would end a quoted value in the configuration.
     private static func endsQuotedValue(_ character: Character) -> Bool { character == "\"" || character.isNewline }
 
     private static func quoted(_ text: String) -> String { "\"\(text)\"" }

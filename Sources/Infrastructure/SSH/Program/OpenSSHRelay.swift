@@ -1,33 +1,32 @@
-// The bytes between a server and the program `ssh`.
 import NIOCore
 import NIOPosix
 
-/// Lets `ssh` speak with a server over a transport of this program, so that it takes the same route: the same address, jump
-/// hosts and ProxyCommand. Lives on one event loop.
+/// Relays bytes between the `ssh` program and a server. So `ssh` reaches the server as Evenkeel does: with the same
+/// address, jump hosts and ProxyCommand. Use the relay on one event loop only.
 ///
-/// The server's host key passes here in clear. It is checked by the same rules as libssh2's, before `ssh` sees it; `ssh` then
-/// verifies that the server holds that very key.
+/// The server sends its host key unencrypted. The relay checks that key by the same rules as for libssh2, before `ssh`
+/// sees it. `ssh` then verifies that the server owns that key.
 final class OpenSSHRelay: SSHTransportDelegate {
     let endpoint: SSHEndpoint
     let loop: any EventLoop
     weak var transport: (any SSHTransport)?
     var noBannerError: () -> SSHError
-    /// What `ssh` writes is bounded by the windows of its channels.
+    /// The relay ignores this flag, because the flow control of the SSH channels already limits how much `ssh` writes.
     var isCongested = false
-    /// Fulfilled when the program has ended.
+    /// Fulfilled when `ssh` has exited.
     let ended: EventLoopPromise<Void>
-    /// Decides about the server's key.
+    /// Throws if the server's host key is not trusted.
     private let verifyHostKey: (SSHPublicKey) throws -> Void
     private var handshakeParser = SSHHandshakeParser()
     private var isHostKeyVerified = false
-    /// Bytes of the server for which there is no program yet.
+    /// Bytes from the server that are not yet passed to `ssh`.
     private var bufferedBytes = ByteBuffer()
     private var process: ProxyCommandProcess?
     private var program: (any Channel)?
     private var isTransportClosed = false
     private var login: EventLoopPromise<Void>?
     private var deadline: Scheduled<Void>?
-    /// Why the login has failed, where this side knows it.
+    /// The reason why the login failed. Nil if only `ssh` knows the reason.
     private var cause: (any Error)?
 
     init(_ endpoint: SSHEndpoint, on loop: any EventLoop, verifyHostKey: @escaping (SSHPublicKey) throws -> Void) {
@@ -55,7 +54,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
         bufferedBytes = ByteBuffer()
     }
 
-    /// The program then says what it makes of that, and ends.
+    /// Closes the input of `ssh`, which then prints its error and exits.
     func transportClosed(reason: String?) {
         guard !isTransportClosed else { return }
         isTransportClosed = true
@@ -66,7 +65,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
 
     func disconnect() { abort(SSHError.connectionClosed(endpoint)) }
 
-    /// Ends the program and the connection.
+    /// Ends `ssh` and closes the connection.
     func abort(_ error: any Error) {
         cause = cause ?? error
         transport?.close()
@@ -75,7 +74,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
 
     // MARK: The program's side
 
-    /// Starts the program, and waits until it is logged in.
+    /// Starts `ssh` and waits until it has logged in.
     func logIn(_ command: String, master: String, _ timeouts: SSHTimeouts, _ promise: EventLoopPromise<Void>) {
         if let cause { return promise.fail(cause) }
         login = promise
@@ -114,7 +113,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
         }
     }
 
-    /// `ssh` makes its socket when it is logged in, and says so to nobody.
+    /// Polls for the control socket. Its creation is the only sign that `ssh` has logged in.
     private func waitForControlSocket(_ master: String, _ limit: Duration, isLoggingIn: Bool = false) {
         guard login != nil else { return }
         if POSIXCalls.exists(master) {
@@ -132,7 +131,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
 
     fileprivate func send(_ bytes: ByteBuffer) { transport?.send(bytes) }
 
-    /// The program has closed its output.
+    /// Cleans up after `ssh` has closed its output.
     fileprivate func end() {
         deadline?.cancel()
         transport?.close()
@@ -145,7 +144,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
         ended.succeed()
     }
 
-    /// What the program's last words mean.
+    /// The error that corresponds to the last line of the standard error of `ssh`.
     private var exitError: SSHError {
         let errorLine = process?.lastErrorLine ?? ""
         if let methods = errorLine.firstRange(of: "Permission denied (") {
@@ -159,7 +158,7 @@ final class OpenSSHRelay: SSHTransportDelegate {
     }
 }
 
-/// Takes what the program writes.
+/// Passes the output of `ssh` to the relay.
 private final class OpenSSHOutputHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 

@@ -2,7 +2,7 @@ import NIOCore
 import NIOPosix
 
 extension SSHConnection {
-    /// Connects by the program `ssh`, which logs in with the same keys as libssh2 would, and trusts the same servers.
+    /// Connects through the `ssh` program. Uses the same keys and trusts the same servers as a libssh2 connection.
     static func connect(
         by program: OpenSSHProgram,
         _ route: SSHConnectionRoute,
@@ -40,7 +40,7 @@ extension SSHConnection {
         defer { listener.close(promise: nil) }
         let relay = try await route.open { loop in
             let relay = OpenSSHRelay(endpoint, on: loop) { key in
-                // An authority's signature is for `ssh` to check.
+                // `ssh` checks host certificates itself.
                 guard !key.type.hasSuffix(SSHUserCertificate.suffix) else { return }
                 try hostKeys.verify(key, of: endpoint)
                 try files.write(hostKeys.knownHosts, about: endpoint)
@@ -62,7 +62,7 @@ extension SSHConnection {
         return relay
     }
 
-    /// Opens the connection to the program that carries all channels. The program ends with it.
+    /// Connects to the control socket of `ssh`, which carries all channels. Closing this connection ends `ssh`.
     private static func open(
         _ master: String,
         of relay: NIOLoopBound<OpenSSHRelay>

@@ -5,11 +5,12 @@ package struct PlaybookFunctions: Codable, Hashable, Sendable {
     package var file: String
     package var text: String
 
-    /// Each file travels in an environment variable with this prefix. So it does not count towards the size of a
-    /// script, does not change the line numbers in its errors, and is not in the node's process list.
+    /// The text of each included file is passed to the script in an environment variable with this prefix. So the text
+    /// does not count toward the script's size limit, and does not shift line numbers in errors. It also does not
+    /// appear in the node's process list.
     static let variablePrefix = "_evenkeel_functions_"
 
-    /// The functions with which preflight scripts report.
+    /// The environment variable that defines the shell functions with which preflight scripts report their findings.
     package static var preflightVariables: [String: String] {
         ["\(variablePrefix)preflight": BuiltInPlaybooks.text(of: "library/preflight.sh") ?? ""]
     }
@@ -20,7 +21,8 @@ extension Playbook {
     package func variables(_ environment: PlaybookEnvironment, inputs: [String: String]) -> [String: String] {
         var variables = environment.variables(inputs: inputs)
         for (index, file) in functions.enumerated() {
-            // All numbers have four digits, so that the names sort in the order of the files.
+            // Start the numbers at 1000, so that all have four digits. The variable names then sort in the order of the
+            // files.
             variables["\(PlaybookFunctions.variablePrefix)\(1000 + index)"] = file.text
         }
         return variables

@@ -1,22 +1,22 @@
 import BuiltInPlaybooks
 
-/// Finds the files that a playbook includes, and keeps each of them.
+/// Loads the files that a playbook includes, and records their text.
 final class PlaybookIncludeResolver {
-    /// What an `include` names.
+    /// The content of an included file.
     enum Content {
         case functions(PlaybookFunctions)
         case playbook(Playbook)
     }
 
     private(set) var resolved: ResolvedPlaybookText
-    /// The folder of the playbook as it was named, with its slash; empty for the working folder.
+    /// The playbook's folder as the user wrote it, with a trailing slash. Empty for the working folder.
     private let folder: String
     private let read: Playbook.ReadFile
     /// The files that are being read at the moment, outermost first.
     private var stack: [(path: String, isBuiltIn: Bool)] = []
     private var count = 0
 
-    /// Files that include each other many times must not fill the memory.
+    /// Limits the number of includes, so that files that include each other many times cannot exhaust the memory.
     private static let maxCount = 100
 
     init(file: String, text: String, read: @escaping Playbook.ReadFile) {
@@ -25,7 +25,7 @@ final class PlaybookIncludeResolver {
         self.read = read
     }
 
-    /// - Returns: nil after a complaint.
+    /// - Returns: nil if a problem was reported.
     func content(_ node: LocatedYAML) -> Content? {
         guard let name = node.singleLine("the file") else { return nil }
         count += 1
@@ -50,7 +50,7 @@ final class PlaybookIncludeResolver {
         }
     }
 
-    /// A file beside the playbook comes before a built-in one. A built-in playbook includes only built-in files.
+    /// A local file has priority over a built-in one. A built-in playbook includes only built-in files.
     private func find(_ path: String, builtIn name: String, _ node: LocatedYAML) -> (String, isBuiltIn: Bool)? {
         let builtIn = BuiltInPlaybooks.text(of: name)
         if let known = resolved.included.first(where: { $0.path == path }) {

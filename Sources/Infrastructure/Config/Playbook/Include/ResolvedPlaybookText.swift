@@ -1,8 +1,8 @@
-/// The text of a playbook, followed by the text of each file that it includes. Plans and orders hold this, so a run does
-/// not depend on files or on the version of the program. Without includes it is the playbook's own text.
+/// The text of a playbook, followed by the text of each included file. Plans and signed orders store this text. So a
+/// run does not depend on local files, or on the files built into one Evenkeel version.
 package struct ResolvedPlaybookText: Hashable, Sendable {
     package struct File: Hashable, Sendable {
-        /// The path from the playbook's folder.
+        /// The path relative to the playbook's folder.
         package var path: String
         package var text: String
     }
@@ -10,7 +10,7 @@ package struct ResolvedPlaybookText: Hashable, Sendable {
     package var mainText: String
     package var included: [File]
 
-    /// This begins the line before each included file.
+    /// The start of the marker line in front of each included file.
     static let separator = "\n--- # included file: "
 
     package init(_ text: String) {

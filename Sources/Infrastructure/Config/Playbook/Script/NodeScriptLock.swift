@@ -1,10 +1,10 @@
-/// Keeps the scripts of one node from running beside each other, whoever started them.
+/// A lock on a node that lets only one Evenkeel script run there at a time, even from different runs.
 ///
-/// A script outlives the connection that started it, and the process of whoever started it. The lock lies on the node:
-/// the kernel gives a `flock` back when its holder ends, however that may be. Where a node has no `flock` command, a
-/// hard link names the holder by its process, its start and the boot.
+/// A script can outlive its SSH connection and the Evenkeel process, so the lock is a file on the node. It normally
+/// uses `flock`, which the kernel releases when the holder ends. If the node has no `flock` command, the lock is a hard
+/// link to a file. That file has the holder's process ID, start time and boot ID.
 package struct NodeScriptLock: Hashable, Sendable {
-    /// The lock's file, without its folder.
+    /// The name of the lock file, without its folder.
     let file: String
 
     /// - Parameter node: the node's name in the cluster.
@@ -14,11 +14,11 @@ package struct NodeScriptLock: Hashable, Sendable {
                 || byte == 0x2E
         }
         let name = node.utf8.map { isPlain($0) ? String(UnicodeScalar($0)) : "_\(String($0, radix: 16))" }.joined()
-        // A file's name has 255 bytes at most.
+        // A file name is limited to 255 bytes.
         file = "lock-" + name.prefix(200)
     }
 
-    /// Sets `_evenkeel_lock` to the file; to nothing where none can be written.
+    /// Shell lines that set `_evenkeel_lock` to the lock file's path. The variable is empty if no folder is writable.
     var findFileLines: [String] {
         [
             "_evenkeel_lock=",
@@ -32,8 +32,8 @@ package struct NodeScriptLock: Hashable, Sendable {
         ]
     }
 
-    /// Takes the lock for the subshell that this is part of, which keeps it on its descriptor 9; where it is taken,
-    /// `_evenkeel_refusal` says so.
+    /// Shell lines that take the lock for the current subshell, on file descriptor 9. If another script holds the lock,
+    /// the lines set the variable `_evenkeel_refusal` instead.
     static let acquireLines =
         [
             "_evenkeel_refusal=",
@@ -44,8 +44,11 @@ package struct NodeScriptLock: Hashable, Sendable {
             "else",
         ] + acquireByLinkLines + ["fi"]
 
-    /// The link with the highest number says who holds the lock. Whoever finds that holder gone makes the next number, which
-    /// only one can. The last links stay, so that a starter that is slow to make its own meets the one before.
+    /// Shell lines that take the lock on a node without the `flock` command, by creating numbered hard links.
+    ///
+    /// The link with the highest number names the lock's holder. If that process has ended, a script takes the lock by
+    /// creating the link with the next number. `ln` fails if the link exists, so only one script succeeds. Recent links
+    /// are not deleted, so that a slow script cannot create an old number again.
     private static let acquireByLinkLines = [
         #"_evenkeel_start() { sed 's/^.*) //' "/proc/$1/stat" 2>/dev/null | cut -d ' ' -f 20; }"#,
         "_evenkeel_boot=$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)",
@@ -71,17 +74,20 @@ package struct NodeScriptLock: Hashable, Sendable {
         #"rm -f "$_evenkeel_lock~$((_evenkeel_top - 20))""#,
         "break",
         "fi",
-        // Neither our link nor a faster one's: the file system has no links, and there is no lock then.
+        // If `ln` failed although the link does not exist, the file system does not support hard links. Run the script
+        // without a lock.
         #"[ -e "$_evenkeel_next" ] || break"#,
         "done",
         #"rm -f "$_evenkeel_mine""#,
     ]
 
-    /// Runs the command in `$@` and writes down its process id beside the lock. `timeout` makes a process group of that number.
+    /// Shell code that runs the command in `$@`, and writes its process ID to a file next to the lock file. If the
+    /// command is `timeout`, that ID is also the ID of the script's process group.
     static let runRecordingPID =
         #"sh -c '{ echo $$ >"$0"; } 2>/dev/null; exec "$@"' "${_evenkeel_lock:+$_evenkeel_lock.process}" "$@""#
 
-    /// Prints the process id of whatever has kept this subshell from the lock, and ends the shell with 0.
+    /// Shell lines that try to take the lock, to find out whether a script holds it. If a script holds the lock, they
+    /// print its process ID and exit with 0. Otherwise they release the lock again.
     static func reportHolderLines(terminate: Bool) -> [String] {
         let kill =
             #"kill -s TERM -- "-$_evenkeel_process" 2>/dev/null || kill -s TERM "$_evenkeel_process" 2>/dev/null"#
@@ -98,6 +104,7 @@ package struct NodeScriptLock: Hashable, Sendable {
         ]
     }
 
-    /// Gives back what the kernel does not: the link stays, and names nobody.
+    /// A shell line that releases the lock on a node without `flock`, by emptying the file that names the holder. A
+    /// `flock` needs no such line, because the kernel releases it.
     static let releaseLine = #"[ -z "${_evenkeel_held-}" ] || printf '' >"$_evenkeel_held""#
 }

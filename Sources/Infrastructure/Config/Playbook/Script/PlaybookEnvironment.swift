@@ -1,13 +1,13 @@
-/// What every script is told about its node and its run, apart from the playbook's inputs.
+/// The environment variables that Evenkeel sets for every script: the node, its role, the versions and the run.
 package struct PlaybookEnvironment: Hashable, Sendable {
     package var node: String
     package var role: PlaybookNodeRole
-    /// The node's version before, as `v1.35.4`; empty where the campaign is no upgrade.
+    /// The node's version before the upgrade, such as `v1.35.4`. Empty if the plan is not an upgrade.
     package var fromVersion: String
-    /// The version the node is to have; empty where the campaign is no upgrade.
+    /// The node's target version. Empty if the plan is not an upgrade.
     package var targetVersion: String
     package var runID: String
-    /// Of an upgrade with a way back: `trial`, `back` or `confirm`; else empty.
+    /// The phase of an upgrade that can be rolled back: `trial`, `back` or `confirm`. Empty for other plans.
     package var upgradeStep = ""
 
     package init(
@@ -24,9 +24,9 @@ package struct PlaybookEnvironment: Hashable, Sendable {
         self.runID = runID
     }
 
-    /// The variables that a script sees.
+    /// All variables for a script.
     ///
-    /// - Parameter inputs: The playbook's resolved inputs; they never replace a variable of Evenkeel's own.
+    /// - Parameter inputs: The playbook's resolved inputs. They never override a variable that Evenkeel sets.
     package func variables(inputs: [String: String] = [:]) -> [String: String] {
         let builtIn = [
             "NODE": node, "ROLE": role.rawValue, Self.fromVersionName: fromVersion,
@@ -41,7 +41,7 @@ package struct PlaybookEnvironment: Hashable, Sendable {
     package static let fromVersionName = "FROM_VERSION"
     package static let targetVersionName = "TARGET_VERSION"
 
-    /// Names that the shell or the loader gives a meaning to: as an input they would change how scripts run.
+    /// Variables that the shell or the dynamic loader uses. An input with such a name would change how scripts run.
     private static let reservedNames: Set<String> = [
         "BASHOPTS", "BASH_ENV", "CDPATH", "ENV", "EUID", "HOME", "IFS", "LINENO", "OLDPWD", "OPTARG", "OPTIND",
         "PATH", "PPID", "PS1", "PS2", "PS4", "PWD", "SHELL", "SHELLOPTS", "UID", "_",

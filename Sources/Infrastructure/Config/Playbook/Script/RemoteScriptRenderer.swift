@@ -1,27 +1,29 @@
-/// Makes what a node's shell reads on its standard input to run one script.
+/// Builds the shell text that runs one playbook script on a node. The text is sent to the standard input of `sh -s`.
 package enum RemoteScriptRenderer {
-    /// The longest script or value, in bytes: Linux refuses a single argument or variable of 128 KiB or more
-    /// (`MAX_ARG_STRLEN`), which the name and a margin share.
+    /// The maximum size of a script or a variable. Linux refuses an argument or variable of 128 KiB or more
+    /// (`MAX_ARG_STRLEN`). The limit here is lower, to leave a margin and room for the variable's name.
     package static let maxTextBytes = 96 * 1024
 
-    /// How long a script that ignores SIGTERM goes on after its time is up.
+    /// The time between SIGTERM and SIGKILL for a script that has timed out.
     package static let killDelay: Duration = .seconds(10)
 
     /// How a script becomes root.
     package enum SudoMode: Hashable, Sendable {
-        /// It runs as the user who logs in.
+        /// The script runs as the login user.
         case no
-        /// Through sudo, which must not ask for a password.
+        /// The script runs with sudo, which must not ask for a password.
         case sudo
-        /// Through sudo, which gets the password on its standard input if it asks: no argument ever has it.
+        /// The script runs with sudo. The password is sent on standard input, never as an argument.
         case sudoWithPassword(String)
     }
 
-    /// The command that reads the rendered text on the node, and what comes before the text.
+    /// Returns the remote command that executes the shell text from `render`, and the input to send before that text.
     ///
-    /// Nothing of the environment has to pass sudo, since the text itself sets the variables. sudo reads a password a
-    /// byte at a time and nothing after its line. Where it needs none, the line must not get to the shell that runs the
-    /// script: everything before the mark is thrown away, whoever has read how much of it.
+    /// The shell text sets its own variables, so sudo need not preserve the environment.
+    ///
+    /// With a sudo password, the input starts with the password line and a marker line. If sudo does not ask for the
+    /// password, the script's shell would read the password as a command. To prevent that, the remote command discards
+    /// all input up to the marker line.
     package static func invocation(_ become: SudoMode) -> (command: String, preamble: String) {
         switch become {
         case .no: ("sh -s", "")
@@ -37,20 +39,20 @@ package enum RemoteScriptRenderer {
 
     private static let scriptStartMarker = "# the script begins"
 
-    /// The text for the standard input of `sh -s`.
+    /// Returns the shell text that runs one script on a node. Send the text to the standard input of `sh -s`.
     ///
-    /// Values stand in it in single quotes and reach the script as environment variables: they are never part of a
-    /// shell line, nor of any process's arguments. The script runs under its ``ScriptInterpreter``, with empty standard input.
-    /// The whole is one compound command, so that a text cut short by a lost connection runs nothing at all. Both of the
-    /// script's streams come as one, through a relay that goes on reading when nobody is there any more: a script that
-    /// has begun does not die half-way of its next line of output.
+    /// Values are single-quoted and reach the script as environment variables, never as code or process arguments. The
+    /// script runs with its ``ScriptInterpreter`` and empty standard input.
+    ///
+    /// The text is one compound command. So if a lost connection truncates the text, nothing runs. The script's stdout
+    /// and stderr go to a relay process that keeps reading after a disconnect. So the script does not die of SIGPIPE.
     ///
     /// - Parameters:
-    ///   - timeout: Enforced on the node where it has a `timeout` command; without one the caller's own limit is the
-    ///     only one.
-    ///   - lock: Held while the script runs; where another one holds it, nothing runs.
-    ///   - ticket: Shown to the node once it has the lock; where it does not hold, nothing runs. Nil for a script of no run.
-    ///   - isQuestion: The script answers no with exit code 1, which then arrives as ``answerNo``.
+    ///   - timeout: Enforced on the node if it has a `timeout` command. Otherwise only the caller's timeout applies.
+    ///   - lock: Held while the script runs. If another script holds the lock, nothing runs.
+    ///   - ticket: The fencing token, which the node checks after the lock is taken. If the node rejects the token,
+    ///     nothing runs. Nil outside a run.
+    ///   - isYesNoScript: If true, exit code 1 means "no" and is reported as ``answerNoExitCode``.
     package static func render(
         _ script: String,
         environment: [String: String],
@@ -75,21 +77,23 @@ package enum RemoteScriptRenderer {
         return (lines + timeoutLines(timeout) + launchLines(lock, ticket)).joined(separator: "\n") + "\n"
     }
 
-    /// sudo ends with 1 when it refuses, so exit code 1 alone does not show that a script has run and said no.
+    /// The exit code that is reported when a yes/no script answers "no". The script's own code 1 is ambiguous, because
+    /// sudo also exits with 1 when it refuses a command.
     package static let answerNoExitCode = 81
 
-    /// Turns the script's exit code 1 into ``answerNo``. A script that itself ends with that code has failed.
+    /// Shell code that changes a yes/no script's exit code 1 to ``answerNoExitCode``. If the script itself exits with
+    /// ``answerNoExitCode``, it is reported as failed.
     private static let mapAnswerExitCode =
         #"set -- sh -c '"$@"; code=$?; case $code in 1) exit \#(answerNoExitCode) ;; \#(answerNoExitCode)) exit 2 ;; esac; exit $code' sh "$@""#
 
-    /// These commands stand in the script's first line, so its line numbers stay right.
+    /// Commands that load the included functions. They go on the script's first line, so line numbers stay correct.
     private static func loadFunctions(in environment: [String: String]) -> String {
         let names = environment.keys.filter { $0.hasPrefix(PlaybookFunctions.variablePrefix) }.sorted()
         return names.map { "eval \"$\($0)\"; unset \($0); " }.joined()
     }
 
-    /// Puts `timeout` before the command in `$@`. A non-login shell often lacks the administrator's folders. `timeout` is
-    /// tried before use: that of old busybox releases takes other options, or no `-k`.
+    /// Shell lines that put `timeout` before the command in `$@`. They first test that `timeout` works, because old
+    /// BusyBox versions have other options or no `-k`. They also extend `PATH`, which often lacks the sbin folders.
     private static func timeoutLines(_ timeout: Duration) -> [String] {
         let limit = wholeSeconds(timeout)
         let delay = wholeSeconds(killDelay)
@@ -103,8 +107,9 @@ package enum RemoteScriptRenderer {
         ]
     }
 
-    /// Runs the command in `$@` under the lock and ends with its exit code. The command has neither the lock nor the way
-    /// of its exit code, or what it leaves running would keep both.
+    /// Shell lines that run the command in `$@` while holding the lock, and exit with the command's exit code. The
+    /// command inherits neither the lock's file descriptor nor the pipe that carries the exit code. Otherwise a
+    /// background process of the script would keep both open.
     private static func launchLines(_ lock: NodeScriptLock?, _ ticket: ScriptFencingToken?) -> [String] {
         let streams = "</dev/null 2>&1 3>&- 4>&- 9>&-"
         let guarded =
@@ -121,36 +126,38 @@ package enum RemoteScriptRenderer {
             + ["} | \(relay); } 3>&1 )", "exit \"${_evenkeel_end:-137}\"", "}"]
     }
 
-    /// The text for the standard input of `sh -s` that finds the script which runs under the lock.
+    /// Returns the text for `sh -s` that finds the script which holds the lock.
     ///
-    /// It prints the script's process id, or nothing where the machine does not know it, and ends with 0. Where no script
-    /// runs, it ends with ``noScript``.
+    /// The text prints the script's process ID, if known, and exits with 0. If no script runs, it exits with
+    /// ``noScriptExitCode``.
     ///
-    /// - Parameter isToEnd: the script and all that it has started get a SIGTERM. Where the node has the `timeout` command, a
-    ///   SIGKILL follows after ``killDelay``.
+    /// - Parameter terminate: if true, the script and its child processes get SIGTERM. If the node has the `timeout`
+    ///   command, SIGKILL follows after ``killDelay``.
     package static func findRunningScript(under lock: NodeScriptLock, terminate: Bool) -> String {
         (["{"] + lock.findFileLines + NodeScriptLock.acquireLines
             + NodeScriptLock.reportHolderLines(terminate: terminate) + ["exit \(noScriptExitCode)", "}"])
             .joined(separator: "\n") + "\n"
     }
 
-    /// No shell and no sudo ends with it.
+    /// The exit code for "no script is running". Neither a shell nor sudo uses this code.
     package static let noScriptExitCode = 78
 
-    /// Whoever has the lock shows the ticket.
+    /// Shell lines that check the fencing token, so that a run that was taken over cannot start scripts. The check
+    /// happens only if the lock was taken.
     private static func ticketCheckLines(_ ticket: ScriptFencingToken?) -> [String] {
         guard let ticket else { return [] }
         return [#"if [ -z "$_evenkeel_refusal" ] && [ -n "$_evenkeel_lock" ]; then"#] + ticket.checkLines + ["fi"]
     }
 
-    /// Opens the branch in which the script runs.
+    /// Shell lines that report why the node refuses the script, if it does. They end by opening the `if` branch in
+    /// which an accepted script runs.
     private static let rejectionLines =
         [#"[ -z "$_evenkeel_refusal" ] || { \#(NodeScriptLock.releaseLine); }"#, "case $_evenkeel_refusal in"]
         + ScriptFencingToken.RejectionReason.allCases.map { refusal in
             "\(refusal)) printf '%s\\n' '\(refusal.marker)' >&2; echo \(refusal.exitCode) >&3 ;;"
         } + ["esac", #"if [ -z "$_evenkeel_refusal" ]; then"#]
 
-    /// A word that the shell reads back as exactly this text.
+    /// Quotes a text as one literal shell word.
     package static func quoted(_ text: String) -> String {
         "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'\''"#) + "'"
     }
@@ -161,10 +168,10 @@ package enum RemoteScriptRenderer {
     }
 }
 
-/// A script or its environment that cannot be handed to a shell.
+/// A script or one of its variables cannot be passed to a shell.
 package enum PlaybookScriptError: Error, Hashable, Sendable, CustomStringConvertible {
     case badName(String)
-    /// What it is in; the value itself is never told.
+    /// A script or a variable contains a NUL byte. The associated value is only its name, never its content.
     case containsNUL(String)
     case tooLong(String, bytes: Int)
 

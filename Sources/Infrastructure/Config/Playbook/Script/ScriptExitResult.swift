@@ -4,12 +4,13 @@ package enum ScriptExitResult: Hashable, Sendable {
     case failed(code: Int32)
     case timedOut
 
-    /// Judges an exit code.
+    /// Determines from an exit code how the script ended.
     ///
-    /// `timeout` of coreutils answers 124, or 137 after it had to kill; busybox's leaves the script's own end, 143 or
-    /// 137. A script can end with these by itself, so they mean a timeout only once the time is up.
+    /// After a timeout, the `timeout` command of coreutils exits with 124, or with 137 after SIGKILL. The `timeout`
+    /// command of BusyBox passes on the script's status, 143 or 137. A script can also exit with these codes itself. So
+    /// they mean a timeout only if `elapsed` has reached `timeout`.
     ///
-    /// - Parameter elapsed: From before the script was handed over until its end was known.
+    /// - Parameter elapsed: The time from sending the script until its exit was known.
     package init(exitCode: Int32, elapsed: Duration, timeout: Duration) {
         switch exitCode {
         case 0: self = .succeeded

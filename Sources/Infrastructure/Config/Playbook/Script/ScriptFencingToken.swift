@@ -1,14 +1,17 @@
-/// By which a node knows whose script it runs, and whether it has run it before.
+/// Identifies the run and the step of a script, so that a node can reject outdated and repeated scripts.
 ///
-/// The node's lock lets one script run at a time, and does not know who should. So the node keeps the largest token that it
-/// has seen beside the lock: a run that was taken over has a smaller one, and its scripts end before they begin. A look at
-/// the lease cannot see to that alone, since the run may stand still between its look and the script.
+/// The node stores the largest token that it has seen. When another Evenkeel process takes over a run, it gets a larger
+/// token. The node then rejects the scripts of the old process.
+///
+/// Checking Evenkeel's Lease in the cluster is not enough. The old process could stall after that check, and send its
+/// script after the takeover.
 package struct ScriptFencingToken: Hashable, Sendable {
-    /// Larger for each new holder of the cluster's lease.
+    /// A number that increases each time another process acquires Evenkeel's Lease in the cluster.
     package var token: Int64
-    /// Names the step and its run, the same for every process that goes on with them; nil for a script that only looks.
+    /// Identifies the step and its run, and stays the same after a resume. Nil for a read-only script.
     package var stepID: String?
-    /// The script is passed over if it was the last one here that did its work, and ended well.
+    /// If true, the node skips a script that has already succeeded. This works only if no other script has changed the
+    /// node since then.
     package var skipsIfSucceeded: Bool
     private var isQuery = false
 
@@ -16,29 +19,29 @@ package struct ScriptFencingToken: Hashable, Sendable {
         (self.token, self.stepID, self.skipsIfSucceeded) = (token, stepID, skipsIfSucceeded)
     }
 
-    /// For scripts of the same run that only look.
+    /// The token for read-only scripts of the same run.
     package var forReadOnlyScript: ScriptFencingToken { ScriptFencingToken(token: token) }
 
-    /// Asks whether the script has done its work, and changes nothing.
+    /// A token that only queries whether the script has already succeeded.
     package var forStatusQuery: ScriptFencingToken {
         var query = self
         (query.skipsIfSucceeded, query.isQuery) = (true, true)
         return query
     }
 
-    /// For the script that takes the step back: afterwards the step is to be done again.
+    /// The token for the step's undo script. After the undo, the step counts as not done.
     package var forUndo: ScriptFencingToken { ScriptFencingToken(token: token, stepID: stepID.map { "\($0)/undo" }) }
 
-    /// Why a node does not run a script, as its shell says it on its standard error, where scripts write nothing.
+    /// The reason why a node did not run a script. The node prints the reason on standard error. A script's own errors
+    /// go to standard output, so they cannot be mistaken for a reason.
     package enum RejectionReason: String, CaseIterable, Sendable {
-        /// Another script runs there.
+        /// Another script is running on the node.
         case busy
-        /// A larger token was seen there.
+        /// The node has seen a larger token: another run has taken over.
         case overtaken
-        /// The script has done its work before.
+        /// The script has already succeeded.
         case ended
 
-        /// What the shell ends with.
         package var exitCode: Int {
             switch self {
             case .busy: 75
@@ -50,7 +53,8 @@ package struct ScriptFencingToken: Hashable, Sendable {
         package var marker: String { "\u{1}evenkeel: \(rawValue)" }
     }
 
-    /// Sets `_evenkeel_refusal` where the script is not to run, and else writes down that it begins. Only under the lock.
+    /// Shell lines that check the token on the node. They set `_evenkeel_refusal` if the script must not run, and
+    /// otherwise record that the script has started. The node's script lock must be held while they run.
     var checkLines: [String] {
         let own = stepID.map { RemoteScriptRenderer.quoted($0.filter { !$0.isWhitespace }) } ?? ""
         return [
@@ -69,10 +73,10 @@ package struct ScriptFencingToken: Hashable, Sendable {
         .filter { !$0.isEmpty }
     }
 
-    /// Writes down how the script has ended.
+    /// Shell lines that record the script's exit code.
     var recordExitLines: [String] { stepID == nil || isQuery ? [] : ["_evenkeel_end=$_evenkeel_code", saveStateLine] }
 
-    /// Where the disk has no room, the old line stays.
+    /// Replaces the state file atomically. If the disk is full, the old state stays.
     private var saveStateLine: String {
         #"{ echo "\#(token) $_evenkeel_work $_evenkeel_end" >"$_evenkeel_lock.new""#
             + #" && mv -f "$_evenkeel_lock.new" "$_evenkeel_lock.last"; } 2>/dev/null || :"#

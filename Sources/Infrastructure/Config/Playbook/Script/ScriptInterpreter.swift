@@ -8,12 +8,14 @@ package struct ScriptInterpreter: Hashable, Sendable {
 
     package init(of script: String) {
         let line = script.hasPrefix("#!") ? script.dropFirst(2).prefix { !$0.isNewline } : ""
-        // A lone `-` ends the options, and `-ec` must still follow.
+        // Drop the arguments `-` and `--` from the `#!` line. They mark the end of the options, but Evenkeel still has
+        // to append the option `-ec`.
         let named = line.split(whereSeparator: \.isWhitespace).map(String.init).filter { $0 != "-" && $0 != "--" }
         words = named.isEmpty ? ["sh"] : named
     }
 
-    /// The program that the node must have. After `env`, that is the first word that is no option and no variable.
+    /// The interpreter that the node must have. For `#!/usr/bin/env …`, this is the first word after `env` that is not
+    /// an option or an assignment.
     package var program: String {
         guard Self.baseName(words[0]) == "env" else { return words[0] }
         return words.dropFirst().first { !$0.hasPrefix("-") && !$0.contains("=") } ?? words[0]
@@ -25,8 +27,9 @@ package struct ScriptInterpreter: Hashable, Sendable {
     package var isPOSIXShell: Bool { Self.posixShells.contains(name) }
     package var isShell: Bool { isPOSIXShell || Self.otherShells.contains(name) }
 
-    /// The shell words that run `script`. A shell stops at the first error. Any other program reads the script from a
-    /// descriptor, so that no file is written and its standard input stays empty.
+    /// The shell command that runs `script`. If the interpreter is a shell, the script stops at the first error. Any
+    /// other interpreter reads the script from a file descriptor. So no file is written, and the script's standard
+    /// input stays empty.
     func command(running script: String) -> String {
         let program = words == ["sh"] ? "sh" : words.map(RemoteScriptRenderer.quoted).joined(separator: " ")
         if isShell { return "\(program) -ec \(RemoteScriptRenderer.quoted(script))" }

@@ -1,4 +1,4 @@
-/// Separates the code of a shell script from the text in it.
+/// Removes comments and quoted text from a shell script.
 enum ShellCodeExtractor {
     /// The lines of a script without comments and quoted text. Expansions in double quotes and here-documents stay.
     static func lines(of script: String) -> [String] {

@@ -1,6 +1,6 @@
 import Support
 
-/// Finds what a shell script probably does not mean: syntax of bash under `sh`, and variables that nothing sets.
+/// Finds probable mistakes in a shell script: bash syntax under `sh`, and variables that are never set.
 package struct ShellScriptLinter: Sendable {
     package struct Warning: Hashable, Sendable {
         /// The line of the script, from 1.
@@ -23,7 +23,7 @@ package struct ShellScriptLinter: Sendable {
         "RANDOM", "REPLY", "SECONDS", "UID",
     ]
 
-    /// Each row has a name for people and a regular expression. The shells dash and ash have none of these.
+    /// Syntax that bash has and dash and ash lack. Each row has a name for the warning and a regular expression.
     private static let bashSyntax: [(name: String, pattern: String)] =
         [
             ("[[ … ]]", #"(?:^|[\s;&|(!])\[\[\s"#), ("(( … ))", #"(?:^|[\s;&|])\(\("#), ("<<<", "<<<"), ("&>", "&>"),
@@ -70,12 +70,14 @@ package struct ShellScriptLinter: Sendable {
 
     private func variableWarnings(in lines: [String], of script: String, _ interpreter: ScriptInterpreter) -> [Warning]
     {
-        // A file that the script loads may set any variable.
+        // Find out whether the script uses `source`, `.` or `eval`. Such code may set any variable, so the linter
+        // cannot tell which variables are unset.
         let loadsFile = lines.contains { $0.contains(/(?:^|[;&|(]|then|do)\s*(?:\.|source|eval)\s/) }
         var known = predefinedVariables.union(Self.assignedNames(in: script))
         var warnings: [Warning] = []
         for (index, line) in lines.enumerated() {
-            // A use with a default, such as ${NAME:-x}, expects that the variable may be missing.
+            // Do not warn about a use with a default, such as `${NAME:-x}`. The script's author expects that the
+            // variable may be unset.
             for match in line.matches(of: /\$\{?([A-Za-z_]\w*)(:?[-=+?])?/)
             where match.2 == nil || !match.0.hasPrefix("${") {
                 let name = String(match.1)
@@ -94,7 +96,8 @@ package struct ShellScriptLinter: Sendable {
         return warnings
     }
 
-    /// The names before `=`, and all words of a line with a command that sets variables.
+    /// The variables that a script may set: names before `=`, and all words on a line with a command such as `read` or
+    /// `for`.
     private static func assignedNames(in text: String) -> Set<String> {
         let setters: Set<Substring> = ["for", "getopts", "local", "mapfile", "read", "readarray", "select"]
         var names: Set<String> = []
