@@ -2,20 +2,23 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Lets a command that continues a run wait for the cluster's API, until the run follows the cluster and waits by itself.
+/// Makes a command that resumes a run wait while the API server is unreachable. A playbook step of that run may be
+/// restarting the API server.
 ///
-/// A step of the run may be restarting the API server. All requests of the command share one wait and one deadline.
+/// The waiting applies only until the run starts its own watch of the cluster. All requests of the command share one
+/// deadline.
 package final class APIServerWait: Sendable {
     private struct State {
         var isActive = true
         var isInterrupted = false
         var since: Instant?
         var lastNote: Instant?
-        /// Once the wait has failed, every further request fails with the same error.
+        /// The error with which the wait for the API server has failed. Once it is set, every further request fails
+        /// with the same error.
         var failure: ClusterAPIError?
     }
 
-    /// How long a run waits for the API. A control plane of one machine is away for as long as its reboot takes.
+    /// The maximum time that a run waits for the API server. A single-node control plane is down for its whole reboot.
     package static let timeout: Duration = .seconds(3600)
     private static let retryInterval: Duration = .seconds(2)
     private static let noteInterval: Duration = .seconds(60)
@@ -27,9 +30,9 @@ package final class APIServerWait: Sendable {
     private let state = Mutex(State())
 
     /// - Parameters:
-    ///   - run: names the run in messages.
-    ///   - steps: the step that may still be running, by node.
-    ///   - note: gets a line when the wait begins, and then every minute.
+    ///   - run: the name of the run in messages.
+    ///   - steps: for each node, the playbook step that may still be executing on the node.
+    ///   - note: receives a message when the wait for the API server begins, and then every minute.
     package init(run: String, steps: [String: String], time: any WallClock, note: @escaping @Sendable (String) -> Void)
     {
         (self.run, self.time, self.note) = (run, time, note)
@@ -40,18 +43,18 @@ package final class APIServerWait: Sendable {
 
     package var isActive: Bool { state.withLock(\.isActive) }
 
-    /// True if a signal has made a waiting request fail.
+    /// True if a signal, such as Ctrl-C, has made a request fail while the request waited for the API server.
     package var wasInterrupted: Bool { state.withLock { $0.isInterrupted && $0.failure != nil } }
 
-    /// From now on requests have their usual timeouts.
+    /// Stops waiting for the API server. From now on, requests have their usual timeouts.
     package func end() { state.withLock { $0.isActive = false } }
 
-    /// Waiting requests fail at their next try.
+    /// Makes all requests that are waiting for the API server fail at their next attempt.
     package func interrupt() { state.withLock { $0.isInterrupted = true } }
 
-    /// Returns when the request that failed with `error` is to be sent again.
+    /// Waits until the request that failed with `error` should be retried.
     ///
-    /// - Throws: `ControlError.unreachable` after the limit or an interruption.
+    /// - Throws: `ClusterAPIError.unreachable` after the timeout or an interruption.
     package func pause(after error: ClusterAPIError) async throws {
         let now = time.now
         let line: String? = try state.withLock { state in
@@ -79,7 +82,7 @@ package final class APIServerWait: Sendable {
 }
 
 extension APIServerWait? {
-    /// Repeats `body` while the cluster is unreachable. If this optional is nil, `body` runs once.
+    /// Repeats `body` while the cluster is unreachable. If called on a nil `APIServerWait`, runs `body` only once.
     package func retrying<Value>(_ body: () async throws -> Value) async throws -> Value {
         while true {
             do {

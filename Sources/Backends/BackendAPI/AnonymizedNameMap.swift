@@ -1,20 +1,23 @@
 package import ClusterModel
 import Foundation
 
-/// The names that an anonymous snapshot does not have, each with its replacement.
+/// Maps the real names in a cluster to their aliases in an anonymized snapshot.
 ///
-/// The list stays at the site. It translates a plan back that was made elsewhere.
+/// The snapshot can be sent elsewhere for planning, while this map stays with the cluster's owner. The map then
+/// restores the real names in the plan that comes back.
 package struct AnonymizedNameMap: Sendable {
-    /// When the names were replaced. The snapshot and its plans have the same moment, which tells this list from others.
+    /// The time when the snapshot was anonymized. The snapshot and the plans made from it store the same time. So the
+    /// time shows which name map belongs to a plan.
     package let at: Instant
-    /// Words and whole names, sorted by name.
+    /// The real names with their aliases, sorted by name. Contains both whole names and the single words of which names
+    /// consist.
     private let names: [(name: String, alias: String)]
 
     package init(_ names: [(name: String, alias: String)], at: Instant) { (self.names, self.at) = (names, at) }
 
-    /// Reads what `text` has written; nil for anything else.
+    /// Parses the format of `text`. Nil for any other input.
     package init?(text: String) {
-        // A spreadsheet ends lines in its own way, and puts quotes around values.
+        // Accept files saved by a spreadsheet, which changes the line endings and quotes the values.
         let lines = text.split(whereSeparator: \.isNewline).map { line in
             line.split(separator: "\t").map { $0.trimmingCharacters(in: ["\"", " "]) }
         }
@@ -24,17 +27,18 @@ package struct AnonymizedNameMap: Sendable {
         self.init(lines.dropFirst().map { (name: $0[0], alias: $0[1]) }, at: at)
     }
 
-    /// One line for each name, with a tab before its replacement. The first line has the moment.
+    /// The name map as text. The first line has the time of the anonymization. Each further line has a real name, a tab
+    /// and the alias.
     package var text: String {
         ([(name: Self.mark, alias: "\(at)")] + names).map { "\($0.name)\t\($0.alias)\n" }.joined()
     }
 
     private static let mark = "#"
 
-    /// What stands for a whole name; nil where the snapshot did not have it.
+    /// Returns the alias of a whole name. Nil if the snapshot did not contain the name.
     package func alias(of name: String) -> String? { names.first { $0.name == name }?.alias }
 
-    /// The same text with the true names: they were replaced word by word.
+    /// Returns the text with the real names. Aliases are replaced word by word.
     package func restored(in text: String) -> String {
         let names = Dictionary(names.map { ($0.alias, $0.name) }, uniquingKeysWith: { first, _ in first })
         var result: [UInt8] = []

@@ -1,68 +1,73 @@
 package import ClusterModel
 
-/// An orchestrator's cluster, as runs and commands use it. Only the edge makes one.
+/// The interface through which runs and commands use a cluster of any orchestrator. Only the code of the CLI commands
+/// creates a backend.
 ///
-/// A part that the orchestrator does not have is nil: what needs it is refused with a word on it, or left out.
+/// The property of an optional feature is nil if the orchestrator lacks the feature. Work that needs a missing feature
+/// is refused with a message, or skipped.
 package protocol ClusterBackend: ClusterMaintenanceAPI {
     /// The orchestrator's name, for example `Kubernetes`.
     var system: String { get }
-    /// What people call this cluster, where their settings do not say.
+    /// The name of the cluster, used if the settings give none.
     var clusterName: String { get }
     /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
     var notReadyDelay: Duration { get }
 
-    /// What tells this cluster from all others for as long as it lives; nil where it does not tell.
+    /// Returns an ID that is unique to this cluster and never changes. Nil if the cluster has none.
     func identity() async throws -> String?
     /// Asks the API once whether it is ready.
     ///
-    /// - Throws: `ControlError` where it does not answer.
+    /// - Throws: `ClusterAPIError` if the API does not answer.
     func isReady() async throws -> Bool
-    /// Returns if the API can see the present state of the cluster, so that a quiet watch means that nothing has changed.
+    /// Checks that the API can read the present state of the cluster. If the check succeeds, a watch that sends no
+    /// events really means that nothing has changed.
     ///
-    /// - Throws: `ControlError.unreachable` if the API does not answer, or cannot read its storage.
+    /// - Throws: `ClusterAPIError.unreachable` if the API does not answer, or cannot read its storage.
     func confirmLiveState() async throws
-    /// The node as it is; nil where the cluster has none of this name.
+    /// Reads the current state of a node. Nil if the cluster has no node with this name.
     func readNode(_ name: String) async throws -> Node?
-    /// Why a node that keeps its pods cannot be closed to new ones; nil where it can.
+    /// The reason why this orchestrator cannot cordon a node without moving its pods. Nil if it can.
     var cordonUnsupportedReason: String? { get }
-    /// Makes the node schedulable again.
+    /// Makes the node schedulable again, but only if `owner` has cordoned it.
     ///
-    /// - Parameter owner: whose cordon it must be; nil for one that names nobody.
+    /// - Parameter owner: the owner that Evenkeel recorded on the node when it set the cordon. Nil for a cordon without
+    ///   a recorded owner.
     func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome
-    /// Why pods that were told to leave a node are still there, a sentence each.
+    /// Returns why evicted pods are still on the node, with one sentence for each reason.
     func evictionDelays(on node: String) async throws -> [String]
 
-    /// Who has the cluster; nil where nobody has.
+    /// Reads the cluster's lock. Nil if the lock is free.
     func lock() async throws -> ClusterLock?
-    /// Takes the cluster from `holder`.
+    /// Frees the cluster's lock by force, but only if `holder` holds the lock.
     ///
-    /// - Returns: who has it in truth, where that is another one; nothing was done then.
+    /// - Returns: the actual holder, if the lock has a different holder. In that case nothing was changed.
     func breakLock(of holder: String) async throws -> String?
 
     /// Starts a pod on a cordoned node, to check the node after its maintenance.
     var probePods: (any ProbePodAPI)? { get }
-    /// Where a campaign is kept, so that another machine can take it over.
+    /// Stores the state of a run in the cluster, so that Evenkeel on another computer can continue the run.
     var store: (any RunStateStore)? { get }
-    /// Where the records of unattended maintenance are kept.
+    /// Stores in the cluster the records of `evenkeel maintain`, the command that maintains nodes without a user
+    /// present.
     var maintenanceRecords: (any MaintenanceRecordStore)? { get }
-    /// What replacing a node needs.
+    /// The operations that are needed to replace a node.
     var nodeReplacement: (any NodeReplacementAPI)? { get }
-    /// What emptying a node without its machine needs.
+    /// The operations that remove the pods from a node whose machine is powered off.
     var poweredOffNodes: (any PoweredOffNodeAPI)? { get }
-    /// Where people who look at a node learn what is done to it.
+    /// Records events and conditions that show users the maintenance of a node.
     var eventRecorder: (any EventRecorder)? { get }
-    /// What has to be on a machine before a pod can start there.
+    /// Finds the container images that the pods of a workload need.
     var images: (any WorkloadImageSource)? { get }
-    /// What the orchestrator tells of its own health.
+    /// Reads the orchestrator's own health data.
     var health: (any HealthSource)? { get }
-    /// What a snapshot in a file needs.
+    /// Takes snapshots of the cluster that can be saved to a file.
     var snapshots: (any SnapshotSource)? { get }
 
-    /// Closes all connections; the backend is of no use afterwards.
+    /// Closes all connections. The backend cannot be used afterwards.
     func shutdown() async throws
 }
 
-/// An orchestrator has these parts only where it says so.
+/// By default, a backend has none of the optional features.
 extension ClusterBackend {
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
@@ -85,23 +90,24 @@ extension ClusterBackend {
         try await uncordon(node: node, cordonedBy: owner)
     }
 
-    /// Takes the cluster from the one that is called so; of a longer name, the first word is enough: the run's own.
+    /// Frees the cluster's lock by force, if the named holder holds it. A holder's full name is `RUN-ID USER@HOST`, but
+    /// `name` may also be just the run ID.
     ///
-    /// - Returns: as ``breakLock(of:)`` does.
+    /// - Returns: the same as ``breakLock(of:)``.
     package func breakLock(ofHolderNamed name: String) async throws -> String? {
         let holder = try await lock()?.holder ?? ""
         return try await breakLock(of: holder.hasPrefix("\(name) ") ? holder : name)
     }
 }
 
-/// Who has the cluster.
+/// The lock that allows only one run in a cluster at a time. On Kubernetes it is a Lease.
 package struct ClusterLock: Hashable, Sendable {
     package var holder: String
     package var acquired: Instant?
     package var renewed: Instant?
-    /// When it runs out unless it is renewed.
+    /// The time when the lock expires unless it is renewed.
     package var expires: Instant?
-    /// It ran out: the next run takes it.
+    /// True if the lock has expired, so that the next run can take it.
     package var isExpired: Bool
 
     package init(holder: String, acquired: Instant?, renewed: Instant?, expires: Instant?, isExpired: Bool) {
@@ -112,7 +118,7 @@ package struct ClusterLock: Hashable, Sendable {
         self.isExpired = isExpired
     }
 
-    /// A lock that runs out when it has not been renewed for `duration`.
+    /// Creates a lock that expires when it has not been renewed for `duration`.
     package init(holder: String, acquired: Instant?, renewed: Instant?, duration: Duration, at now: Instant) {
         let expires = renewed.map { $0 + duration }
         let isExpired = expires.map { $0 < now } ?? true

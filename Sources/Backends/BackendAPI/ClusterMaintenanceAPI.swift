@@ -1,71 +1,81 @@
 package import ClusterModel
 
-/// What a run needs of a cluster's API. Every call can be repeated without harm.
+/// The operations of a cluster's API that a run needs. Every call is idempotent.
 ///
-/// Calls throw `ControlError` for what the caller must react to.
+/// Calls throw `ClusterAPIError` for failures that the caller must handle.
 package protocol ClusterMaintenanceAPI: Sendable {
-    /// Reads everything the planner needs, at one moment as near as the API allows.
+    /// Reads everything that the planner needs, as consistently as the API allows.
     func snapshot() async throws -> Cluster
 
-    /// Follows the cluster: first `.snapshot`, then changes as they come.
+    /// Watches the cluster. The stream starts with `.snapshot`, followed by the changes.
     ///
-    /// Lost watches are taken up again; where history of one kind is missing, that kind is `.relisted`, and where more is, a
-    /// new `.snapshot` replaces everything. Ends only by cancellation or by throwing.
+    /// Lost watches are restarted. If changes of one kind of object were missed, that kind is listed again and sent as
+    /// `.relisted`. If more changes were missed, a new `.snapshot` replaces the whole state. The stream ends only by
+    /// cancellation or by throwing.
     func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error>
 
-    /// Marks the node unschedulable and writes down that `owner` did it, in one conditional write.
+    /// Marks the node unschedulable and records `owner` as the owner of the cordon, in one conditional write.
     func cordon(node: String, owner: String) async throws -> CordonOutcome
 
-    /// Asks autoscalers to leave a node alone that is in work. What somebody else has asked of them stays, and an uncordon
-    /// ends it.
+    /// Asks autoscalers not to remove a node that is in maintenance. Evenkeel withdraws this protection when it
+    /// uncordons the node. If another tool has set the same protection, it stays.
     func disableScaleDown(node: String) async throws
 
-    /// Everything that can move has left the node, and its machine is about to be worked on: ends what goes down with it in
-    /// good order, as far as the orchestrator does not see to that by itself.
+    /// Gracefully stops the containers that are still on the node, unless the orchestrator stops them by itself. Called
+    /// after the drain, just before the maintenance of the node's machine.
     func closeForMaintenance(node: String, owner: String) async throws
 
-    /// Makes the node schedulable again if `owner` had cordoned it, and takes the annotation away.
+    /// Uncordons the node and removes the owner annotation, if `owner` had cordoned it.
     func uncordon(node: String, owner: String) async throws -> UncordonOutcome
 
-    /// Takes back what was lent so that pods leave the node, for a drain that is given up; whose cordon there is stays.
+    /// Called when a drain is abandoned. Reverts the temporary changes that Evenkeel made to move pods off the node.
+    /// The node stays cordoned, and the cordon keeps its recorded owner.
     func revertDrain(node: String) async throws
 
-    /// Asks the Eviction API to let the pod with this UID go.
+    /// Evicts the pod with this UID through the Eviction API.
     func evict(pod: PodID, uid: String) async throws -> EvictionOutcome
 
-    /// Deletes the pod with this UID, past every budget; for waivers only.
+    /// Deletes the pod with this UID and ignores all PDBs. Only used if the user has allowed the deletion with a waiver
+    /// (an accepted finding).
     ///
-    /// Answers `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
+    /// Returns `admitted`, `gone`, `overloaded` or `namespaceTerminating`.
     func delete(pod: PodID, uid: String) async throws -> EvictionOutcome
 
-    /// Puts the steering mark on the node, with an annotation that names `owner`; one that an earlier run of ours left
-    /// there is taken over, and somebody else's is left as it is. A node that is gone is no failure.
+    /// Adds Evenkeel's `PreferNoSchedule` taint to the node, so that the scheduler prefers other nodes. An annotation
+    /// records `owner` as the owner of the taint.
+    ///
+    /// If an earlier run left this taint, `owner` becomes its owner. If another tool has set it, nothing changes. A
+    /// missing node is not an error.
     func addSteeringTaint(node: String, owner: String) async throws
 
-    /// Takes the steering mark from the node, unless it is somebody else's.
+    /// Removes the `PreferNoSchedule` taint that `addSteeringTaint` has added to the node. The taint stays if another
+    /// tool has set it.
     func removeSteeringTaint(node: String) async throws
 
-    /// Waits until all that was given back takes pods again, where that needs a while. Whoever ends the wait before leaves the
-    /// rest to who has the lease next.
+    /// Waits until all uncordoned nodes accept pods again. On some orchestrators, that takes time after the uncordon.
+    /// If this run stops waiting early, the next run that holds the cluster's Lease brings these nodes back.
     ///
-    /// - Throws: `ControlError.unexpected` for what has not come back in its time.
+    /// - Throws: `ClusterAPIError.unexpected` if a node is not back in time.
     func waitForReturningNodes() async throws
 
-    /// Nodes that were given back and do not take pods yet, but will if somebody with the lease sees to it.
+    /// Returns the nodes that were uncordoned but do not accept pods yet. The run that holds the cluster's Lease must
+    /// finish bringing these nodes back into service.
     func returningNodes() async throws -> [String]
 
-    /// Somebody wants to end the run at once: whatever waits for pods elsewhere gives up, and leaves the rest to the next run.
+    /// Makes the backend stop waiting for pods on other nodes, because the user wants to stop the run at once. The next
+    /// run completes the work that stays unfinished.
     func cancelWaits()
 
-    /// Takes the cluster's lease, or renews it, for `holder`.
+    /// Acquires or renews the cluster's Lease for `holder`.
     func acquireLease(holder: String, duration: Duration) async throws -> LeaseOutcome
 
-    /// Since when the present holder has the lease: later than for every holder before, whatever the clocks say.
+    /// Returns when the present holder acquired the Lease. Each new holder has a later acquire time than all earlier
+    /// holders, even with clock skew.
     ///
-    /// - Returns: nil where nobody has it, or where the orchestrator keeps no such time.
+    /// - Returns: nil if the Lease is free, or if the orchestrator does not store the acquire time.
     func leaseAcquireTime() async throws -> Instant?
 
-    /// Gives the lease back at once, if `holder` has it.
+    /// Releases the Lease at once, if `holder` holds it.
     func releaseLease(holder: String) async throws
 }
 
@@ -78,13 +88,14 @@ extension ClusterMaintenanceAPI {
     package func returningNodes() async throws -> [String] { [] }
     package func cancelWaits() {}
 
-    /// Most schedulers know no preference among nodes.
+    /// Does nothing by default. The taint would make the scheduler prefer other nodes, but most orchestrators do not
+    /// support such a preference.
     package func addSteeringTaint(node: String, owner: String) async throws {}
     package func removeSteeringTaint(node: String) async throws {}
 }
 
 extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
-    /// What `body` tells, which is cancelled as soon as nobody listens any more.
+    /// Creates a stream of the observations that `body` emits. `body` is cancelled when the consumer stops reading.
     package static func following(
         _ body: @escaping @Sendable (_ emit: @escaping @Sendable (ClusterWatchEvent) -> Void) async throws -> Void
     ) -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
@@ -102,26 +113,28 @@ extension AsyncThrowingStream<ClusterWatchEvent, any Error> {
     }
 }
 
-/// What following a cluster brings.
+/// An event from the watch of a cluster.
 package enum ClusterWatchEvent: Sendable {
     case snapshot(Cluster)
     case change(ClusterChange)
-    /// One kind of objects was listed anew: all there is of it, and what has gone unseen. What lies between these changes
-    /// never was.
+    /// One kind of object was listed again. The changes include every existing object of this kind, and the deletions
+    /// that the watch missed. Apply all changes at once: with only some applied, the result is a state that the cluster
+    /// never had.
     case relisted([ClusterChange])
-    /// Changes may have been missed, until the next `.snapshot`: from the given moment on, or from now.
+    /// The watch was interrupted at `since`, or now if that is nil. Changes may be missed until the next `.snapshot`.
     case interrupted(reason: String, since: Instant? = nil)
-    /// All that happened before this moment has been told.
+    /// All changes before this time have been delivered.
     case upToDate(Instant)
 }
 
 package enum CordonOutcome: Hashable, Sendable, Codable {
     case cordoned
-    /// This owner had done it before.
+    /// The node was already cordoned by the owner that is now asking for the cordon.
     case alreadyOurs
-    /// Somebody else's; nothing was written. `owner` is the run that did it, where our annotation says so.
+    /// A user, another tool or another run has already cordoned the node, so nothing was written. `owner` is the run
+    /// that cordoned the node, if Evenkeel's annotation names one.
     case foreign(owner: String?)
-    /// The cluster has no such node any more.
+    /// The node no longer exists.
     case gone
 }
 
@@ -129,44 +142,45 @@ package enum UncordonOutcome: Hashable, Sendable, Codable {
     case uncordoned
     /// The node was schedulable already, or is gone.
     case nothingToDo
-    /// Not this owner's cordon; nothing was written.
+    /// The node was not uncordoned, because its cordon was not set by the owner that asked for the uncordon.
     case foreign(owner: String?)
 }
 
 package enum EvictionOutcome: Hashable, Sendable, Codable {
-    /// 201: it will go, but still runs.
+    /// HTTP 201: the eviction was accepted, but the pod still runs.
     case admitted
-    /// 404, or another pod has its name by now.
+    /// HTTP 404, or another pod now has the same name.
     case gone
-    /// 429 with a DisruptionBudget cause: the budget is spent for now.
+    /// HTTP 429 with a DisruptionBudget cause: the PDB allows no more disruptions for now.
     case budgetSpent(message: String)
-    /// 429 while the controller has not counted the budget.
+    /// HTTP 429 because the disruption controller has not yet processed the PDB.
     case budgetNotCounted(retryAfter: Duration)
-    /// 429 of an overloaded server; says nothing of the pod.
+    /// HTTP 429 from an overloaded API server. This says nothing about the pod.
     case overloaded(retryAfter: Duration)
-    /// An admission webhook or policy said no, whatever the code. Its operator may be moving the pod.
+    /// An admission webhook or policy denied the eviction, with any status code. A Kubernetes operator may have denied
+    /// it because the operator moves the pod itself.
     case denied(message: String)
-    /// 500 for a pod under two budgets: never goes away by itself.
+    /// HTTP 500 for a pod that two PDBs select. Retrying does not help.
     case impossible(message: String)
-    /// The pod's namespace is on its way out; the pod goes with it.
+    /// The pod's namespace is being deleted, and the pod with it.
     case namespaceTerminating
 }
 
 package enum LeaseOutcome: Hashable, Sendable {
     case held
-    /// Another holder has it, and renewed it last at this moment.
+    /// Another holder has the Lease. `renewed` is the time of its last renewal.
     case heldBy(String, renewed: Instant?)
 }
 
-/// Why the cluster's API did not do what was asked of it.
+/// The reason why a request to the cluster's API failed.
 package enum ClusterAPIError: Error, Hashable, Sendable {
-    /// The server cannot be reached, or did not answer in time: what was asked may or may not have happened.
+    /// The server cannot be reached, or did not answer in time. The request may or may not have taken effect.
     case unreachable(String)
-    /// 401, 403, bad certificates, a missing kubeconfig: asking again brings nothing.
+    /// HTTP 401 or 403, bad certificates, or a missing kubeconfig. Retrying does not help.
     case refused(String)
-    /// An admission webhook or policy said no to this one request.
+    /// An admission webhook or policy denied this request.
     case denied(String)
-    /// An answer that makes no sense here.
+    /// The API returned a response that the caller cannot use.
     case unexpected(String)
 }
 

@@ -2,20 +2,21 @@ package import ClusterModel
 package import Support
 import Synchronization
 
-/// Follows a cluster that sends no events: it is read again and again, and each reading is compared with the last.
+/// Watches a cluster that sends no events: reads it repeatedly, and compares each snapshot with the previous one.
 package final class ClusterPoller: Sendable {
     private let time: any WallClock
     private let pause: Duration
     private let lastSnapshot = Mutex<Cluster?>(nil)
     private let nextPoll = Mutex<Instant?>(nil)
 
-    /// - Parameter pause: the least between two readings. A cluster that takes long to read is asked less often.
+    /// - Parameter pause: the minimum time between two reads. A cluster that is slow to read is polled less often.
     package init(every pause: Duration, time: any WallClock) { (self.pause, self.time) = (pause, time) }
 
-    /// Waits until the next reading is due, and tells what is new in it.
+    /// Waits until the next read is due, then reads the cluster and emits the changes.
     ///
-    /// - Parameter read: hands over the cluster as soon as it has it, and may do more afterwards. If it throws
-    ///   `ControlError.unreachable`, that is told once, and the next reading is a snapshot.
+    /// - Parameter read: reads the cluster, and passes the result to `onRead` as soon as possible. It may do more work
+    ///   afterwards. If `read` throws `ClusterAPIError.unreachable`, one `.interrupted` event is emitted. The next
+    ///   successful read then emits a full snapshot.
     package func poll(
         emitting emit: @escaping (ClusterWatchEvent) -> Void,
         _ read: (_ onRead: (Cluster) -> Void) async throws -> Void
@@ -36,7 +37,7 @@ package final class ClusterPoller: Sendable {
         nextPoll.withLock { $0 = now + max(pause, now.since(began) * 2) }
     }
 
-    /// Reads until there is something new.
+    /// Polls until there is an event, and returns it.
     package func next(_ read: () async throws -> Cluster) async throws -> ClusterWatchEvent {
         while true {
             var event: ClusterWatchEvent?
@@ -45,7 +46,7 @@ package final class ClusterPoller: Sendable {
         }
     }
 
-    /// - Returns: what was known before.
+    /// Stores `cluster` as the latest snapshot, and returns the previous snapshot.
     private func remember(_ cluster: Cluster?) -> Cluster? {
         lastSnapshot.withLock { known in
             defer { known = cluster }

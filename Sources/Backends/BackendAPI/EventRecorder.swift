@@ -1,25 +1,26 @@
 package import ClusterModel
 
-/// Shows in the orchestrator's own tools what is done to the cluster's nodes.
+/// Shows the maintenance of nodes in the orchestrator's own tools, as events and node conditions.
 package protocol EventRecorder: Sendable {
-    /// - Throws: if it cannot be told, for example for lack of rights. A run ignores that.
+    /// - Throws: if the event cannot be recorded, for example for lack of permissions. A run ignores this error.
     func recordEvent(_ notice: NodeMaintenanceEvent) async throws
 
-    /// Whether the cluster's nodes have a place for signs of their maintenance.
+    /// True if the nodes of this cluster can have maintenance conditions.
     func supportsConditions() async throws -> Bool
 
-    /// Makes the node show exactly these signs of ours; none once its maintenance is over. What others have written stays.
+    /// Sets exactly these maintenance conditions on the node; an empty list removes them. Conditions from other tools
+    /// stay.
     ///
-    /// A node that is gone is no failure.
+    /// A missing node is not an error.
     func setConditions(_ conditions: [MaintenanceCondition], on node: String) async throws
 }
 
-/// What people are told of a node, or of a workload with a pod on it.
+/// An event for users about a node, or about a workload with a pod on that node.
 package struct NodeMaintenanceEvent: Hashable, Sendable {
     package var node: String
-    /// Where it is told; nil for the node itself.
+    /// The workload that the event is attached to. Nil if the event is attached to the node.
     package var workload: WorkloadID?
-    /// One word, for machines: `MaintenanceStarted`.
+    /// A machine-readable reason, for example `MaintenanceStarted`.
     package var reason: String
     package var text: String
     package var isWarning: Bool
@@ -38,20 +39,20 @@ package struct NodeMaintenanceEvent: Hashable, Sendable {
     }
 }
 
-/// Something that holds for a node as long as it shows it.
+/// A node condition that shows the state of the node's maintenance.
 package struct MaintenanceCondition: Hashable, Sendable {
     package enum Kind: Hashable, Sendable, CaseIterable {
-        /// Its maintenance is still to come.
+        /// The maintenance of the node has not started yet.
         case planned
         case inMaintenance
-        /// Pods are about to leave it.
+        /// The pods of the node are about to be evicted.
         case draining
-        /// All pods that can move have left.
+        /// All evictable pods have left the node.
         case drained
     }
 
     package var kind: Kind
-    /// For people: when, or what is waited for.
+    /// The message for users: when the maintenance happens, or what the run waits for.
     package var text: String
 
     package init(_ kind: Kind, _ text: String) { (self.kind, self.text) = (kind, text) }

@@ -1,58 +1,59 @@
 package import ClusterModel
 
-/// What an orchestrator tells of itself and of its cluster's health. Calls throw `ControlError`.
+/// Reads what an orchestrator reports about itself and about the health of its cluster. Calls throw `ClusterAPIError`.
 package protocol HealthSource: Sendable {
-    /// What may not be read is left out and named.
+    /// Reads the health of the cluster. The report lists the parts that the user is not allowed to read.
     func healthReport() async throws -> HealthReport
 
-    /// The deprecated APIs that somebody has used since the server started.
+    /// Returns the deprecated APIs that clients have used since the API server started.
     func deprecatedAPIs() async throws -> [DeprecatedAPI]
 
-    /// What the configuration of the cluster's own programs shows, as far as some release has something against it.
+    /// Reads the settings of the cluster's components that may conflict with an upgrade.
     func configuration() async throws -> PreUpgradeClusterFacts
 
-    /// Lets the server judge a pod of each workload, without making it.
+    /// Creates one pod of each workload as a dry run, to find out whether the API server admits it.
     func dryRunPodTemplates() async throws -> PodDryRunResult
 }
 
-/// Only Kubernetes retires versions of its API, keeps its configuration where everybody can read it, and judges pods before it
-/// makes them.
+/// The default implementations return empty results. Only Kubernetes deprecates API versions, publishes its
+/// configuration, and offers dry runs for pods.
 extension HealthSource {
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { [] }
     package func configuration() async throws -> PreUpgradeClusterFacts { PreUpgradeClusterFacts() }
     package func dryRunPodTemplates() async throws -> PodDryRunResult { PodDryRunResult() }
 }
 
-/// Whether the server would still take the pods that workloads make.
+/// The result of a dry run that checks whether the API server still admits the pods of each workload.
 package struct PodDryRunResult: Sendable {
-    /// How many workloads were tried.
+    /// The number of workloads that were checked.
     package var tried = 0
-    /// By workload: why it could make no pod.
+    /// The reason why the pod was rejected, by workload.
     package var refused: [WorkloadID: String] = [:]
 
     package init() {}
 }
 
 package struct HealthReport: Sendable {
-    /// The server's own checks, each once; empty where they may not be read.
+    /// The API server's own health checks, without duplicates. Empty if the user is not allowed to read them.
     package var checks: [HealthCheck] = []
-    /// The server's clock against ours; positive where it is ahead. Exact to about a second.
+    /// The offset of the API server's clock from the clock of the computer that runs Evenkeel. Positive if the server
+    /// is ahead. Accurate to about a second.
     package var clockSkew: Duration?
     package var serverCertificateExpiry: Instant?
     package var clientCertificateExpiry: Instant?
     package var deprecated: [DeprecatedAPI] = []
-    /// The size of the database that the server keeps the cluster in; nil where it does not tell.
+    /// The size of the API server's database. Nil if the server does not report it.
     package var databaseBytes: Int64?
     package var conditions: [NodeCondition] = []
     package var pods: [PodProblem] = []
-    /// What the orchestrator's own rules make of the cluster, in words.
+    /// Problems found by the checks that are specific to this orchestrator.
     package var problems: [HealthProblem] = []
-    /// What could not be looked at, and why.
+    /// The parts that could not be checked, each with the reason.
     package var skippedChecks: [String] = []
 
     package init() {}
 
-    /// What every cluster shows, whatever its orchestrator tells besides.
+    /// Creates the part of the report that is the same for all orchestrators.
     package init(of cluster: Cluster) {
         conditions = cluster.nodes.filter { !$0.ready }.map {
             NodeCondition(node: $0.name, type: "Ready", status: "False", message: "")
@@ -63,7 +64,8 @@ package struct HealthReport: Sendable {
         problems = Self.missingPodProblems(in: cluster) + Self.cordonedNodeProblems(in: cluster)
     }
 
-    /// Pods that are not there are none that could be unhealthy.
+    /// Finds workloads that have fewer pods than desired. The check for unhealthy pods cannot find such workloads,
+    /// because the missing pods do not exist.
     private static func missingPodProblems(in cluster: Cluster) -> [HealthProblem] {
         var (present, healthy): ([WorkloadID: Int], [WorkloadID: Int]) = ([:], [:])
         for pod in cluster.pods where !pod.isFinished && !pod.terminating {
@@ -73,7 +75,8 @@ package struct HealthReport: Sendable {
         }
         return cluster.workloads.values.sorted { $0.id < $1.id }.compactMap { workload in
             let (wanted, count) = (workload.replicas ?? 0, healthy[workload.id, default: 0])
-            // Of one that has all its pods, the unhealthy ones are named themselves.
+            // Skip a workload if all its desired pods exist and at least one is healthy. Another check reports each
+            // unhealthy pod of such a workload.
             guard wanted > 0, count == 0 || present[workload.id, default: 0] < wanted else { return nil }
             return HealthProblem(
                 "missing-pods",
@@ -101,7 +104,7 @@ package struct HealthReport: Sendable {
     }
 }
 
-/// Something that an orchestrator finds wrong with its cluster.
+/// A problem that a health check has found in the cluster.
 package struct HealthProblem: Hashable, Sendable {
     package enum Severity: String, Encodable, Comparable, CaseIterable, Sendable {
         case broken, warning, note
@@ -111,10 +114,10 @@ package struct HealthProblem: Hashable, Sendable {
         }
     }
 
-    /// What was looked at, for example `managers`.
+    /// The name of the check, for example `managers`.
     package var check: String
     package var severity: Severity
-    /// A node, a workload, or nothing.
+    /// The name of the affected node or workload. May be empty.
     package var subject: String
     package var message: String
     package var fix: String
@@ -138,10 +141,10 @@ package struct HealthCheck: Hashable, Sendable {
     }
 }
 
-/// A condition of a node that is not as it should be.
+/// An unhealthy condition of a node.
 package struct NodeCondition: Hashable, Sendable {
     package var node: String
-    /// For example `MemoryPressure`.
+    /// The condition type, for example `MemoryPressure`.
     package var type: String
     /// `True`, `False` or `Unknown`.
     package var status: String
@@ -155,21 +158,21 @@ package struct NodeCondition: Hashable, Sendable {
     }
 }
 
-/// A pod that does not run as it should.
+/// A pod that is not running correctly, and why.
 package struct PodProblem: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
-        /// Has no node, or its containers have not begun.
+        /// The pod has no node, or its containers have not started.
         case pending
         case crashLooping(container: String, restarts: Int)
-        /// For example `ImagePullBackOff`.
+        /// A container is waiting, for example with `ImagePullBackOff`.
         case waiting(container: String, reason: String)
-        /// Runs, and is not healthy.
+        /// The pod is running but is not healthy.
         case unready
     }
 
     package var pod: PodID
     package var kind: Kind
-    /// What the scheduler or the node's agent says.
+    /// The message from the scheduler or the kubelet.
     package var message: String
 
     package init(pod: PodID, kind: Kind, message: String) {

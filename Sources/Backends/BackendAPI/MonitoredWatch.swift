@@ -2,24 +2,28 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Follows a cluster, and notices when it has not seen it for a while.
+/// Watches a cluster, and detects when the watch has silently stopped.
 ///
-/// A watch over a dead link looks like that of a quiet cluster, and a process that stood still reads late what happened
-/// meanwhile, as if it happened now. So the cluster is asked every few seconds whether it still answers. After a longer
-/// silence nothing that comes late is believed: the time since the last word is a gap, and all is looked at anew.
+/// A watch over a dead connection looks like the watch of a quiet cluster. Also, a process that was suspended reads old
+/// events as if they were new. To detect both cases, a liveness check goes to the API server every few seconds.
+///
+/// If no response arrives in time, further events of this watch are dropped, and the whole cluster is read again. The
+/// time since the last response counts as unobserved.
 package struct MonitoredWatch: Sendable {
     package typealias Stream = AsyncThrowingStream<ClusterWatchEvent, any Error>
 
-    /// The longest silence that is none.
+    /// The watch counts as lost if the API server does not respond for this long.
     package static let watchTimeout: Duration = .seconds(15)
-    /// If silences follow each other soon, the process may be too busy to hear. To read the whole cluster again makes it busier. So
-    /// it doubles its patience each time, up to this.
+    /// The upper limit for the watch timeout. The timeout doubles each time that the watch times out again soon after a
+    /// restart. The cause may be that Evenkeel itself is overloaded, and each restart adds load by reading the whole
+    /// cluster.
     private static let maxWatchTimeout: Duration = .seconds(240)
     fileprivate static let stablePeriod: Duration = .seconds(600)
     private static let checkInterval: Duration = .seconds(5)
-    /// Before a server is asked again that cannot be looked at.
+    /// The delay before the next attempt to restart the watch.
     private static let retryDelay: Duration = .seconds(2)
-    /// One that has just been restarted may refuse everybody for some seconds.
+    /// How many times in a row the API server may reject the attempt to restart the watch. An API server that has just
+    /// restarted may reject all clients for some seconds.
     private static let maxRejections = 5
 
     private let time: any WallClock
@@ -27,8 +31,8 @@ package struct MonitoredWatch: Sendable {
     private let ask: @Sendable () async throws -> Void
 
     /// - Parameters:
-    ///   - observe: follows the cluster from its beginning, as `ClusterControl.observe()` does.
-    ///   - ask: as `Backend.confirmLiveState()`.
+    ///   - observe: starts a new watch of the cluster, like `ClusterMaintenanceAPI.observe()`.
+    ///   - ask: the liveness check, like `ClusterBackend.confirmLiveState()`.
     package init(
         time: any WallClock,
         observe: @escaping @Sendable () -> Stream,
@@ -39,7 +43,8 @@ package struct MonitoredWatch: Sendable {
         self.ask = ask
     }
 
-    /// As `ClusterControl.observe()`; its interruptions say since when, and between them it is `.answered` again and again.
+    /// Works like `ClusterMaintenanceAPI.observe()`. In addition, interruptions have a start time, and each successful
+    /// liveness check emits `.upToDate`.
     package func observe() -> Stream {
         .following { try await watchWithRestarts($0) }
     }
@@ -70,7 +75,7 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// Returns after a silence that was too long; by then nothing more is told.
+    /// Forwards watch events until the watch times out. No event is emitted after the timeout.
     private func watchUntilTimeout(
         _ lastResponse: LastResponseTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
@@ -103,7 +108,8 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// A slow server answers, too: nobody waits for one answer before the next question.
+    /// Sends liveness checks at a fixed interval. A check does not wait for the previous one, because a slow server is
+    /// still alive.
     private func checkLivenessRepeatedly(
         _ lastResponse: LastResponseTracker,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
@@ -117,7 +123,8 @@ package struct MonitoredWatch: Sendable {
         }
     }
 
-    /// An answer vouches for the time up to its question.
+    /// Sends one liveness check to the API server. If the server responds, the watch counts as up to date at the time
+    /// when the check was sent.
     private func checkLiveness(
         at sentAt: Instant,
         _ lastResponse: LastResponseTracker,
@@ -128,7 +135,7 @@ package struct MonitoredWatch: Sendable {
         } catch ClusterAPIError.unreachable {
             return lastResponse.recordFailure(sentAt: sentAt)
         } catch let error as ClusterAPIError {
-            // A refusal is an answer.
+            // A rejection is also a response: the server is alive.
             DebugLog.dropped(error)
         }
         if lastResponse.recordResponse(sentAt: sentAt, receivedAt: time.now) { emit(.upToDate(sentAt)) }
@@ -142,7 +149,7 @@ package struct MonitoredWatch: Sendable {
 }
 
 extension ClusterMaintenanceAPI {
-    /// Follows the cluster, by a `Lookout` where it can be asked whether it still answers.
+    /// Watches the cluster. Uses a `MonitoredWatch` if a liveness check is given.
     package func observe(
         asking ask: (@Sendable () async throws -> Void)?,
         time: any WallClock
@@ -152,14 +159,16 @@ extension ClusterMaintenanceAPI {
     }
 }
 
-/// When a cluster was heard of last; unknown until it was seen whole.
+/// Tracks when the API server last responded. Tracking starts with the first snapshot.
 private final class LastResponseTracker: Sendable {
     private typealias Timestamps = (first: Instant, moment: Instant, arrival: Instant)
 
     private let timeout: Duration
-    /// When it was seen whole, up to when it is known, and when the last word of it came: a slow answer is no silence.
+    /// Three times: when the snapshot arrived, up to when the cluster's state is known, and when the last response
+    /// arrived. The watch timeout counts from the arrival of the last response, so slow responses do not cause a
+    /// timeout.
     private let last = Mutex<Timestamps?>(nil)
-    /// When the latest request that failed was sent.
+    /// The send time of the most recent failed request to the API server.
     private let lastFailure = Mutex<Instant?>(nil)
 
     init(timeout: Duration) { self.timeout = timeout }
@@ -172,15 +181,17 @@ private final class LastResponseTracker: Sendable {
 
     func recordFailure(sentAt: Instant) { lastFailure.withLock { $0 = max($0 ?? sentAt, sentAt) } }
 
-    /// The longer timeout is for a busy process. It does not apply after a calm time, or if the server has failed a request.
+    /// True if the API server has been silent for too long. `timeout` may have been raised because Evenkeel itself
+    /// seemed overloaded. The normal `watchTimeout` applies instead once the watch has been stable for a while, or if a
+    /// request has failed.
     private func hasTimedOut(since lastResponse: Timestamps, at now: Instant) -> Bool {
         let isStable = lastResponse.arrival.since(lastResponse.first) >= MonitoredWatch.stablePeriod
         let hasFailed = lastFailure.withLock { $0.map { $0 >= lastResponse.moment } ?? false }
         return now.since(lastResponse.arrival) > (isStable || hasFailed ? MonitoredWatch.watchTimeout : timeout)
     }
 
-    /// - Parameter isBegin: it is seen whole.
-    /// - Returns: false where the silence before was too long: what is heard now may be old.
+    /// - Parameter isSnapshot: true if the response is a snapshot of the whole cluster.
+    /// - Returns: false if the watch had already timed out, so that this response may be stale.
     func recordResponse(sentAt moment: Instant, receivedAt now: Instant, isSnapshot: Bool = false) -> Bool {
         last.withLock { last in
             guard let known = last else {
@@ -193,7 +204,7 @@ private final class LastResponseTracker: Sendable {
         }
     }
 
-    /// It is not followed any more, until it is seen whole again.
+    /// Stops tracking responses until the next snapshot. Returns the time up to which the cluster's state is known.
     func reset() -> Instant? {
         last.withLock { last in
             defer { last = nil }

@@ -1,20 +1,21 @@
 package import ClusterModel
 
-/// What replacing a node needs of a cluster's API. Every call can be repeated without harm.
+/// The operations of a cluster's API that are needed to replace a node. Every call is idempotent.
 ///
-/// Calls throw `ControlError`: `.unexpected` where a node that is named is not there.
+/// Calls throw `ClusterAPIError`, with `.unexpected` if a named node does not exist.
 package protocol NodeReplacementAPI: Sendable {
-    /// Gives `heir`, in one conditional write, the labels, taints and annotations that people had given `node`, which may
-    /// have been deleted meanwhile.
+    /// Copies the labels, taints and annotations that users set on `node` to its replacement node, in one conditional
+    /// write. `node` may already be deleted.
     ///
-    /// - Returns: what was new to it, as `label pool=gpu`.
+    /// - Returns: the entries that were added, for example `label pool=gpu`.
     func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String]
 
-    /// What `inherit` would bring, without doing it.
+    /// Returns what `copyNodeMetadata` would copy, without changing anything.
     func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata
 
-    /// Deletes the Node object if `owner` has cordoned it; what people had given the node is kept for its heir.
+    /// Deletes the Node object, but only if `owner` has cordoned the node. The labels, taints and annotations that
+    /// users set are saved for the replacement node.
     ///
-    /// - Returns: false where the cordon is not this owner's, and nothing was done; true for a node that is gone.
+    /// - Returns: true if the node is gone. False if `owner` did not set the cordon; then nothing was done.
     func deleteNode(_ name: String, cordonedBy owner: String) async throws -> Bool
 }

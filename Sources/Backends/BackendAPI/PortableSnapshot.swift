@@ -1,22 +1,24 @@
 package import ClusterModel
 package import Foundation
 
-/// What a cluster tells of itself at one moment, ready for a file that can leave the site.
+/// A snapshot of a cluster that can be saved to a file and taken to another site.
 package protocol PortableSnapshot: Sendable {
-    /// What it tells; its names are the cluster's own.
+    /// The state of the cluster, with its real names.
     var cluster: Cluster { get }
-    /// What matters only for an upgrade, as far as the orchestrator was asked for it.
+    /// The additional cluster data that only the checks before an upgrade need. Contains only the parts that were read
+    /// from the orchestrator.
     var evidence: PreUpgradeClusterFacts { get set }
-    /// When its names were replaced; plans say it too, and so find the list that translates them back.
+    /// The time when the snapshot was anonymized. Plans made from the snapshot store this time too. The time shows
+    /// which list of aliases can restore the real names.
     var namesReplacedAt: Instant? { get set }
 
-    /// The same cluster with other names for everything that people have named.
+    /// Returns a copy in which all user-chosen names are replaced by aliases.
     ///
-    /// - Returns: also each name with what stands for it, sorted.
+    /// - Returns: the copy, and a sorted list of the names with their aliases.
     func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)])
-    /// The file's bytes.
+    /// Encodes the snapshot as the content of a file.
     ///
-    /// - Parameter version: of the orchestrator, in place of what it says.
+    /// - Parameter version: overrides the version that the orchestrator reports.
     func file(serverVersion version: Version?) throws -> Data
 }
 
@@ -24,7 +26,7 @@ extension PortableSnapshot {
     package func file() throws -> Data { try file(serverVersion: nil) }
 }
 
-/// Takes snapshots of a live cluster that can be kept in a file.
+/// Takes snapshots of a live cluster that can be saved to a file.
 package protocol SnapshotSource: Sendable {
     func portableSnapshot() async throws -> any PortableSnapshot
 }

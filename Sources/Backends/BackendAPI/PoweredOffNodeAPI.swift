@@ -1,21 +1,23 @@
 package import ClusterModel
 
-/// What an orchestrator does about a node whose machine is off. The caller has the proof. Every call can be repeated
-/// without harm, and throws `ControlError`.
+/// The operations on a node whose machine is powered off. The caller must first confirm that the machine is really off.
+/// Every call is idempotent, and throws `ClusterAPIError`.
 package protocol PoweredOffNodeAPI: Sendable {
-    /// Why this cluster cannot be told that a machine is off, so that only deleting its node removes its pods; nil where
-    /// it can.
+    /// Returns why this cluster cannot mark a node as out of service; nil if it can. In a cluster that cannot, the only
+    /// way to remove the pods of a powered-off node is to delete the node.
     func markingUnsupportedReason(in cluster: Cluster) -> String?
 
-    /// Tells the cluster that the machine is off: it removes the pods that nobody can end there, and detaches their volumes.
+    /// Marks the node as out of service. The cluster then removes the pods that the node cannot stop, and detaches
+    /// their volumes.
     func markOutOfService(_ node: String, owner: String) async throws
 
-    /// Tells it so no more, if `owner` had.
+    /// Removes the out-of-service mark, if `owner` had set it.
     func unmarkOutOfService(_ node: String, owner: String) async throws
 
-    /// What is still bound to the node: pods, without those of its own agents, and attached volumes.
+    /// Returns the pods and the number of attached volumes that the node still has. Pods that belong to the node
+    /// itself, such as DaemonSet pods, are not included.
     func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int)
 
-    /// Deletes the node with this UID: the cluster forgets the machine, and removes what was left of its pods.
+    /// Deletes the node with this UID. The cluster then removes the remaining pods of the node.
     func deleteNode(_ name: String, uid: String) async throws
 }

@@ -2,7 +2,7 @@ package import ClusterModel
 
 /// Manages the probe pod: a small pod that is bound to a cordoned node, and shows whether the node can start pods.
 package protocol ProbePodAPI: Sendable {
-    /// Creates the node's probe pod. One that an earlier process left behind is deleted first.
+    /// Creates the node's probe pod. First deletes a probe pod that an earlier process left behind.
     func createProbePod(on node: String) async throws -> ProbePodCreationResult
 
     /// - Parameter explain: also find out why the pod has not started, which costs another request.
@@ -13,7 +13,8 @@ package protocol ProbePodAPI: Sendable {
 
 package enum ProbePodCreationResult: Hashable, Sendable {
     case created(PodID)
-    /// A missing right, a quota or an admission policy refused the pod. This says nothing about the node.
+    /// The probe pod could not be created, because of a missing permission, a quota or an admission policy. So it is
+    /// unknown whether the node can start pods.
     case refused(reason: String)
 }
 

@@ -1,21 +1,23 @@
-/// Where a campaign's essential state lies in the cluster itself, so that another machine can take it over.
+/// Stores the essential state of a run in the cluster itself, so that Evenkeel on another computer can continue the
+/// run.
 package protocol RunStateStore: Sendable {
-    /// Where it lies, for messages.
+    /// The location of the stored state, for messages.
     var location: String { get }
 
-    /// Nil where none was ever stored.
+    /// Loads the stored state of the run. Nil if none was ever stored.
     func loadRunState() async throws -> StoredRunState?
 
-    /// Replaces what is stored, if nobody else has written since.
+    /// Replaces the stored state, unless another process has written it in the meantime.
     ///
-    /// - Parameter version: of what was stored or read last; nil where nothing was.
-    /// - Returns: the new version; nil where somebody else has written, and nothing was changed.
+    /// - Parameter version: the version that was last stored or read; nil if there was none.
+    /// - Returns: the new version. Nil on a write conflict; then nothing was changed.
     func storeRunState(_ text: String, replacing version: String?) async throws -> String?
 }
 
-/// Where `evenkeel maintain` keeps its records in the cluster, so that they outlive its pod.
+/// Stores the records of `evenkeel maintain` in the cluster, so that the records survive when the pod that runs this
+/// command is deleted.
 package protocol MaintenanceRecordStore: Sendable {
-    /// Nil where none was ever stored under this name.
+    /// Loads a record. Nil if none was ever stored under this name.
     func maintenanceRecord(named name: String) async throws -> String?
     func storeMaintenanceRecord(_ text: String, named name: String) async throws
 }

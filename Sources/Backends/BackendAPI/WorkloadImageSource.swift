@@ -1,14 +1,14 @@
 package import ClusterModel
 
-/// Tells which images a workload's pods run.
+/// Finds the container images that the pods of a workload use.
 package protocol WorkloadImageSource: Sendable {
-    /// Of the next pod that the workload makes; nil for a workload that is gone.
+    /// Returns the images of the next pod that the workload creates. Nil if the workload no longer exists.
     func images(of workload: WorkloadID) async throws -> PodImages?
 }
 
 package struct PodImages: Hashable, Sendable {
     package var names: [String]
-    /// Their registry wants credentials that only the cluster has.
+    /// True if the registry needs credentials that only the cluster has.
     package var needsSecrets: Bool
 
     package init(names: [String], needsSecrets: Bool) { (self.names, self.needsSecrets) = (names, needsSecrets) }

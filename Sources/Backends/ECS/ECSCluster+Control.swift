@@ -6,7 +6,8 @@ import Synchronization
 extension ECSCluster: ClusterBackend {
     package var system: String { "AWS ECS" }
     package var clusterName: String { name.split(separator: "/").last.map(String.init) ?? name }
-    /// Evenkeel reads `agentConnected` every 5 s. AWS states no limit for how late it notices a lost agent.
+    /// How long a host may still appear Ready after its ECS agent has stopped. Evenkeel reads `agentConnected` every 5
+    /// s. AWS does not document how long ECS takes to notice a lost agent.
     package var notReadyDelay: Duration { .seconds(10) }
 
     package var cordonUnsupportedReason: String? {
@@ -20,7 +21,7 @@ extension ECSCluster: ClusterBackend {
 
     package func snapshot() async throws -> Cluster { ECSSnapshotBuilder(state: try await state()).cluster() }
 
-    /// ECS sends its events to queues inside AWS only, so it is asked again and again.
+    /// Polls the cluster, because ECS delivers its events only to queues inside AWS.
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let polling = ClusterPoller(every: .seconds(5), time: time)
         return AsyncThrowingStream { try await polling.next { try await self.snapshot() } }
@@ -42,15 +43,17 @@ extension ECSCluster: ClusterBackend {
         guard let host = try await instance(node), host.isDraining || host.owner != nil else { return .nothingToDo }
         if host.owner != owner { return .foreign(owner: host.owner) }
         try await requireLease()
-        // First: an eviction elsewhere would drain the host again while its note is there.
+        // First note that this host is being uncordoned. An eviction drains every host with this run's
+        // `evenkeel.cordoned-by` attribute, so it could otherwise drain this host again.
         _ = uncordonedHosts.withLock { $0.insert(node) }
         if host.isDraining { try await setStatus("ACTIVE", on: [host]) }
-        // Last: a run that dies before finds the host by it.
+        // Remove the `evenkeel.cordoned-by` attribute last. If the process is killed while the host is still DRAINING,
+        // the attribute shows which run cordoned it.
         if host.owner != nil { try await setOwner(nil, on: host) }
         return .uncordoned
     }
 
-    /// ECS lets the tasks of services go by itself, as soon as their host is draining.
+    /// Sets the task's host to DRAINING. ECS then moves the tasks of services by itself.
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let task = try await tasks([uid]).first, !task.isStopped else { return .gone }
         if task.isStopping { return .admitted }
@@ -65,7 +68,7 @@ extension ECSCluster: ClusterBackend {
         return .admitted
     }
 
-    /// For tasks without a service, which nobody starts again.
+    /// Stops a task. Used for standalone tasks, which belong to no ECS service and are not restarted.
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let task = try await tasks([uid]).first, !task.isStopped else { return .gone }
         if task.isStopping { return .admitted }
@@ -77,7 +80,7 @@ extension ECSCluster: ClusterBackend {
         return .admitted
     }
 
-    /// Tasks that run on each host go last, once all others have.
+    /// Drains the host and waits until it is empty. ECS stops daemon tasks last.
     package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await instance(node), host.owner == owner else { return }
         try await drain([host])
@@ -87,7 +90,8 @@ extension ECSCluster: ClusterBackend {
         }
     }
 
-    /// What the services of tasks that are still there have said of late.
+    /// Explains why the drain is slow. Returns the recent ECS events that contain "unable", from the services that
+    /// still have tasks on the host.
     package func evictionDelays(on node: String) async throws -> [String] {
         guard let host = try await instance(node) else { return [] }
         let names = Set(try await liveTasks(on: host.containerInstanceArn).compactMap(\.service)).sorted()
@@ -106,8 +110,10 @@ extension ECSCluster: ClusterBackend {
         try await instances().first { $0.name == name }
     }
 
-    /// All hosts of the run that has the cluster leave at once, also after a resume. Others, such as those that a person has
-    /// cordoned, wait until somebody drains them.
+    /// True if the current run (the holder of the cluster lock) has cordoned this host, even if that was before a
+    /// resume. All such hosts are set to DRAINING together.
+    ///
+    /// Other hosts, such as those that a user has cordoned, are drained one by one.
     private func isCordonedByCurrentRun(_ host: ContainerInstance) -> Bool {
         guard let owner = host.owner, let holder = lease.fence.holder else { return false }
         let isOurs = holder == owner || holder.hasPrefix("\(owner) ")
@@ -123,19 +129,19 @@ extension ECSCluster: ClusterBackend {
         }
     }
 
-    /// - Parameter hosts: ten at most.
+    /// - Parameter hosts: at most ten hosts.
     private func setStatus(_ status: String, on hosts: [ContainerInstance]) async throws {
         struct Response: Decodable { var failures: [ECSFailure]? }
         let request = request { ($0.containerInstances, $0.status) = (hosts.map(\.containerInstanceArn), status) }
         let response: Response = try await api.call("UpdateContainerInstancesState", request)
-        // A host that is gone by now is seen as such at the next look.
+        // Ignore a missing host: the next poll reports that it is gone.
         guard let failure = response.failures?.first(where: { !$0.isMissing }) else { return }
         throw ClusterAPIError.unexpected("AWS does not set a host to \(status): \(failure.text)")
     }
 
-    /// - Parameter owner: nil takes the note away.
+    /// - Parameter owner: the run or user that has cordoned the host. Nil removes the `evenkeel.cordoned-by` attribute.
     private func setOwner(_ owner: String?, on host: ContainerInstance) async throws {
-        // With the whole ARN the kind of target is known.
+        // With the full ARN, the request needs no `targetType`.
         let attribute = ECSAttribute(
             name: ContainerInstance.ownerAttribute,
             value: owner,

@@ -5,15 +5,17 @@ extension ECSCluster: LeasingBackend {
     package var leaseStore: any LeaseStore { ECSLeaseStore(cluster: self) }
 }
 
-/// The cluster's lease: a tag on it that names the holder, two times and a duration.
+/// Stores Evenkeel's cluster lock in a tag of the ECS cluster. Like a Lease, the tag has a holder, an acquire time, a
+/// renew time and a duration.
 private struct ECSLeaseStore: LeaseStore {
     private static let tag = "evenkeel-lease"
 
     let cluster: ECSCluster
-    /// AWS writes whatever comes last.
+    /// The delay after which a written lock tag is read again, to detect a competing writer. ECS has no conditional
+    /// write for tags, so the last writer wins.
     let recheckDelay: Duration? = .seconds(2)
 
-    /// - Returns: the cluster's ARN beside the terms.
+    /// - Returns: the content of the lock tag, if any, and the cluster's ARN.
     func read() async throws -> (terms: LeaseRecord?, stored: String) {
         let seen = try await cluster.describe()
         let parts = seen.tags?.first { $0.key == Self.tag }?.value?.split(separator: " ").map(String.init) ?? []
@@ -38,11 +40,11 @@ private struct ECSLeaseStore: LeaseStore {
         try await cluster.api.perform("UntagResource", ECSRequest(resourceArn: arn, tagKeys: [Self.tag]))
     }
 
-    /// Each request is repeated by itself, and no write fails for a conflict.
+    /// No retry is needed here: each request has its own retries, and writes never conflict.
     func retrying<Value>(_ body: () async throws -> Value) async throws -> Value { try await body() }
 
-    /// A tag takes letters, digits, spaces and `_.:/=+-@` only.
-    /// Other characters are written as `=` and their number in two hexadecimal digits for each byte.
+    /// Escapes text for a tag, which allows only letters, digits, spaces and `_.:/=+-@`. Each escaped byte becomes `=`
+    /// and two hexadecimal digits.
     private static func escaped(_ text: String) -> String {
         text.utf8.map { byte in
             let character = Character(UnicodeScalar(byte))

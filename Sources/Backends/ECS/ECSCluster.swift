@@ -2,22 +2,22 @@ package import BackendAPI
 package import Support
 import Synchronization
 
-/// A cluster of AWS ECS with hosts of its own, in AWS or outside it (ECS Anywhere).
+/// The backend for an AWS ECS cluster with its own hosts, in AWS or outside (ECS Anywhere).
 ///
-/// ECS moves the tasks itself once a host is draining, by the limits of each service. A host drains as soon as the first task
-/// is asked to leave: until then all hosts that leave with it can be noted, so that no task moves twice.
+/// ECS itself moves the tasks off a draining host, within each service's limits. Draining starts only at the first
+/// eviction, for all cordoned hosts together, so that no task moves twice.
 package final class ECSCluster: Sendable {
     let api: ECSAPI
     let name: String
     let time: any WallClock
     package let lease: LeaseManager
-    /// Hosts that this process gives back, whose note may still be there.
+    /// The hosts that this process is uncordoning. Their `evenkeel.cordoned-by` attribute may still be set.
     let uncordonedHosts = Mutex<Set<String>>([])
     private let definitions = Mutex<[String: TaskDefinition]>([:])
     private let interfacesSeen = Mutex<[String: Int64]>([:])
 
     /// - Parameter name: the cluster's name or its ARN.
-    /// - Throws: `ControlError`, one line each, also where the cluster has no hosts of its own.
+    /// - Throws: `ControlError` with a one-line message, also if the cluster has no container instances.
     package static func connect(to name: String, by api: ECSAPI, time: some WallClock) async throws -> ECSCluster {
         let cluster = ECSCluster(api, name, time)
         if try await cluster.arns("ListContainerInstances").isEmpty {
@@ -37,7 +37,7 @@ package final class ECSCluster: Sendable {
 
     // MARK: Reading
 
-    /// A question about this cluster.
+    /// Builds a request for this cluster.
     func request(_ change: (inout ECSRequest) -> Void = { _ in }) -> ECSRequest {
         var request = ECSRequest(cluster: name)
         change(&request)
@@ -54,7 +54,7 @@ package final class ECSCluster: Sendable {
         return cluster
     }
 
-    /// All pages of a list.
+    /// Returns the ARNs from all pages of a list operation.
     func arns(_ operation: String, _ change: (inout ECSRequest) -> Void = { _ in }) async throws -> [String] {
         struct ListPage: Decodable {
             var containerInstanceArns: [String]?
@@ -74,7 +74,8 @@ package final class ECSCluster: Sendable {
     }
 
     func instances() async throws -> [ContainerInstance] {
-        // A machine whose agent has lost its data is registered once more, and its old registration stays without an agent.
+        // Keep one registration for each machine. If an ECS agent loses its data, it registers the machine again, and
+        // the old registration remains without an agent.
         let hosts = Dictionary(
             try await registrations().map { ($0.name, $0) },
             uniquingKeysWith: { $0.registrationRank < $1.registrationRank ? $1 : $0 }
@@ -100,7 +101,7 @@ package final class ECSCluster: Sendable {
         }
     }
 
-    /// Those that run, and those that were told to stop and have not yet.
+    /// The tasks that have not stopped, including those that are stopping.
     func liveTasks(on instance: String? = nil) async throws -> [ECSTask] {
         func list(_ status: String) async throws -> [String] {
             try await arns("ListTasks") { ($0.containerInstance, $0.desiredStatus) = (instance, status) }
@@ -134,7 +135,8 @@ package final class ECSCluster: Sendable {
             scalingProviders: Set(providers.filter(\.hasManagedScaling).map(\.name))
         )
         let inUse = state.interfacesInUse
-        // A host that has just come back runs none, and takes as many as before.
+        // Remember the highest number of `awsvpc` tasks ever seen on a host, as an estimate of its limit. The current
+        // number may be too low: a host runs no tasks just after its maintenance.
         state.interfacesSeen = interfacesSeen.withLock { seen in
             seen.merge(inUse, uniquingKeysWith: max)
             return seen
@@ -152,10 +154,10 @@ package final class ECSCluster: Sendable {
         return definitions.withLock { $0 }
     }
 
-    /// Who may not ask for them is told of none.
+    /// Reads the details of capacity providers. Empty if the credentials may not call DescribeCapacityProviders.
     ///
-    /// An answer has ten at most. Those of Managed Instances belong to one cluster, by whose name they are found
-    /// (docs.aws.amazon.com, API_DescribeCapacityProviders).
+    /// One response has at most ten providers. A provider of Managed Instances belongs to one cluster, and is found
+    /// through the cluster's name (docs.aws.amazon.com, API_DescribeCapacityProviders).
     private func providers(_ names: Set<String>) async -> [CapacityProvider] {
         struct Response: Decodable { var capacityProviders: [CapacityProvider]? }
         let cluster = name.split(separator: "/").last.map(String.init)
@@ -169,7 +171,7 @@ package final class ECSCluster: Sendable {
         return found ?? []
     }
 
-    /// AWS takes so many at once.
+    /// Calls `body` in batches of `size`, the limit of the AWS operation.
     private func inBatches<Value>(
         _ names: [String],
         of size: Int,

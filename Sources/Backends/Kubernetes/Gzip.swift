@@ -1,18 +1,19 @@
 import CZlib
 
-/// The gzip format (RFC 1952), as `gunzip` reads it.
+/// Compresses and decompresses the gzip format (RFC 1952) with zlib.
 package enum Gzip {
-    /// How every such file begins.
+    /// The first two bytes of every gzip file.
     package static let magicBytes: [UInt8] = [0x1F, 0x8B]
 
     struct ZlibError: Error {}
 
-    /// zlib's largest window, and 16 for gzip's header and trailer (`zlib.h`).
+    /// The `windowBits` argument for zlib: 15 selects the largest compression window, and adding 16 selects the gzip
+    /// format (`zlib.h`).
     private static let windowBits: Int32 = 15 + 16
-    /// Nothing that is kept here unpacks to more.
+    /// The maximum decompressed size in bytes. No data that Evenkeel stores is larger.
     private static let maxBytes = 1 << 26
 
-    /// - Parameter level: from 1, the quickest, for what is packed again and again, to 9.
+    /// - Parameter level: from 1 (fastest, for data that is written often) to 9 (smallest).
     static func compress(_ bytes: [UInt8], level: Int32 = 1) throws -> [UInt8] {
         var stream = z_stream()
         let size = Int32(MemoryLayout<z_stream>.size)
@@ -24,7 +25,7 @@ package enum Gzip {
     }
 
     static func decompress(_ bytes: [UInt8]) throws -> [UInt8] {
-        // The last four bytes say how long the text is.
+        // The last four bytes contain the uncompressed length.
         let length = bytes.suffix(4).reversed().reduce(0) { $0 << 8 | Int($1) }
         guard bytes.count >= 18, length <= maxBytes else { throw ZlibError() }
         var stream = z_stream()
@@ -32,11 +33,11 @@ package enum Gzip {
             throw ZlibError()
         }
         defer { inflateEnd(&stream) }
-        // One more than that, as zlib takes no room for none.
+        // Add one byte, because zlib rejects an empty output buffer.
         return try run(&stream, bytes, length + 1) { CZlib.inflate($0, Z_FINISH) }
     }
 
-    /// Unpacks a file of any size, also one of several parts, as compressors write it that work side by side.
+    /// Decompresses a file of any size. The file may have several gzip members, as parallel compressors write them.
     package static func decompressFile(_ bytes: UnsafeRawBufferPointer) throws -> [UInt8] {
         var stream = z_stream()
         guard inflateInit2_(&stream, windowBits, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
@@ -68,7 +69,7 @@ package enum Gzip {
         }
     }
 
-    /// Unpacks what has neither gzip's header nor its trailer, as in a zip archive.
+    /// Decompresses raw deflate data, without gzip's header and trailer, as in a zip archive.
     static func inflate(_ bytes: UnsafeRawBufferPointer, size: Int) throws -> [UInt8] {
         var stream = z_stream()
         guard inflateInit2_(&stream, -15, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size)) == Z_OK else {
@@ -78,7 +79,7 @@ package enum Gzip {
         return try run(&stream, Array(bytes), size + 1) { CZlib.inflate($0, Z_FINISH) }
     }
 
-    /// All at once, into so many bytes.
+    /// Runs zlib in a single call, with an output buffer of `capacity` bytes.
     private static func run(
         _ stream: inout z_stream,
         _ bytes: [UInt8],

@@ -1,8 +1,10 @@
 import Foundation
 
-/// A file's bytes in place: the kernel brings in what is read, and may drop it again.
+/// Reads a file with `mmap`. The kernel loads pages on demand, and may drop them again.
 enum MappedFile {
-    /// - Throws: `POSIXError`; what is no regular file (a pipe, a device) is read to its end instead.
+    /// Calls `body` with the file's bytes. A pipe or a device is read into memory instead.
+    ///
+    /// - Throws: `POSIXError`.
     static func withBytes<Value>(
         of path: String,
         _ body: (UnsafeRawBufferPointer, MappedPageReleaser?) throws -> Value
@@ -29,9 +31,9 @@ enum MappedFile {
     private static func failure() -> POSIXError { POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
 }
 
-/// Gives pages of a mapped file back while it is read, so that a big snapshot does not fill the memory.
+/// Releases the pages of a mapped file that were already read, so that a large snapshot does not fill the memory.
 ///
-/// They can still be read: the kernel brings them in again.
+/// Released pages stay readable: the kernel loads them again.
 final class MappedPageReleaser {
     private let start: UnsafeMutableRawPointer
     private var nextReleaseOffset = MappedPageReleaser.step

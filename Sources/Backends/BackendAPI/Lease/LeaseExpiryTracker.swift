@@ -1,42 +1,45 @@
 import ClusterModel
 import Synchronization
 
-/// How long one candidate has seen somebody else's lease without a renewal.
+/// Decides whether the Lease of another holder has expired, by measuring how long the Lease has not been renewed.
 ///
-/// The clocks of two machines may differ by more than a lease lives, so the times in it do not tell whether its holder is alive.
-/// Kubernetes' own leader election (`client-go/tools/leaderelection`) counts from the moment at which the candidate saw the
-/// last renewal, and so does this.
+/// The clocks of two computers may differ by more than the Lease duration, so the timestamps in the Lease are not
+/// reliable. Instead, this class counts from the moment when this process saw the last renewal. Kubernetes' leader
+/// election does the same (`client-go/tools/leaderelection`).
 final class LeaseExpiryTracker: Sendable {
     enum LeaseStatus: Hashable, Sendable {
-        /// Nobody has it, or its holder is gone.
+        /// The Lease has no holder, or its holder is gone.
         case free
-        /// Its holder seems to be gone: it has to be watched a little longer.
+        /// By its timestamps, the Lease has expired. But the holder's clock may be wrong, so the Lease must be watched
+        /// a little longer for a renewal.
         case possiblyExpired
-        /// Its holder renews it.
+        /// The holder still renews the Lease.
         case taken
     }
 
     private struct ObservedRenewal {
         var lock: ClusterLock
         var since: Instant
-        /// The holder has renewed it since this candidate looked at it first.
+        /// True if the holder has renewed the Lease since this process first read the Lease.
         var isAlive: Bool
-        /// It ran out long ago when this candidate looked at it first. No clock is that wrong, and nobody is to wait for the holder
-        /// of yesterday.
+        /// True if the Lease had expired long before this process first read it. Such a long time cannot be clock skew,
+        /// so the Lease can be taken without waiting for a renewal.
         var isLongGone: Bool
     }
 
     private let lastRenewal = Mutex<ObservedRenewal?>(nil)
 
-    /// How often a doubtful lease is looked at.
+    /// The interval between two reads of a Lease that may have expired.
     static let pollInterval: Duration = .seconds(2)
 
     init() {}
 
+    /// Decides whether `holder` may acquire the Lease.
+    ///
     /// - Parameters:
-    ///   - lock: as it was read just now, judged by `shared`; nil where there is none.
-    ///   - shared: the time by the clock that all candidates have in common, as far as there is one.
-    ///   - now: the time by this machine's clock.
+    ///   - lock: the Lease as just read, with `isExpired` computed for the time `shared`. Nil if there is no Lease.
+    ///   - shared: the time on a clock that all clients of the Lease share, if there is such a clock.
+    ///   - now: the time on the local clock.
     func verdict(
         on lock: ClusterLock?,
         for holder: String,

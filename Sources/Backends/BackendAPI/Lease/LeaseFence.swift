@@ -1,16 +1,18 @@
 package import ClusterModel
 import Synchronization
 
-/// What a client knows of the lease that its writes depend on.
+/// Tracks whether this client still holds the cluster's Lease, and so may write to the cluster.
 ///
-/// A client that never took a lease writes freely. One that did writes only while the lease is known to be its own.
+/// Once a client has acquired the Lease, it may write only while it is known to hold the Lease. The writes of a client
+/// that never acquired the Lease are not restricted.
 package final class LeaseFence: Sendable {
     package enum State: Hashable {
-        /// Nothing is fenced, or the lease was ours a moment ago.
+        /// Writes are allowed. Either this client has just confirmed that it holds the Lease, or it does not use the
+        /// Lease at all.
         case confirmed
-        /// It may be somebody else's by now: the server must be asked.
+        /// Another holder may have the Lease by now. The client must read the Lease before it writes.
         case unconfirmed(holder: String)
-        /// It ran out unrenewed: it must be renewed before anything else.
+        /// The Lease has expired, and must be renewed before any write.
         case expired(holder: String, duration: Duration)
         case lost(to: String)
     }
@@ -20,23 +22,25 @@ package final class LeaseFence: Sendable {
         var duration: Duration?
         var renewed: Instant
         var confirmedAt: Instant
-        /// Empty for nobody; nil while it is ours.
+        /// The holder that took the Lease from this client. An empty string if the Lease was freed by force. Nil while
+        /// this client still holds the Lease.
         var newHolder: String?
     }
 
     private let freshness: Duration?
     private let heldLease = Mutex<HeldLease?>(nil)
 
-    /// - Parameter freshness: how old a proof may be that a write relies on; nil where each write needs its own.
+    /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
+    ///   client must confirm this before each write.
     package init(freshness: Duration? = nil) { self.freshness = freshness }
 
-    /// Who has taken the lease by this client; nil where nobody has, or where it was lost since.
+    /// The holder name under which this client holds the Lease. Nil if the client never acquired it, or has lost it.
     package var holder: String? { heldLease.withLock { $0?.newHolder == nil ? $0?.holder : nil } }
     package var isLost: Bool { heldLease.withLock { $0?.newHolder != nil } }
 
     /// - Parameters:
-    ///   - duration: nil for a lease that never runs out.
-    ///   - instant: when the write was sent that took or renewed it.
+    ///   - duration: nil for a Lease that never expires.
+    ///   - instant: when the request that acquired or renewed the Lease was sent.
     package func recordAcquired(by holder: String, for duration: Duration?, at instant: Instant) {
         heldLease.withLock {
             $0 = HeldLease(holder: holder, duration: duration, renewed: instant, confirmedAt: instant)
@@ -47,26 +51,27 @@ package final class LeaseFence: Sendable {
         heldLease.withLock { if $0?.holder == holder { $0 = nil } }
     }
 
-    /// A look at the lease, begun at `instant`, found it ours.
+    /// Records that a read, started at `instant`, confirmed that this client holds the Lease.
     func recordConfirmed(at instant: Instant) {
         heldLease.withLock { hold in
             if let proven = hold?.confirmedAt { hold?.confirmedAt = max(proven, instant) }
         }
     }
 
-    /// - Parameter holder: empty for nobody.
+    /// - Parameter holder: the new holder; empty if the Lease is free now.
     package func recordLost(to holder: String) {
         heldLease.withLock { $0?.newHolder = holder }
     }
 
-    /// A watch shows somebody's name on the lease; it may be older news than ours, so it only casts doubt.
+    /// Records the Lease holder that a watch event shows. The event may be stale, so a different holder does not prove
+    /// that the Lease is lost. The client then only has to read the Lease again before its next write.
     package func recordWatchedHolder(_ holder: String) {
         heldLease.withLock { hold in
             if let own = hold?.holder, own != holder { hold?.confirmedAt = .distantPast }
         }
     }
 
-    /// Who took the lease from this holder; nil where nobody did.
+    /// Returns the holder that took the Lease from `holder`. Nil if `holder` has not lost it.
     package func newHolder(after holder: String) -> String? {
         heldLease.withLock { $0?.holder == holder ? $0?.newHolder : nil }
     }
@@ -83,9 +88,9 @@ package final class LeaseFence: Sendable {
         }
     }
 
-    /// What a run says that has lost its lease.
+    /// Returns the message of a run that has lost its Lease.
     ///
-    /// - Parameter holder: who has it now; empty for nobody.
+    /// - Parameter holder: the new holder; empty if the Lease is free now.
     package static func lossMessage(to holder: String) -> String {
         let cause = holder.isEmpty ? "its lock was broken" : "the cluster was taken over by \(holder)"
         return "\(cause): this run stopped at once and changed nothing more"
@@ -93,7 +98,7 @@ package final class LeaseFence: Sendable {
 }
 
 extension ClusterAPIError {
-    /// The answer to a write of a run that has lost its lease.
+    /// The error for a write by a run that has lost its Lease.
     package static func fenced(by holder: String) -> ClusterAPIError { .refused(LeaseFence.lossMessage(to: holder)) }
 }
 

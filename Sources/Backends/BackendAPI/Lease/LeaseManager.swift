@@ -1,14 +1,15 @@
 import ClusterModel
 package import Support
 
-/// Takes, renews, proves and breaks the lease that keeps a second run out of a cluster, for one client.
+/// Acquires, renews, checks and breaks the Lease for one client. The Lease keeps a second run out of the cluster.
 package final class LeaseManager: Sendable {
     package let fence: LeaseFence
     private let time: any WallClock
     private let expiryTracker = LeaseExpiryTracker()
     private let renewal = LeaseRenewal()
 
-    /// - Parameter freshness: how old a proof may be that a write relies on; nil has the lease read before each write.
+    /// - Parameter freshness: how long the client may write after it has confirmed that it holds the Lease. If nil, the
+    ///   Lease is read before each write.
     package init(time: any WallClock, freshness: Duration? = nil) {
         (self.time, fence) = (time, LeaseFence(freshness: freshness))
     }
@@ -27,7 +28,7 @@ package final class LeaseManager: Sendable {
         }
     }
 
-    /// - Returns: nil where somebody has it who seems to be gone, so that it must be looked at again.
+    /// - Returns: nil if another holder has the Lease but seems to be gone. The caller must then try again.
     private func tryAcquire(
         for holder: String,
         _ duration: Duration,
@@ -40,7 +41,8 @@ package final class LeaseManager: Sendable {
             fence.holder == holder, LeaseOutcome.heldBy(current?.holder ?? "", renewed: current?.renewed)
         )
         if wasOurs, current?.holder != holder {
-            // Whoever has it, or had it: what this run knows of the cluster is no longer its own doing alone.
+            // This run has lost the Lease. Do not acquire the Lease again even if it is free now: another run may have
+            // changed the cluster in the meantime.
             fence.recordLost(to: current?.holder ?? "")
             return refusal
         }
@@ -64,7 +66,9 @@ package final class LeaseManager: Sendable {
         try await store.retrying { try await store.read().terms?.lock(at: store.sharedTime ?? time.now) }
     }
 
-    /// - Returns: who has it in place of `holder`, so that nothing was done.
+    /// Frees the Lease if `holder` holds it.
+    ///
+    /// - Returns: the actual holder, if the Lease has a different holder. In that case nothing was changed.
     fileprivate func clear(of holder: String, in store: some LeaseStore) async throws -> String? {
         try await store.retrying {
             let (current, stored) = try await store.read()
@@ -75,9 +79,10 @@ package final class LeaseManager: Sendable {
         }
     }
 
-    /// Proves, before a write, that the cluster is still this run's. A client that never took the lease writes freely.
+    /// Confirms before a write that this run still holds the Lease. A client that never acquired the Lease is not
+    /// checked.
     ///
-    /// - Throws: `ControlError` that says who has it.
+    /// - Throws: `ClusterAPIError` with the name of the new holder, if the Lease is lost.
     package func require(in store: some LeaseStore) async throws {
         let now = time.now
         switch fence.state(at: now) {
@@ -90,7 +95,7 @@ package final class LeaseManager: Sendable {
             throw ClusterAPIError.fenced(by: current)
         case .expired(let holder, let duration):
             let outcome = try await renewal.once {
-                // Somebody may have done it while this one came here.
+                // Another task may have renewed the Lease in the meantime.
                 if case .confirmed = self.fence.state(at: self.time.now) { return .held }
                 return try await self.acquire(for: holder, duration, in: store)
             }
@@ -99,7 +104,8 @@ package final class LeaseManager: Sendable {
     }
 }
 
-/// However many writes wait for a lease that ran out, it is renewed once: they would only hinder one another.
+/// Renews an expired Lease only once, however many writes wait for it. Concurrent renewals would conflict with each
+/// other.
 private actor LeaseRenewal {
     private var running: Task<LeaseOutcome, any Error>?
 
@@ -112,7 +118,8 @@ private actor LeaseRenewal {
     }
 }
 
-/// A backend that keeps its lease in one place, and gets all that is done with a lease from its keeper.
+/// A cluster backend that only has to read and write its Lease. `LeaseManager` provides the logic for acquiring,
+/// renewing and checking the Lease.
 package protocol LeasingBackend: ClusterBackend {
     var lease: LeaseManager { get }
     var leaseStore: any LeaseStore { get }
@@ -134,6 +141,6 @@ extension LeasingBackend {
         try await lease.clear(of: holder, in: leaseStore)
     }
 
-    /// Comes before every write; see ``LeaseKeeper/require(in:)``.
+    /// Must be called before every write; see ``LeaseManager/require(in:)``.
     package func requireLease() async throws { try await lease.require(in: leaseStore) }
 }

@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// What a cluster's lease says.
+/// The content of a cluster's Lease.
 package struct LeaseRecord: Hashable, Sendable {
-    /// Empty for nobody.
+    /// The name of the holder. Empty if the Lease is free.
     package var holder: String
     package var acquired: Instant?
     package var renewed: Instant?
@@ -12,39 +12,40 @@ package struct LeaseRecord: Hashable, Sendable {
         (self.holder, self.acquired, self.renewed, self.duration) = (holder, acquired, renewed, duration)
     }
 
-    /// The lease that `holder` writes over `last`.
+    /// Creates the record that `holder` writes to replace the record `last`.
     ///
-    /// A new holder has it since later than the last one, whatever the clock says. So whoever has an earlier time has lost it.
+    /// A new holder always gets a later acquire time than the previous holder, even with clock skew. So if two runs
+    /// both claim the Lease, the run with the earlier acquire time has lost it.
     init(takenBy holder: String, after last: LeaseRecord?, for duration: Duration, at now: Instant) {
         let later = last?.acquired.map { max(now, $0 + .milliseconds(1)) } ?? now
         let acquired = last?.holder == holder ? last?.acquired ?? now : later
         self.init(holder: holder, acquired: acquired, renewed: now, duration: max(duration, .seconds(1)))
     }
 
-    /// Nil where nobody has it.
+    /// Returns the Lease as a lock. Nil if the Lease is free.
     func lock(at now: Instant) -> ClusterLock? {
         if holder.isEmpty { return nil }
         return ClusterLock(holder: holder, acquired: acquired, renewed: renewed, duration: duration, at: now)
     }
 }
 
-/// Where an orchestrator keeps its lease. Who may take it is for ``LeaseKeeper`` to say.
+/// Reads and writes the Lease in one orchestrator. ``LeaseManager`` decides who may acquire it.
 package protocol LeaseStore: Sendable {
-    /// What a write needs to know of the last read, such as a version.
+    /// The data from the last read that a write needs, such as a resource version.
     associatedtype Stored: Sendable
 
-    /// The time by a clock that all candidates have in common; nil where there is none.
+    /// The current time on a clock that all clients of the Lease share. Nil if there is no such clock.
     var sharedTime: Instant? { get }
-    /// Where the last write wins: how long a new holder waits before it looks whether it is still the one. Nil where a write
-    /// fails if somebody else has written since the read.
+    /// How long a new holder waits after writing the Lease, before it reads the Lease again. In some stores the last
+    /// write wins, so another client may have overwritten the Lease. Nil if the store rejects conflicting writes.
     var recheckDelay: Duration? { get }
 
-    /// - Returns: no terms where there is no lease.
+    /// - Returns: the Lease, or a nil record if no Lease exists.
     func read() async throws -> (terms: LeaseRecord?, stored: Stored)
     func write(_ terms: LeaseRecord, over stored: Stored) async throws
-    /// Leaves the lease to nobody.
+    /// Frees the Lease, so that it has no holder.
     func clear(_ stored: Stored) async throws
-    /// Runs a read and its write again after a conflict, or after a failure that may pass.
+    /// Runs `body`, which reads the Lease and then writes it. Repeats `body` after a conflict or a temporary failure.
     func retrying<Value>(_ body: () async throws -> Value) async throws -> Value
 }
 

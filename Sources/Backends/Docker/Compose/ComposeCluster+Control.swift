@@ -7,23 +7,25 @@ import Synchronization
 extension ComposeCluster: ClusterBackend {
     package var system: String { "Docker Compose" }
     package var clusterName: String { "compose" }
-    /// Evenkeel itself asks each engine twice a second.
+    /// How long a host may still appear Ready after its Docker engine has stopped. Short, because Evenkeel polls each
+    /// engine twice a second.
     package var notReadyDelay: Duration { .seconds(2) }
 
-    /// Nil while a host does not answer: without it, the others would pass for another cluster.
+    /// Identifies the cluster by the smallest ID among its Docker engines. Nil while a host does not answer, because
+    /// that host may have the smallest ID.
     package func identity() async throws -> String? {
         let ids = await refreshAll().map { $0.info["ID"].text }
         return ids.contains("") ? nil : ids.min()
     }
 
-    /// There is no API besides the hosts' own.
+    /// True if any host is reachable. Compose has no central API.
     package func isReady() async throws -> Bool { lastStates.contains(where: \.isReachable) }
     package func evictionDelays(on node: String) async throws -> [String] { [] }
 
     // MARK: Following
 
     package func snapshot() async throws -> Cluster {
-        // A balancer that cannot be asked now says so when a host leaves.
+        // Ignore errors here: an unreachable load balancer is reported when a host is cordoned.
         let isKnown = await tryOrLog { try await isKnownToBalancer() } ?? true
         let remarks =
             isKnown
@@ -33,7 +35,7 @@ extension ComposeCluster: ClusterBackend {
             .cluster()
     }
 
-    /// False if the balancer would go on to send users to every host that leaves.
+    /// False if the load balancer knows none of the hosts, and so would keep sending traffic to a drained host.
     private func isKnownToBalancer() async throws -> Bool {
         try await balancer?.knowsAny(of: clients.map(\.name)) ?? true
     }
@@ -44,7 +46,7 @@ extension ComposeCluster: ClusterBackend {
         "correct `balancer.servers`: `$HOST` is the host's name in `compose.hosts`; if the servers have other names, rename "
         + "them, or give the commands `out` and `in`"
 
-    /// Each host is asked by itself, so that one that boots keeps nobody waiting.
+    /// Polls each host separately, so that a booting host does not delay the others.
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         .following { emit in
             try await withThrowingTaskGroup(of: Void.self) { group in
@@ -65,7 +67,8 @@ extension ComposeCluster: ClusterBackend {
 
     // MARK: Out and back
 
-    /// Notes what runs there, and takes the host out of the balancer.
+    /// Records which containers run on the host, so that they can be restored later. Then tells the load balancer to
+    /// send no new traffic to the host.
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         guard let link = client(node) else { return .gone }
         return try await retryingWhileUnreachable { try await cordonHost(link, for: owner) }
@@ -93,23 +96,26 @@ extension ComposeCluster: ClusterBackend {
         restartedContainers.withLock { $0.subtract(state.containers.map(\.id)) }
         try await drainInBalancer(link.name, for: owner)
         let wasOurs = state.maintenance?.owner == owner
-        // Nobody may come to ask for a container here, and a second `out` can let users with a session in again.
+        // In two cases, finish the load balancer drain here instead of during an eviction. A host without containers
+        // gets no eviction. And on a repeated cordon, the `balancer.out` command has run again, which can let existing
+        // client sessions back in.
         if wasOurs || running.isEmpty { _ = try await balancer?.finishDraining(link.name) }
         await refresh(link)
         return wasOurs ? .alreadyOurs : .cordoned
     }
 
-    /// The host as it is now.
+    /// Reads the host's current state, and throws if it is unreachable.
     private func reachableState(of link: ComposeHostClient) async throws -> ComposeHostState {
         let state = await refresh(link)
         if state.isReachable { return state }
         throw ClusterAPIError.unreachable("\(link.name): its Docker engine does not answer")
     }
 
-    /// For an engine to answer again.
+    /// How long to retry while a Docker engine does not answer.
     private static let unreachableTimeout: Duration = .seconds(60)
 
-    /// A way to a host that breaks for a moment must not end a run. All that is asked of a host can be asked again.
+    /// Retries while a host is unreachable, so that a short outage does not end the run. All host requests are
+    /// idempotent.
     private func retryingWhileUnreachable<Value>(_ body: () async throws -> Value) async throws -> Value {
         let end = time.now + Self.unreachableTimeout
         while true {
@@ -130,13 +136,13 @@ extension ComposeCluster: ClusterBackend {
         }
     }
 
-    /// Stops the container once nobody is served by its host, and before it all that needs it.
+    /// Stops the container once the load balancer has drained its host. First stops the containers that depend on it.
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let host = lastStates.first(where: { $0.containers.contains { $0.id == uid } }),
             let link = client(host.name)
         else { return .gone }
         do { return try await stop(uid, on: link) } catch ClusterAPIError.unreachable(let reason) {
-            // It is asked for again.
+            // Report the eviction as denied, so that the run tries it again later.
             return .denied(message: reason)
         }
     }
@@ -158,7 +164,7 @@ extension ComposeCluster: ClusterBackend {
 
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
 
-    /// From now on the host's containers come back, and the balancer hears of it when all are healthy.
+    /// Begins to restart the host's containers. The host rejoins the load balancer when all containers are healthy.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let link = client(node) else { return .nothingToDo }
         return try await retryingWhileUnreachable { try await uncordonHost(link, cordonedBy: owner) }
@@ -166,7 +172,8 @@ extension ComposeCluster: ClusterBackend {
 
     private func uncordonHost(_ link: ComposeHostClient, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let note = try await reachableState(of: link).maintenance else { return .nothingToDo }
-        // One that is on its way back already may be helped by anybody.
+        // Only the run or user that cordoned the host may uncordon it. But once the uncordon has begun, any run or user
+        // may complete it.
         if !note.isReturning, note.owner != owner { return .foreign(owner: note.owner) }
         try await requireLease(on: link)
         _ = try await link.createMarker(HostMaintenanceMarkers.returnName, [:])
@@ -174,7 +181,8 @@ extension ComposeCluster: ClusterBackend {
         return .uncordoned
     }
 
-    /// Starts what can start by now; opens the host once all that ran before is healthy again.
+    /// Starts the containers whose dependencies are ready. Enables the host in the load balancer once all containers
+    /// that ran before the maintenance are healthy.
     private func restoreContainers(_ state: ComposeHostState, by link: ComposeHostClient) async throws {
         guard state.isReachable, let note = state.maintenance, note.isReturning else { return }
         let missing = state.missing()
@@ -184,7 +192,8 @@ extension ComposeCluster: ClusterBackend {
         }
         guard missing.all.isEmpty else { return }
         try await balancer?.enable(state.name)
-        // The note goes last: a run that dies before finds it, and does the same again.
+        // Delete the marker volumes that record the maintenance last. If the process is killed earlier, the next run
+        // finds the markers, and restores the host again.
         let names = note.stopped.sorted().map { HostMaintenanceMarkers.stoppedPrefix + $0 }
         for name in names + [HostMaintenanceMarkers.name, HostMaintenanceMarkers.returnName] {
             try await link.write(.DELETE, "/volumes/\(name)", allowing: [404])
@@ -192,7 +201,7 @@ extension ComposeCluster: ClusterBackend {
         await refresh(link)
     }
 
-    /// Longer than a healthy container takes to start.
+    /// How long to wait for an uncordoned host to be back in service. Longer than a healthy container needs to start.
     private static let returnTimeout: Duration = .seconds(600)
 
     package func returningNodes() async throws -> [String] { await returningHosts().map(\.name) }
@@ -206,13 +215,13 @@ extension ComposeCluster: ClusterBackend {
         let end = time.now + Self.returnTimeout
         while true {
             let returning = await returningHosts()
-            // A look that is broken off reaches no host.
+            // After a cancellation, the poll reaches no host, so its result must not be used.
             try Task.checkCancellation()
             if returning.isEmpty { return }
             for state in returning {
                 guard let link = client(state.name) else { continue }
                 do { try await restoreContainers(state, by: link) } catch ClusterAPIError.unreachable {
-                    // It is looked at again.
+                    // Ignore an unreachable host. The next pass of the loop tries again.
                     DebugLog.retry("return-host", reason: "the engine is unreachable", ["node": state.name])
                 }
             }
@@ -224,7 +233,7 @@ extension ComposeCluster: ClusterBackend {
         }
     }
 
-    /// Why a host is not back yet, and what to do.
+    /// Explains why an uncordoned host is not back in service yet, and what the user can do.
     private static func returnProblem(of host: ComposeHostState) -> String? {
         let advice = "then run `evenkeel uncordon \(host.name)`"
         if !host.isReachable {

@@ -1,7 +1,7 @@
 package import BackendAPI
 import ClusterModel
 
-/// What Compose hosts tell of their own health.
+/// Builds the health report of Compose hosts.
 extension ComposeCluster: HealthSource {
     package var health: (any HealthSource)? { self }
 

@@ -3,9 +3,11 @@ import ClusterModel
 import HTTP
 import Support
 
-/// Keeping a second operator out: each host has a volume without data that names the run.
+/// Evenkeel's lock on a Compose cluster, in place of a Kubernetes Lease. Each host gets an empty Docker volume whose
+/// label names the run.
 ///
-/// A volume cannot be changed, and the hosts share nothing else. So this lease is not renewed, and never runs out.
+/// Volume labels cannot be changed, and the hosts share no other storage. So this lock is never renewed and never
+/// expires.
 extension ComposeCluster {
     private static let name = "evenkeel-lease"
     private static let holderLabel = "evenkeel.holder"
@@ -15,7 +17,8 @@ extension ComposeCluster {
         if fence.holder == holder { await detectLeaseLoss(of: holder) }
         if let newHolder = fence.newHolder(after: holder) { return .heldBy(newHolder, renewed: nil) }
         var taken: [ComposeHostClient] = []
-        // The same on all hosts, and as long as the holder has them: a host that comes back takes it over from the others.
+        // All hosts must record the same start time of the lock, for the whole run. A host that comes back after an
+        // outage gets the time from the other hosts.
         var since = "\(time.now)"
         for link in reachableClients {
             guard let found = await tryOrLog({ try await recordHolder(holder, since: since, on: link) }) else {
@@ -35,27 +38,30 @@ extension ComposeCluster {
         return .held
     }
 
-    /// A host that is down was locked before it went, or cannot be touched by anybody.
+    /// The reachable hosts. It is safe to skip an unreachable host: either it already has the lock volume, or no run
+    /// can change it while it is down.
     private var reachableClients: [ComposeHostClient] {
         lastStates.filter(\.isReachable).compactMap { client($0.name) }
     }
 
-    /// Proves, before a host is changed, that the hosts are still this run's. A client that never took the lease writes freely.
+    /// Checks that this run still holds the cluster lock, before a host is changed. Does nothing if this process never
+    /// took the lock.
     ///
-    /// - Throws: `ControlError` that says who has them.
+    /// - Throws: a `ControlError` that names the new holder.
     func requireLease(on link: ComposeHostClient) async throws {
         if let holder = fence.holder,
             try await link.read("/volumes/\(Self.name)")["Labels"].labels[Self.holderLabel] != holder
         {
-            // A host that was away when the lease was taken does not know of it yet: the others decide.
+            // A host that was down when this run took the lock has no lock volume. So check on the other hosts whether
+            // the run still holds the lock.
             await detectLeaseLoss(of: holder)
         }
         if case .lost(let other) = fence.state(at: time.now) { throw ClusterAPIError.fenced(by: other) }
     }
 
-    /// Names the holder on a host that names nobody yet.
+    /// Creates the lock volume for `holder` on the host, unless the host already has one.
     ///
-    /// - Returns: whom it names then, and since when.
+    /// - Returns: the labels of the host's lock volume, with the actual holder and start time.
     private func recordHolder(
         _ holder: String,
         since: String,
@@ -66,7 +72,8 @@ extension ComposeCluster {
         return try await link.createMarker(Self.name, [Self.holderLabel: holder, Self.sinceLabel: since])
     }
 
-    /// A run that has none of its hosts any more has lost the lease: to take them again would undo `evenkeel lock break`.
+    /// Marks the cluster lock as lost if no host names this run as the holder any more. The run must not take the lock
+    /// again, because a user may have removed it on purpose with `evenkeel lock break`.
     private func detectLeaseLoss(of holder: String) async {
         var others: [String] = []
         for link in reachableClients {

@@ -2,10 +2,10 @@ import BackendAPI
 package import Support
 import Synchronization
 
-/// Machines with a Docker engine each, on which Compose runs the same projects, and perhaps a balancer before them.
+/// The backend for Docker hosts that run the same Compose projects, optionally behind a load balancer.
 ///
-/// Nothing moves there. A host leaves the balancer, its containers stop in the order of their needs, and the same containers
-/// come back afterwards: never others, as a new deployment would bring them.
+/// No container moves. A host leaves the load balancer, and its containers stop in dependency order. Later the same
+/// containers restart; none are redeployed.
 package final class ComposeCluster: Sendable {
     let clients: [ComposeHostClient]
     let time: any WallClock
@@ -13,14 +13,14 @@ package final class ComposeCluster: Sendable {
     private let addresses: [String: String]
     private let states: Mutex<[String: ComposeHostState]>
     let fence = LeaseFence()
-    /// Hosts whose return this process has given up, so that it does not wait for them a second time.
+    /// The uncordoned hosts that did not come back into service in time. This process does not wait for them again.
     let timedOutHosts = Mutex<Set<String>>([])
-    /// Containers that this process has started again, until their host leaves once more.
+    /// The containers that this process has restarted since their host was last cordoned.
     let restartedContainers = Mutex<Set<String>>([])
 
     /// - Parameters:
-    ///   - routes: to the engine of each host, whose name is the host's.
-    ///   - addresses: of the hosts, where they are known.
+    ///   - routes: one connection route to each host's Docker engine, named after the host.
+    ///   - addresses: the known addresses, by host name.
     package static func connect(
         by routes: [any DockerRoute],
         addresses: [String: String],
@@ -28,7 +28,8 @@ package final class ComposeCluster: Sendable {
         time: some WallClock
     ) async throws -> ComposeCluster {
         let hosts = ComposeCluster(routes, addresses, balancer, time)
-        // A wrong name is told before anything is planned; a host that is down is one that is not Ready.
+        // Fail at once if no host answers, so that wrong host names are reported before planning. If only some hosts
+        // are down, they count as NotReady.
         let seen = await hosts.refreshAll()
         guard seen.contains(where: \.isReachable) else {
             let problem = await hosts.connectionError()
@@ -59,7 +60,7 @@ package final class ComposeCluster: Sendable {
 
     // MARK: Looking
 
-    /// All hosts, side by side.
+    /// Polls all hosts concurrently.
     func refreshAll() async -> [ComposeHostState] {
         await withTaskGroup(of: Void.self) { group in
             for link in clients { group.addTask { _ = await self.refresh(link) } }
@@ -67,7 +68,7 @@ package final class ComposeCluster: Sendable {
         return lastStates
     }
 
-    /// What was seen last, in the order of the settings.
+    /// The last known state of each host, in the order of the settings.
     var lastStates: [ComposeHostState] {
         let seen = states.withLock { $0 }
         return clients.map { seen[$0.name] ?? ComposeHostState(name: $0.name, address: addresses[$0.name]) }
@@ -81,7 +82,8 @@ package final class ComposeCluster: Sendable {
             state.info = try await link.read("/info")
             let containers = try await link.read("/containers/json?all=1").elements
             state.containers = containers.compactMap { ComposeContainer(json: $0) }
-            // SIGKILL may come from `docker stop` or from the kernel, and the list does not say which.
+            // Exit code 137 (SIGKILL) may come from `docker stop` or from the OOM killer. The container list does not
+            // show which, so inspect the container.
             for index in state.containers.indices where state.containers[index].exitCode == 137 {
                 let container = try await link.read("/containers/\(state.containers[index].id)/json")
                 state.containers[index].ranOutOfMemory = container["State"]["OOMKilled"].isTrue
@@ -91,7 +93,8 @@ package final class ComposeCluster: Sendable {
             state.isReachable = true
         } catch {
             DebugLog.dropped(error)
-            // What it ran is still wanted, and may run: only its engine can say that a container has stopped.
+            // Mark the host as unreachable, but keep its last known containers. They may still be running, and only the
+            // Docker engine can report that they have stopped.
             state.isReachable = false
         }
         state.restarted = restartedContainers.withLock { $0 }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A container that Compose has made, as its engine lists it.
+/// A container that Docker Compose has created, as the engine lists it.
 struct ComposeContainer: Hashable, Sendable {
     enum Health: Hashable, Sendable { case none, starting, healthy, unhealthy }
 
@@ -9,22 +9,22 @@ struct ComposeContainer: Hashable, Sendable {
     var service: String
     var number: String
     var isRunning: Bool
-    /// With which it ended; nil while it runs, and if it never has.
+    /// Nil while the container runs, or if it has never run.
     var exitCode: Int?
-    /// It ended because it took more memory than it may.
+    /// True if the container was OOM-killed.
     var ranOutOfMemory = false
     var health: Health
     var image: String
-    /// Services of the same project that must run, or be healthy, before this one.
+    /// The services of the same project that must be running or healthy before this one starts.
     var dependencies: [String]
-    /// Those of them that only have to run.
+    /// The dependencies with `condition: service_started`, which need not be healthy.
     var startedDependencies: Set<String>
-    /// The container's own labels.
     var labels: [String: String]
-    /// Others than this host reach a port of it.
+    /// True if a port is published on an address other than loopback.
     var isPublished: Bool
 
-    /// Nil for what belongs to no service: other containers, and those of `compose run` and of hooks.
+    /// Nil for a container that belongs to no Compose service. Such a container was created without Compose, by
+    /// `compose run`, or by a hook.
     init?(json: JSONValue) {
         let labels = json["Labels"].labels
         let prefix = "com.docker.compose."
@@ -38,19 +38,20 @@ struct ComposeContainer: Hashable, Sendable {
             port["PublicPort"].intValue > 0 && !port["IP"].text.hasPrefix("127.") && port["IP"].text != "::1"
         }
         number = labels[prefix + "container-number"] ?? "1"
-        // One that its engine starts again and again is still wanted, and serves nobody.
+        // A container in a restart loop counts as running but unhealthy.
         let isRestarting = json["State"].text == "restarting"
         isRunning = isRestarting || json["State"].text == "running"
         exitCode = json["State"].text == "exited" ? Self.exitCode(json["Status"].text) : nil
         health = isRestarting ? .unhealthy : Self.health(json["Status"].text)
-        // `service:condition:restart`, comma-separated; what has to have ended is no service that runs.
+        // The label has comma-separated `service:condition:restart` entries. Entries with
+        // `service_completed_successfully` are skipped, because they name a one-time job and not a running service.
         let entries: [[String]] = (labels[prefix + "depends_on"] ?? "").split(separator: ",")
             .map { $0.split(separator: ":").map(String.init) }
         dependencies = entries.filter { $0.dropFirst().first != "service_completed_successfully" }.compactMap(\.first)
         startedDependencies = Set(entries.filter { $0.dropFirst().first == "service_started" }.compactMap(\.first))
     }
 
-    /// The name of a running container that belongs to no service; nil for all others.
+    /// The name of a running container that belongs to no Compose service. Nil for any other container.
     static func unmanagedName(json: JSONValue) -> String? {
         guard json["State"].text == "running", ComposeContainer(json: json) == nil,
             json["Labels"].labels["com.docker.compose.hook"] == nil
@@ -58,28 +59,28 @@ struct ComposeContainer: Hashable, Sendable {
         return json["Names"].elements.first.map { String($0.text.drop { $0 == "/" }) }
     }
 
-    /// As in `Exited (1) 2 hours ago`.
+    /// Parses a status such as `Exited (1) 2 hours ago`.
     private static func exitCode(_ status: String) -> Int? {
         status.split(separator: "(").dropFirst().first.flatMap { Int($0.prefix { $0 != ")" }) }
     }
 
-    /// As in `Up 3 minutes (healthy)`.
+    /// Parses a status such as `Up 3 minutes (healthy)`.
     private static func health(_ status: String) -> Health {
         if status.contains("(healthy)") { return .healthy }
         if status.contains("(unhealthy)") { return .unhealthy }
         return status.contains("(health: starting)") ? .starting : .none
     }
 
-    /// It ended without an error.
     var hasSucceeded: Bool { exitCode == 0 }
 
-    /// With which a container ends that somebody stops: by its own will, or by SIGINT, SIGKILL or SIGTERM.
+    /// The exit codes of a container that was stopped on purpose: a clean exit, SIGINT, SIGKILL or SIGTERM.
     private static let stopExitCodes: Set<Int> = [0, 130, 137, 143]
 
-    /// It ended by itself, and with an error. An engine does not tell who has stopped a container.
+    /// True if the container crashed. The exit code decides, because the engine does not report who stopped a
+    /// container.
     var hasFailed: Bool { exitCode.map { ranOutOfMemory || !Self.stopExitCodes.contains($0) } ?? false }
 
-    /// A service without a health check counts as healthy as soon as it runs.
+    /// A container without a health check counts as healthy as soon as it runs.
     var isHealthy: Bool { isRunning && (health == .none || health == .healthy) }
 
     var workload: WorkloadID { WorkloadID(kind: WorkloadID.serviceKind, namespace: project, name: service) }

@@ -3,17 +3,18 @@ import Foundation
 import HTTP
 import Support
 
-/// The engine of one host, reached again whenever the way to it is gone.
+/// The client for one Compose host's Docker engine. Reconnects when the connection is lost.
 actor ComposeHostClient {
     nonisolated let name: String
     private let route: any DockerRoute
-    /// One for looks, and one for calls that last as long as a container takes to stop.
+    /// The Docker client for quick reads. A second client has a long timeout, for calls that wait until a container has
+    /// stopped.
     private var quickClient: Task<DockerClient, any Error>?
     private var slowClient: Task<DockerClient, any Error>?
-    /// Containers that are being stopped: several others may wait for the same one.
+    /// The tasks that are stopping a container, by container ID. Several callers may wait for the same task.
     private var stops: [String: Task<Void, any Error>] = [:]
 
-    /// Longer than any sensible `stop_grace_period`.
+    /// The timeout for stopping a container. Longer than any sensible `stop_grace_period`.
     private static let stopTimeout: Duration = .seconds(300)
 
     init(_ route: any DockerRoute) {
@@ -21,7 +22,7 @@ actor ComposeHostClient {
         name = route.name
     }
 
-    /// - Throws: `ControlError.unreachable` where the engine does not answer.
+    /// - Throws: `ControlError.unreachable` if the engine does not answer.
     func exchange(
         _ method: HTTPRequest.Method,
         _ path: String,
@@ -35,7 +36,7 @@ actor ComposeHostClient {
         }
     }
 
-    /// - Returns: `null` where the engine has no such object.
+    /// - Returns: `null` if the engine has no such object.
     func read(_ path: String) async throws -> JSONValue {
         let response = try await exchange(.GET, path)
         if response.status == 404 { return .null }
@@ -45,7 +46,7 @@ actor ComposeHostClient {
         return json
     }
 
-    /// - Parameter allowed: codes that are as good as a success.
+    /// - Parameter allowed: error status codes that count as success.
     @discardableResult
     func write(
         _ method: HTTPRequest.Method,
@@ -61,19 +62,21 @@ actor ComposeHostClient {
         return tryOrLog { try JSONValue(response.body) } ?? .null
     }
 
-    /// Makes a volume without data, unless one of this name is there.
+    /// Creates an empty Docker volume whose labels store Evenkeel's state, unless a volume of this name exists.
     ///
-    /// - Returns: the labels of the one that is there now.
+    /// - Returns: the labels of the volume that exists now.
     func createMarker(_ name: String, _ labels: [String: String]) async throws -> [String: String] {
         let volume = JSONValue.object([
             "Name": .string(name), "Labels": .object(labels.mapValues { .string($0) }),
         ])
         try await write(.POST, "/volumes/create", volume)
-        // The answer to that lacks the labels of a volume that is older than the engine's process.
+        // Read the volume again to get its labels. If the volume already existed before the Docker engine last started,
+        // the create response omits them.
         return try await read("/volumes/\(name)")["Labels"].labels
     }
 
-    /// Stops a container, and notes before that it is to come back. One that had ended by itself by then gets no such note.
+    /// Stops a container. First creates a marker volume, so that the container is restarted after the maintenance. A
+    /// container that had already exited gets no marker.
     func stop(_ container: String) async throws {
         let task: Task<Void, any Error>
         if let present = stops[container] {
@@ -92,11 +95,12 @@ actor ComposeHostClient {
     private func markAndStop(_ container: String) async throws {
         defer { stops[container] = nil }
         let marker = HostMaintenanceMarkers.stoppedPrefix + container
-        // An earlier call may have stopped it, and had no answer.
+        // Check whether the container's marker volume already exists. An earlier call may have stopped the container,
+        // and then lost the response.
         let wasMarked = try await read("/volumes/\(marker)") != .null
         if !wasMarked { _ = try await createMarker(marker, [:]) }
         let response = try await exchange(.POST, "/containers/\(container)/stop", isLong: true)
-        // 304: it does not run. 404: it has been removed.
+        // 304 means that the container is not running, and 404 that it was removed.
         guard response.isSuccess || [304, 404].contains(response.status) else {
             throw ClusterAPIError.unexpected("\(name): \(response.message)")
         }

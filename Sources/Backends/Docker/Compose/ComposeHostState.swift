@@ -1,19 +1,19 @@
-/// One host, as its engine answered last.
+/// The last known state of one Compose host.
 struct ComposeHostState: Hashable, Sendable {
     var name: String
-    /// False while the engine does not answer; the rest is then what was seen before.
+    /// False while the engine does not answer. The other properties then keep their last known values.
     var isReachable = false
     var address: String?
-    /// `GET /info`.
+    /// The response of `GET /info`.
     var info: JSONValue = .null
     var containers: [ComposeContainer] = []
-    /// What runs there besides, by name.
+    /// The names of running containers that belong to no Compose service.
     var unmanagedContainers: [String] = []
     var maintenance: HostMaintenanceMarkers?
-    /// Containers that this process has started again since the maintenance.
+    /// The containers that this Evenkeel process has restarted after the host's maintenance.
     var restarted: Set<String> = []
 
-    /// Which machine is there twice, and so would count as two, and what to do; nil where none is.
+    /// An error message if a machine is listed twice, and so would count as two hosts. Nil otherwise.
     static func duplicateMessage(among hosts: [ComposeHostState]) -> String? {
         var names: Set<String> = []
         var engines: [[String]: String] = [:]
@@ -22,7 +22,7 @@ struct ComposeHostState: Hashable, Sendable {
                 return
                     "\(host.name) is there twice: remove one, or give each machine a name of its own in ~/.ssh/config"
             }
-            // Copies of a machine may share the engine's id, but have host names of their own.
+            // Cloned machines may share an engine ID, so compare their host names too.
             let engine = [host.info["ID"].text, host.info["Name"].text]
             if engine[0].isEmpty { continue }
             if let other = engines.updateValue(host.name, forKey: engine) {
@@ -32,18 +32,19 @@ struct ComposeHostState: Hashable, Sendable {
         return nil
     }
 
-    /// Containers that are to run: those that do, and those that were stopped for the maintenance. Of a host that does not
-    /// answer, those that ran when it last did.
+    /// The containers that should be running: those that run now, and those that Evenkeel stopped for the maintenance.
+    /// For an unreachable host, the last known state is used.
     var desiredContainers: [ComposeContainer] {
         containers.filter { $0.isRunning || maintenance?.stopped.contains($0.id) == true }
     }
 
-    /// Containers that have ended, but not for the maintenance.
+    /// The containers that have exited for another reason than the maintenance.
     var exitedContainers: [ComposeContainer] {
         containers.filter { $0.exitCode != nil && maintenance?.stopped.contains($0.id) != true }
     }
 
-    /// Those that still have to come back, of which the ones in `ready` can be started now.
+    /// The containers that have not recovered from the host's maintenance yet. `ready` lists those that can be started
+    /// now, because their dependencies are up.
     func missing() -> (all: [ComposeContainer], ready: [ComposeContainer]) {
         let known = maintenance.map { $0.containers.union($0.stopped) } ?? []
         let returning = desiredContainers.filter { known.contains($0.id) }
@@ -59,7 +60,9 @@ struct ComposeHostState: Hashable, Sendable {
         return (returning.filter { !isBack($0) }, ready)
     }
 
-    /// What was not healthy before the maintenance only has to run after it. A job that has ended again has done its work.
+    /// True if the container has recovered from the maintenance, which normally means that it is healthy. A container
+    /// that was already unhealthy before the maintenance only needs to be running. A restarted one-time job only needs
+    /// to have exited successfully.
     private func isBack(_ container: ComposeContainer) -> Bool {
         if container.isHealthy { return true }
         guard container.isRunning else { return container.hasSucceeded && restarted.contains(container.id) }
@@ -67,12 +70,12 @@ struct ComposeHostState: Hashable, Sendable {
             || maintenance?.containers.contains(container.id) != true
     }
 
-    /// What has to stop before this one, in order: whatever needs it, the outermost first.
+    /// The containers to stop, in order: all that depend on this container, and then the container itself.
     func stopOrder(with container: ComposeContainer) -> [ComposeContainer] {
         var order: [ComposeContainer] = []
         var seen: Set<String> = []
         func visit(_ next: ComposeContainer) {
-            // A circle would have no end.
+            // Visit each container only once, so that a dependency cycle cannot cause an endless loop.
             guard seen.insert(next.id).inserted else { return }
             for dependent in containers
             where dependent.isRunning && dependent.project == next.project
@@ -87,31 +90,33 @@ struct ComposeHostState: Hashable, Sendable {
     }
 }
 
-/// What is written on a host while it is in maintenance: a volume without data, as an engine keeps nothing else for others.
+/// The maintenance state of a host. Stored in the labels of empty Docker volumes, because a Docker engine offers
+/// clients no other place for their data.
 struct HostMaintenanceMarkers: Hashable, Sendable {
     static let name = "evenkeel-maintenance"
-    /// A second one says that the maintenance is over and the containers come back.
+    /// The name of the marker volume which says that the maintenance is over and the containers are restarting.
     static let returnName = "evenkeel-returning"
-    /// One more for each container that was told to stop, with its id: these are started again, and no others. What has ended
-    /// by itself stays so.
+    /// The prefix of the marker volume for each container that Evenkeel stopped. The container's ID follows. Only these
+    /// containers are restarted.
     static let stoppedPrefix = "evenkeel-stopped-"
     static let ownerLabel = "evenkeel.cordoned-by"
     static let containersLabel = "evenkeel.containers"
     static let unhealthyLabel = "evenkeel.unhealthy"
 
-    /// The run that has the host; nil where the note names none.
+    /// The run that has cordoned the host. Nil if the marker volume names none.
     var owner: String?
-    /// The containers that ran before.
+    /// The containers that were running before the maintenance.
     var containers: Set<String>
-    /// Those of them that were unhealthy.
+    /// The containers that were already unhealthy before the maintenance.
     var unhealthy: Set<String>
-    /// The containers that were told to stop.
+    /// The containers that Evenkeel has stopped.
     var stopped: Set<String> = []
     var isReturning: Bool
-    /// The host serves again, and whoever took its notes away was stopped before the last one.
+    /// True if the host is back in service, but one marker volume is left because the run was stopped before deleting
+    /// it.
     var isOver = false
 
-    /// - Parameter volumes: of `GET /volumes`.
+    /// - Parameter volumes: the volumes from `GET /volumes`.
     init?(volumes: [JSONValue]) {
         let names = volumes.map { $0["Name"].text }
         let volume = volumes.first { $0["Name"].text == Self.name }

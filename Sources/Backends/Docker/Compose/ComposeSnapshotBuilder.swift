@@ -1,15 +1,17 @@
 import ClusterModel
 
-/// Turns what the engines tell into the picture that planner and runs have of a cluster: hosts as nodes, services of the same
-/// project and name as workloads, containers as pods that cannot move.
+/// Converts the state of Compose hosts into a `Cluster` snapshot.
+///
+/// Hosts become nodes, services with the same project and name become workloads, and containers become pods that cannot
+/// move.
 struct ComposeSnapshotBuilder {
     let hosts: [ComposeHostState]
-    /// What people should know besides.
+    /// Additional notes for the user.
     var remarks: [SnapshotWarning] = []
-    /// Somebody sends users to other hosts while one is away.
+    /// True if a load balancer sends traffic to the other hosts while one is down.
     var hasBalancer = true
 
-    /// How many containers may be away at once, by a label on the service.
+    /// The service label with the number of containers that may be unavailable at once.
     static let budgetLabel = "evenkeel.max-unavailable"
     static let nameLabel = "compose-service"
 
@@ -17,7 +19,8 @@ struct ComposeSnapshotBuilder {
         let wanted = hosts.flatMap { host in host.desiredContainers.map { (host: host, container: $0) } }
         let present = Dictionary(grouping: wanted) { $0.container.workload }
         let risks = unreachableHostRisks(about: present.mapValues { Set($0.map(\.host.name)) })
-        // A job that has failed everywhere is no service; of one that runs elsewhere, the copy is missed.
+        // An exited container counts as a missing replica only if its service still runs on another host. Otherwise it
+        // may be a job.
         let all = hosts.flatMap { host in host.exitedContainers.map { (host: host, container: $0) } }
         let ended = all.filter { present[$0.container.workload] != nil }
         let gone = Dictionary(grouping: all.filter { present[$0.container.workload] == nil }) { $0.container.workload }
@@ -38,7 +41,7 @@ struct ComposeSnapshotBuilder {
         return cluster
     }
 
-    /// What people call things on such hosts.
+    /// The wording of messages for Docker Compose.
     private static let terms: OrchestratorWording = {
         var terms = OrchestratorWording()
         terms.pod = "container"
@@ -78,9 +81,10 @@ struct ComposeSnapshotBuilder {
 
     private static let maxContainers: Int64 = 10_000
 
-    /// Services that seem to run on one host alone, while another one has not answered since this program began.
+    /// Returns an eviction risk for each service that seems to run on only one host, if some host has never answered.
+    /// The unreachable host may run the service's only other container.
     ///
-    /// - Parameter places: the hosts of each service, as far as they are known.
+    /// - Parameter hostsByService: the known hosts of each service.
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(
@@ -90,7 +94,7 @@ struct ComposeSnapshotBuilder {
         return hostsByService.filter { $0.value.count == 1 }.mapValues { _ in risk }
     }
 
-    /// A container that does not run is none, as a pod that was evicted is none.
+    /// One pod for each running container. A stopped container has no pod, like an evicted pod.
     private func pods(on host: ComposeHostState, _ risks: [WorkloadID: EvictionRisk]) -> [Pod] {
         let only = LabelSelector.Requirement(key: "metadata.name", operator: .in, values: [host.name])
         return host.containers.filter(\.isRunning).map { container in
@@ -102,7 +106,7 @@ struct ComposeSnapshotBuilder {
                 uid: container.id,
                 labels: [Self.nameLabel: container.service],
                 node: host.name,
-                // One whose host the balancer does not know yet serves nobody.
+                // A container is not Ready until its host is back in the load balancer.
                 ready: container.isHealthy && host.isReachable && host.maintenance?.isOver != false,
                 owner: OwnerReference(kind: WorkloadID.serviceKind, name: container.service),
                 workload: container.workload,
@@ -113,7 +117,8 @@ struct ComposeSnapshotBuilder {
         }
     }
 
-    /// Without a label, a service may miss what it has on any one host.
+    /// Builds the equivalent of a PDB from the service's label `evenkeel.max-unavailable`. Without the label, as many
+    /// containers may be down at once as the service has on one host.
     private func budget(
         _ workload: WorkloadID,
         _ containers: [(host: String, container: ComposeContainer)]
@@ -132,7 +137,7 @@ struct ComposeSnapshotBuilder {
         }
     }
 
-    /// What Evenkeel does not see to on a host.
+    /// Warnings about things on a host that Evenkeel does not manage.
     private static func remarks(on host: ComposeHostState) -> [SnapshotWarning] {
         var notes: [SnapshotWarning] = []
         if host.info["Swarm"]["LocalNodeState"].text == "active" {
@@ -167,7 +172,8 @@ struct ComposeSnapshotBuilder {
         )
     }
 
-    /// A service of which no container runs. One whose containers have all ended well may be a job that has done its work.
+    /// A note about a service without any running container. If all its containers exited with code 0, the service may
+    /// be a finished job, so the note is not a warning.
     private static func remark(onService containers: [(host: String, container: ComposeContainer)]) -> SnapshotWarning?
     {
         let worst = containers.first { $0.container.hasFailed } ?? containers.first { !$0.container.hasSucceeded }

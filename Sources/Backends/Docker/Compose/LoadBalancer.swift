@@ -1,14 +1,15 @@
-/// What stands before the hosts and sends them their users.
+/// The load balancer in front of the Compose hosts.
 package protocol LoadBalancer: Sendable {
-    /// Sends the host nobody new. Can be repeated without harm.
+    /// Stops sending new clients to the host. Idempotent.
     func startDraining(_ host: String) async throws
-    /// Takes the host out for good once it has no open connection: from then on, not even users with a session reach it.
-    /// Can be repeated without harm.
+    /// Disables the host in the load balancer once it has no open connection. After that, not even clients with a
+    /// sticky session reach the host. Idempotent.
     ///
     /// - Returns: false while the host has open connections.
     func finishDraining(_ host: String) async throws -> Bool
-    /// Sends the host users again. Can be repeated without harm.
+    /// Sends traffic to the host again. Idempotent.
     func enable(_ host: String) async throws
-    /// False if it has none of the hosts, so that to take one out would change nothing; true where that cannot be told.
+    /// False if none of the hosts is configured in the load balancer, so that draining a host would have no effect.
+    /// True if at least one is, or if this cannot be checked.
     func knowsAny(of hosts: [String]) async throws -> Bool
 }

@@ -2,9 +2,9 @@ import BackendAPI
 package import Foundation
 package import HTTP
 
-/// An open way to one engine's API, spoken to in the very version that its engine has.
+/// A client for one Docker engine's API. It uses exactly the engine's API version.
 ///
-/// A client of an older version that reads a service and writes it back removes the fields that this version lacks.
+/// An older API version omits newer fields. Reading a Swarm service and writing it back would then remove those fields.
 package struct DockerClient: Sendable {
     package let name: String
     private let connection: any DockerConnection
@@ -13,10 +13,11 @@ package struct DockerClient: Sendable {
 
     private static let requestTimeout: Duration = .seconds(600)
 
-    /// - Parameter silence: no answer begins later than this after its request, unless the engine is in trouble.
+    /// - Parameter timeout: the time within which a healthy engine starts to respond.
     package static func open(_ route: any DockerRoute, timeout: Duration = .seconds(4)) async throws -> DockerClient {
         let connection = try await route.open()
-        // Each request under way is a channel of the SSH connection, and sshd allows ten.
+        // Limit concurrency: each request uses a channel of the SSH connection, and sshd allows ten channels by
+        // default.
         let http = HTTPClient(
             HTTPOptions(
                 socket: connection.socket,

@@ -1,7 +1,7 @@
 package import Foundation
 import Support
 
-/// What an engine answered.
+/// A response of the Docker Engine API.
 package struct DockerResponse: Sendable {
     package var status: Int
     package var body: Data
@@ -10,7 +10,7 @@ package struct DockerResponse: Sendable {
 
     package var isSuccess: Bool { (200..<300).contains(status) }
 
-    /// The engine's own words.
+    /// The error message of the Docker engine, without its gRPC prefix.
     package var message: String {
         let json = tryOrLog { try JSONValue(body) }
         let text = json?["message"].text ?? ""

@@ -1,31 +1,32 @@
-/// A way to the Engine API of one of a swarm's managers.
+/// A way to connect to the Docker Engine API of one host, such as a Swarm manager.
 package protocol DockerRoute: Sendable {
-    /// The manager, for messages.
+    /// The machine's name, for messages.
     var name: String { get }
 
-    /// Opens the way; again where what it led to before is of no use any more.
+    /// Opens a connection. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ControlError`: `.unreachable` where it may do better a little later.
+    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
     func open() async throws -> any DockerConnection
 
-    /// Closes for good what the way itself keeps open.
+    /// Closes for good all resources that the route keeps open between connections, such as an SSH connection.
     func close() async
 }
 
-/// Where a way leads: a socket on this machine that is, or is carried on to, an engine's own.
+/// An open connection to a Docker engine: its local socket, or a local socket that is forwarded to it.
 package protocol DockerConnection: Sendable {
-    /// The path of a Unix socket that nobody but this user may open: whoever can is root on the manager.
+    /// The path of a Unix socket. Only the current user may open it, because access to a Docker engine equals root
+    /// access to its host.
     var socket: String { get }
 
     func close() async
 }
 
-/// The engine of this machine.
+/// The Docker engine of the computer on which Evenkeel runs.
 package struct LocalDockerEngine: DockerRoute, DockerConnection {
     package let socket: String
     package var name: String { socket }
 
-    /// - Parameter socket: for example `/var/run/docker.sock`.
+    /// - Parameter socket: the socket's path, for example `/var/run/docker.sock`.
     package init(socket: String) { self.socket = socket }
 
     package func open() async throws -> any DockerConnection { self }

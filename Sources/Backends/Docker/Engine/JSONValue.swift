@@ -1,8 +1,9 @@
 package import Foundation
 
-/// An object of the Engine API as it came, with the keys that nobody here knows.
+/// A JSON value of the Docker Engine API, including all keys that Evenkeel does not know.
 ///
-/// A service that is written back without one of its keys has lost it, and all of its tasks are replaced.
+/// The unknown keys matter when Evenkeel updates a Swarm service. If a key were dropped, the service would lose that
+/// setting, and all its tasks would be replaced.
 package enum JSONValue: Hashable, Sendable {
     case null
     case bool(Bool)
@@ -15,7 +16,7 @@ package enum JSONValue: Hashable, Sendable {
 
     package init(_ data: Data) throws { self = try JSONDecoder().decode(JSONValue.self, from: data) }
 
-    /// What a request carries; equal values give equal text.
+    /// The encoded JSON. Keys are sorted, so equal values give equal bytes.
     package var data: Data {
         get throws {
             let encoder = JSONEncoder()
@@ -24,7 +25,7 @@ package enum JSONValue: Hashable, Sendable {
         }
     }
 
-    /// The value under a key; `null` where there is none. Writing `null` takes the key away.
+    /// The value for a key, or `null` if the key is missing. Setting `null` removes the key.
     package subscript(key: String) -> JSONValue {
         get { if case .object(let values) = self { values[key] ?? .null } else { .null } }
         set {
@@ -36,10 +37,10 @@ package enum JSONValue: Hashable, Sendable {
 
     package var members: [String: JSONValue] { if case .object(let values) = self { values } else { [:] } }
     package var elements: [JSONValue] { if case .array(let values) = self { values } else { [] } }
-    /// Empty for all but strings.
+    /// The string value. Empty for any other kind.
     package var text: String { if case .string(let text) = self { text } else { "" } }
     package var isTrue: Bool { self == .bool(true) }
-    /// Zero for all but numbers, as the API leaves zeros out.
+    /// The integer value. Zero for any other kind, because the API omits zeros.
     package var intValue: Int64 {
         switch self {
         case .integer(let number): number
@@ -48,7 +49,7 @@ package enum JSONValue: Hashable, Sendable {
         default: 0
         }
     }
-    /// The strings of a list or a map; others are left out.
+    /// The elements of an array as strings. An element of another kind becomes an empty string.
     package var strings: [String] { elements.map(\.text) }
     package var labels: [String: String] { members.mapValues(\.text) }
 }

@@ -4,7 +4,8 @@ import HTTP
 extension SwarmCluster: ClusterBackend {
     package var system: String { "Docker Swarm" }
     package var clusterName: String { "swarm" }
-    /// A manager marks a node as down after three missed heartbeats of 5 s (`--dispatcher-heartbeat`).
+    /// How long a dead host can still be shown as ready. A manager marks a host as down after three missed heartbeats
+    /// of 5 s (`--dispatcher-heartbeat`).
     package var notReadyDelay: Duration { .seconds(20) }
 
     package func identity() async throws -> String? { try await read("/swarm")?["ID"].text }

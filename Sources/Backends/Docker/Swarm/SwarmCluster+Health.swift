@@ -1,7 +1,7 @@
 package import BackendAPI
 import ClusterModel
 
-/// What a swarm tells of its own health.
+/// Builds the health report of a swarm.
 extension SwarmCluster: HealthSource {
     package var health: (any HealthSource)? { self }
 
@@ -10,7 +10,7 @@ extension SwarmCluster: HealthSource {
         let isRunActive = try await lock().map { !$0.isExpired } ?? false
         let cluster = SwarmSnapshotBuilder(state).cluster()
         var report = HealthReport(of: cluster)
-        // A service says it in one line for all its tasks.
+        // Leave individual tasks out of the report: each service has one line for all its tasks.
         report.pods = []
         report.problems = SwarmHealthChecks(state, nodes: cluster.nodes, isRunActive: isRunActive).problems
         return report

@@ -3,15 +3,17 @@ import ClusterModel
 import Support
 import Synchronization
 
-/// Taking hosts from the scheduler, and giving them back.
+/// Cordons, drains and uncordons the hosts of a swarm.
 extension SwarmCluster {
-    /// So long a host rests that was away: for some seconds after its return, others cannot reach the containers there, as
-    /// the overlay network learns of it by gossip (moby#53142). Tasks that have waited for the host are down anyway, and start at
-    /// once; then only those that move are kept from it.
+    /// The delay before tasks may move to a host that is back from maintenance. For some seconds, the host's containers
+    /// are unreachable, until the overlay network learns of the host by gossip (moby#53142).
+    ///
+    /// Tasks that were pending until this host came back start at once, because they are down anyway.
     static let reopenDelay: Duration = .seconds(30)
-    /// For tasks to end that go down with their host.
+    /// The timeout for the remaining tasks of a host to stop, after the host was set to `drain`.
     private static let taskStopTimeout: Duration = .seconds(60)
-    /// For a host to be ready after its rest, and for its tasks to be home.
+    /// The timeout for an uncordoned host to become ready after `reopenDelay`, and for the tasks that are pinned to it
+    /// to start again.
     private static let hostReturnTimeout: Duration = .seconds(300)
 
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
@@ -29,7 +31,8 @@ extension SwarmCluster {
         return exists ? outcome : .gone
     }
 
-    /// The engine stops what is left in the same moment: tasks of global services, and those that come back with the host.
+    /// Sets the host to `drain`. Docker then stops all remaining tasks at once. These are global tasks, and tasks that
+    /// restart on this host after its maintenance.
     package func closeForMaintenance(node: String, owner: String) async throws {
         guard let host = try await host(named: node) else { return }
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
@@ -39,7 +42,8 @@ extension SwarmCluster {
             return isOurs && host.availability == .pause ? host.spec(.drain, owner: owner) : nil
         }
         let end = time.now + Self.taskStopTimeout
-        // No drain ends a job, and what is left of one by now belongs to a service that was removed.
+        // Do not wait for the tasks of jobs, because a Swarm drain does not stop them. Any job task that is still on
+        // the host by now belongs to a removed service.
         while isOurs, !host.isDown, time.now < end,
             try await tasks(on: host.id).contains(where: { $0.desiredState != .complete })
         {
@@ -47,8 +51,8 @@ extension SwarmCluster {
         }
     }
 
-    /// The services come first: while one of them may not use the host, the engine rejects its tasks there as soon as the
-    /// host is active.
+    /// Uncordons the host. First removes the temporary constraints that exclude the host from services. Otherwise
+    /// Docker would reject the tasks of those services on the host as soon as the host is active.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         guard let host = try await host(named: node) else { return .nothingToDo }
         if host.availability != .active, !host.isAboutToReopen, host.labels[SwarmNode.ownerLabel] != owner {
@@ -69,7 +73,8 @@ extension SwarmCluster {
                 return nil
             }
             outcome = .uncordoned
-            // Only who has the lease is still here when the rest is over.
+            // Activating the host after `reopenDelay` needs a process that is still running then. Only a run that holds
+            // the cluster lock (Lease) stays that long. Any other caller activates the host at once.
             guard host.availability == .drain, self.lease.fence.holder != nil else {
                 return host.spec(.active, owner: nil)
             }
@@ -85,7 +90,8 @@ extension SwarmCluster {
         if let host = try await host(named: node) { try await recall(host) }
     }
 
-    /// A run that can go on finds its host by its own cordon, and its services as it has left them.
+    /// Removes the temporary constraints that exclude this host from services. Keeps the constraints of the run that
+    /// has cordoned the host, because that run may still be resumed.
     private func recall(_ host: SwarmNode) async throws {
         try await revertServices(
             TemporaryServiceChange.excludeLabel,
@@ -108,7 +114,8 @@ extension SwarmCluster {
         return returning(in: state).map { state.name(of: $0) }
     }
 
-    /// Hosts that were given back and are not as before yet, but for those whose time is over: the next run opens them.
+    /// The uncordoned hosts that are not yet fully back in service. Omits hosts that have exceeded `hostReturnTimeout`:
+    /// the next run activates them.
     private func returning(in state: SwarmState) -> [SwarmNode] {
         let hosts = state.nodes.filter { state.isReturning($0) }
         let now = time.now
@@ -139,7 +146,7 @@ extension SwarmCluster {
 extension SwarmState {
     fileprivate func name(of host: SwarmNode) -> String { hosts.name(of: host.id) ?? host.id }
 
-    /// Why the host is not as it was before, and what to do.
+    /// Explains why the uncordoned host is not yet fully back in service, and what the user can do.
     fileprivate func returnProblem(of host: SwarmNode) -> String {
         if let moving = services.first(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil })?.name
         {
@@ -154,7 +161,8 @@ extension SwarmState {
 }
 
 extension SwarmNode {
-    /// The host's spec, whole, as the engine wants it: what is left out is erased.
+    /// Returns the host's complete spec, with the given availability and labels. An update must send the complete spec,
+    /// because Docker erases every field that the update omits.
     func spec(_ availability: Availability, owner: String?, opensAt: Instant? = nil) -> JSONValue {
         var spec = json["Spec"]
         spec["Availability"] = .string(availability.rawValue)
@@ -163,6 +171,6 @@ extension SwarmNode {
         return spec
     }
 
-    /// Nil where it does not rest.
+    /// The time from which tasks may move to the host after its maintenance. Nil if the host has no such delay.
     var opensAt: Instant? { labels[Self.opensAtLabel].flatMap { Instant(text: $0) } }
 }

@@ -1,9 +1,9 @@
 import BackendAPI
 
-/// Work that has an end. No manager can take it from a host: a drain leaves a job's tasks running, and an update of the service
-/// would run the whole job again.
+/// Handles Swarm jobs. A manager cannot move a job's task: a drain leaves it running, and a service update reruns the
+/// whole job.
 extension SwarmCluster {
-    /// Stops the task on its host. The swarm runs it again elsewhere, as it does with one that has failed.
+    /// Stops the task's container on its host. The swarm then reruns the task elsewhere, as after a failure.
     func stopJob(_ task: SwarmTask, of service: SwarmService, on host: SwarmNode) async throws -> EvictionOutcome {
         guard let engines, !task.container.isEmpty else {
             return .denied(message: "the job \(service.name) has just begun on \(host.hostName)")
@@ -17,7 +17,8 @@ extension SwarmCluster {
         }
     }
 
-    /// The job that others wait for, before they go down with the host; nil where none runs there.
+    /// Returns a Swarm job that still has a task on the host. The job must finish before the host's other tasks are
+    /// stopped. Nil if there is none.
     func job(on host: SwarmNode) async throws -> SwarmService? {
         for id in Set(try await tasks(on: host.id).map(\.service)).sorted() {
             guard let service = try await read("/services/\(id)").map({ SwarmService(json: $0) }) else { continue }

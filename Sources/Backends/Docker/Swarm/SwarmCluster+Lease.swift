@@ -6,23 +6,27 @@ import HTTP
 extension SwarmCluster: LeasingBackend {
     package var leaseStore: any LeaseStore { SwarmLeaseStore(cluster: self) }
 
-    /// The run that has the swarm by this client, without the machine where it is at work; nil for none.
+    /// The ID of the run that holds the cluster lock (Lease) through this client. This is the holder's name without its
+    /// user and host parts. Nil if this client holds no lock.
     var holdingRun: String? { lease.fence.holder.map { String($0.prefix { $0 != " " }) } }
 }
 
-/// The swarm's lease: the labels of a config which no service uses. Each write names the version that it replaces, and two of
-/// one name cannot be made.
+/// Stores the cluster lock in the labels of a Swarm config that no service uses.
+///
+/// Only one of several concurrent writers can succeed. Creating the config fails if its name exists, and an update
+/// fails if the config's version has changed.
 struct SwarmLeaseStore: LeaseStore {
     private static let name = "evenkeel-lease"
-    /// A config has to hold something; this cannot be changed afterwards.
+    /// Placeholder text, because Swarm requires a config to have data. The data cannot be changed later, so the lock is
+    /// kept in the labels.
     private static let content = "Its labels say which run of evenkeel has the swarm."
 
     let cluster: SwarmCluster
-    /// How long all managers may be silent.
+    /// How long to retry while no manager answers.
     var timeout = SwarmManagerClient.defaultTimeout
 
     func read() async throws -> (terms: LeaseRecord?, stored: JSONValue?) {
-        // The filter also finds longer names.
+        // The name filter also matches longer names.
         let configs = try await cluster.list("/configs", where: ["name": [Self.name]], timeout: timeout)
         guard let config = configs.first(where: { $0["Spec"]["Name"].text == Self.name }) else { return (nil, nil) }
         let labels = config["Spec"]["Labels"].labels
@@ -48,7 +52,7 @@ struct SwarmLeaseStore: LeaseStore {
         ])
         let path = config.map { "/configs/\($0["ID"].text)/update?version=\($0["Version"]["Index"].intValue)" }
         let answer = try await cluster.api.exchange(.POST, path ?? "/configs/create", try spec.data, timeout: timeout)
-        // Somebody has made it, or taken it away, since it was looked for.
+        // Another client has created, changed or deleted the config since it was read.
         if answer.isConflict || answer.status == 409 || answer.status == 404 { throw SwarmUpdateConflictError() }
         guard answer.isSuccess else {
             throw ClusterAPIError.unexpected("the lease cannot be written: \(answer.message)")

@@ -4,14 +4,15 @@ import HTTP
 import Support
 import Synchronization
 
-/// Replacing a host.
+/// Replaces a host of the swarm.
 extension SwarmCluster: NodeReplacementAPI {
     package var nodeReplacement: (any NodeReplacementAPI)? { self }
 
-    /// So long a new manager may take until the others reach it, or an old one until it is none any more.
+    /// The timeout for a promoted manager to become reachable, or for a demoted one to leave the managers.
     private static let roleChangeTimeout: Duration = .seconds(120)
 
-    /// The heir of a manager is one before the other stops being one: the managers never become fewer.
+    /// Copies labels and the manager role to the replacement host. The replacement is promoted before the old manager
+    /// is demoted, so the number of managers never drops.
     package func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [String] {
         let new = try await requireHost(replacementNode)
         guard let old = try await host(named: node) else { return [] }
@@ -40,12 +41,14 @@ extension SwarmCluster: NodeReplacementAPI {
         return CustomNodeMetadata(labels: labels, taints: [], of: [])
     }
 
-    /// The engine there, if it still runs, learns of it only by `docker swarm leave`.
+    /// Removes the host from the swarm. If Docker still runs on the host, the user must also run `docker swarm leave`
+    /// there.
     package func deleteNode(_ name: String, cordonedBy owner: String) async throws -> Bool {
         guard let host = try await host(named: name) else { return true }
         guard host.availability != .active, host.labels[SwarmNode.ownerLabel] == owner else { return false }
         if host.isManager { try await setRole(.worker, of: host, in: name) }
-        // Without steps on the host, nothing else has done it; and no task comes back to a host that is gone.
+        // Remove Evenkeel's temporary constraints for this host from all services. If the plan has no playbook steps,
+        // no earlier code has removed them. A task that stayed pinned to a deleted host could never start.
         try await revertServices(TemporaryServiceChange.excludeLabel, host.id)
         try await revertServices(TemporaryServiceChange.pinLabel, host.id)
         try await requireLease()
@@ -67,7 +70,7 @@ extension SwarmCluster: NodeReplacementAPI {
         }
         let end = time.now + Self.roleChangeTimeout
         while let seen = try await read("/nodes/\(host.id)").map({ SwarmNode(json: $0) }) {
-            // The role is written at once; what counts is whom the others reach.
+            // The role in the spec changes at once. `ManagerStatus` shows the actual membership.
             let isMember = seen.json["ManagerStatus"] != .null
             if role == .manager ? isMember && seen.isReady : !isMember { return }
             if time.now > end || isHurried.load(ordering: .relaxed) {
@@ -83,7 +86,7 @@ extension SwarmCluster: NodeReplacementAPI {
         throw ClusterAPIError.unexpected("\(name): is not in the swarm: let it join first, with `docker swarm join`")
     }
 
-    /// What people have written on a host, and its heir lacks. Where a machine stands is its own matter.
+    /// The custom labels of the old host that its replacement lacks. The zone is copied only to a host that has none.
     private static func labels(of old: SwarmNode, missingOn new: SwarmNode) -> Labels {
         old.labels.filter { key, value in
             !key.hasPrefix("evenkeel.") && (key == "zone" ? new.labels[key] == nil : new.labels[key] != value)

@@ -2,9 +2,11 @@ package import BackendAPI
 import Foundation
 import HTTP
 
-/// The campaign's state, so that another machine can take it over: a config, which no service uses.
+/// Stores the shared state of a run in a Swarm config that no service uses, so that Evenkeel on another computer can
+/// continue the run.
 ///
-/// A config cannot be changed. So each state is a new one with the next number in its name, and two of one name cannot be made.
+/// A config's data is immutable. So each state is a new config with the next number in its name. Config names are
+/// unique, so only one of two concurrent writers succeeds.
 extension SwarmCluster: RunStateStore {
     package var store: (any RunStateStore)? { self }
     package var location: String { "config \(Self.runStateName)" }
@@ -19,7 +21,8 @@ extension SwarmCluster: RunStateStore {
 
     package func storeRunState(_ text: String, replacing version: String?) async throws -> String? {
         let present = try await loadRunState()
-        // The answer to an earlier try may have been lost on its way.
+        // The stored version is not the expected one. If the stored text equals the new text, an earlier attempt
+        // succeeded and only its response was lost.
         if present?.version != version { return present?.text == text ? present?.version : nil }
         let number = (version.flatMap { Int($0) } ?? 0) + 1
         let config = JSONValue.object([
@@ -37,7 +40,8 @@ extension SwarmCluster: RunStateStore {
         return "\(number)"
     }
 
-    /// The latest last; there are several only while one takes the place of another.
+    /// The stored states of the run, oldest first. There is more than one only between writing a new state and deleting
+    /// the old one.
     private func storedRunStates() async throws -> [(number: Int, config: JSONValue)] {
         let prefix = "\(Self.runStateName)."
         return try await list("/configs", where: ["name": [prefix]]).compactMap { config in

@@ -3,9 +3,9 @@ package import ClusterModel
 import Support
 import Synchronization
 
-/// Letting tasks leave a host.
+/// Moves tasks off a host.
 extension SwarmCluster {
-    /// All tasks of the service leave the host with this one, one after another, each by its service's own way.
+    /// Moves this task and all other tasks of its service off the host, with the service's move strategy.
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
         guard let task = try await read("/tasks/\(uid)").map({ SwarmTask(json: $0) }), task.isLive,
             let hostID = task.node
@@ -16,17 +16,20 @@ extension SwarmCluster {
         guard let host = try await hostObject.map({ SwarmNode(json: $0) }),
             let service = try await serviceObject.map({ SwarmService(json: $0) })
         else { return .gone }
-        // An active host would reject them all in the same moment.
+        // Tasks are moved with a constraint that excludes the host, so the host must be paused first. On an active
+        // host, that constraint would stop all of the service's tasks there at once.
         guard host.availability != .active, !host.isAboutToReopen else {
             return .denied(message: "\(host.hostName) is not paused")
         }
-        // The host may be somebody else's, and what is lent for it is not.
+        // Record the current run as the owner of the service change, even if another run or a user has cordoned the
+        // host.
         let owner = holdingRun ?? host.labels[SwarmNode.ownerLabel] ?? "evenkeel"
         if service.mode == .job { return try await stopJob(task, of: service, on: host) }
         if let denial = service.denialDuringUpdate { return denial }
         var strategy = moveStrategy(of: service, uid)
         if strategy == .stay {
-            // Another host may have come back since the swarm was seen last. Then this service, or others here, can move there.
+            // The last snapshot says that the task cannot move, but it may be outdated. Read the swarm again: another
+            // host may be back in service, with room for this service or others.
             let present = SwarmSnapshotBuilder(try await state()).cluster()
             lastSnapshot.withLock { $0 = present }
             strategy = self.moveStrategy(of: service, uid)
@@ -43,14 +46,15 @@ extension SwarmCluster {
         }
     }
 
-    /// A swarm counts no budgets that this could pass.
+    /// The same as an eviction, because a swarm has no PDBs to bypass.
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome { try await evict(pod: pod, uid: uid) }
 
     private func moveStrategy(of service: SwarmService, _ task: String) -> TaskMoveStrategy {
         TaskMoveStrategy(of: service, task: task, in: lastSnapshot.withLock { $0 })
     }
 
-    /// Whether tasks of the service start at present, as another host leaves too: a write now might stop those that serve.
+    /// True if the service's tasks are just being moved off another host, and their replacements are still starting. A
+    /// service update at that time might stop tasks that serve traffic.
     private func isLeavingAnotherHost(
         _ service: SwarmService,
         than host: String,
@@ -68,7 +72,7 @@ extension SwarmCluster {
         }
     }
 
-    /// So long it may take until the new tasks of a service that was sent away can be seen.
+    /// The maximum time until the new tasks of an updated service appear in the API.
     private static let taskCreationDelay: Duration = .seconds(3)
 
     private func move(
@@ -83,7 +87,8 @@ extension SwarmCluster {
         let now = time.now
         let fresh = try await list("/nodes").map { SwarmNode(json: $0) }
             .filter { $0.isJustReopened && $0.id != host && ($0.opensAt ?? now) > now }.map(\.id)
-        // What runs there already would be sent away, too.
+        // Hosts that have just returned from maintenance must get no tasks yet, so the new constraints exclude them
+        // too. But do not exclude a host on which the service already has a task: that task would be moved too.
         let avoided = fresh.filter { id in !present.contains { $0.node == id } }
         try await changeService(service.id) { service in
             if service.labels[TemporaryServiceChange.excludeLabel + host] == owner { return nil }
@@ -99,10 +104,11 @@ extension SwarmCluster {
         }
     }
 
-    /// Stops all that is left on the host, once nothing is left there that can move or will end.
+    /// Handles a service that cannot move, by setting the host to `drain`, which stops all its remaining tasks. This is
+    /// refused until all movable tasks have left the host, and all jobs on the host have finished.
     private func stop(_ service: SwarmService, with host: SwarmNode, for owner: String) async throws -> EvictionOutcome
     {
-        // Nobody is without the service while a job takes its time.
+        // Keep the service running while a job on the host finishes.
         if let job = try await job(on: host) {
             return .budgetSpent(
                 message: "\(service.name) stays until the job \(job.name) has ended on \(host.hostName)"
@@ -113,17 +119,20 @@ extension SwarmCluster {
             guard let other = try await read("/services/\(task.service)").map({ SwarmService(json: $0) }),
                 other.isReplicated
             else { continue }
-            // Two that fit nowhere else would wait for each other.
+            // Delay the drain only for other services that can move off the host. Otherwise two services that fit on no
+            // other host would wait for each other forever.
             if other.labels[TemporaryServiceChange.excludeLabel + host.id] != nil
                 || moveStrategy(of: other, task.id) != .stay
             {
                 return .budgetSpent(message: "\(service.name) stays until \(other.name) has left \(host.hostName)")
             }
-            // It cannot be bound to the host now, and would start elsewhere with an empty volume.
+            // Refuse the drain if a service must stay on this host, but has an unfinished update that Evenkeel did not
+            // start. Evenkeel cannot pin that service now, so it would start on another host with an empty volume.
             if TaskMoveStrategy(of: other) == .stay, let denial = other.denialDuringUpdate { return denial }
             staying[other.id] = other
         }
-        // All of them before the host stops them: elsewhere they would start with empty volumes.
+        // Pin the services with local data to this host before the drain stops their tasks. Otherwise Swarm would start
+        // them on other hosts with empty volumes.
         for one in staying.values { try await pin(one, on: host.id, for: owner) }
         try await changeHost(host.id) {
             $0.availability == .pause ? $0.spec(.drain, owner: $0.labels[SwarmNode.ownerLabel]) : nil
@@ -131,7 +140,7 @@ extension SwarmCluster {
         return .admitted
     }
 
-    /// The task of a service with data on the host starts again there, and nowhere else.
+    /// Pins a single-replica service with local data to its host, so that its task restarts only there.
     private func pin(_ service: SwarmService, on host: String, for owner: String) async throws {
         guard case .replicated(1) = service.mode, TaskMoveStrategy(of: service) == .stay else { return }
         try await changeService(service.id) { service in
@@ -140,9 +149,9 @@ extension SwarmCluster {
         }
     }
 
-    /// Takes back what services were lent for a host.
+    /// Reverts the temporary service changes for a host.
     ///
-    /// - Parameter run: whose loans stay; nil for nobody's.
+    /// - Parameter run: the run whose changes are kept; nil reverts all.
     func revertServices(_ label: String, _ host: String, exceptOf run: String? = nil) async throws {
         let services = try await list("/services", where: ["label": [label + host]]).map { SwarmService(json: $0) }
         try await withThrowingTaskGroup { group in
@@ -158,7 +167,8 @@ extension SwarmCluster {
         try await restoreService(id, label, host)
     }
 
-    /// The same for a look that cannot wait: while new tasks are on their way, nothing is done.
+    /// Removes one temporary constraint from a service, without waiting. Does nothing while new tasks of the service
+    /// are starting, because an update could then stop the old tasks.
     func revertServiceIfSafe(_ id: String, _ label: String, _ host: String, _ timeout: Duration) async throws {
         if TaskReplacementProgress.isUnsafeToUpdate(try await tasks(of: id, timeout)) { return }
         try await restoreService(id, label, host, timeout)
@@ -176,7 +186,8 @@ extension SwarmCluster {
             isReverted = spec != nil
             return spec
         }
-        // Else a rollback by its people would bring our constraint back: the engine remembers the spec before the last write.
+        // Write the same spec once more. Docker keeps the previous spec for `docker service rollback`, and that spec
+        // still has Evenkeel's constraint. A user's rollback would otherwise restore the constraint.
         if isReverted { try await changeService(id, timeout: timeout) { $0.spec } }
     }
 
@@ -187,10 +198,13 @@ extension SwarmCluster {
         try await list("/tasks", where: ["service": [service]], timeout: timeout).map { SwarmTask(json: $0) }
     }
 
-    /// So long a task may take until it is healthy or has failed; in the pause after a failure nothing is at risk.
-    /// Afterwards nothing is written: the engine might stop the task that serves.
+    /// How long to wait for a new task to become healthy or fail, before its service is updated again. After a failure,
+    /// the service can safely be updated while Swarm waits to retry.
+    ///
+    /// If the timeout expires, the service is not updated, because Docker might stop the task that serves traffic.
     private static let newTaskTimeout: Duration = .seconds(120)
-    /// The same for tasks that leave another host at present, and have just begun to.
+    /// Replaces `newTaskTimeout` if the starting tasks belong to a move off another host. This timeout is longer,
+    /// because that move may have just begun.
     private static let otherMoveTimeout: Duration = .seconds(600)
 
     private func waitForNewTasks(of service: String, from host: String) async throws {
@@ -229,16 +243,18 @@ extension SwarmCluster {
 extension SwarmService {
     var isReplicated: Bool { if case .replicated = mode { true } else { false } }
 
-    /// Why none of its tasks may leave while somebody updates it; nil at any other time.
+    /// The outcome that denies an eviction while the service has an unfinished update that Evenkeel did not start. Nil
+    /// at other times.
     fileprivate var denialDuringUpdate: EvictionOutcome? {
         blockingUpdate.map { EvictionOutcome.denied(message: $0.words) }
     }
 }
 
 extension TaskMoveStrategy {
-    /// A task without another place goes down with its host, as the plan has said.
+    /// Chooses the move strategy for one task. A task that fits on no other host gets `stay`: it is down during its
+    /// host's maintenance, as the plan expects.
     ///
-    /// - Parameter cluster: as it was seen last; nil where nobody has looked.
+    /// - Parameter cluster: the latest snapshot; nil if there is none yet.
     init(of service: SwarmService, task: String, in cluster: Cluster?) {
         self.init(of: service)
         guard self != .stay, let cluster, let pod = cluster.pods.first(where: { $0.uid == task }) else { return }
@@ -247,7 +263,8 @@ extension TaskMoveStrategy {
 }
 
 extension Cluster {
-    /// Whether a node that is open has room for the pod now, by all but soft rules.
+    /// True if another schedulable node can run the pod now. Only hard requirements are checked, not placement
+    /// preferences.
     func fitsOnAnotherNode(for pod: Pod) -> Bool {
         nodes.contains { node in
             guard node.name != pod.node, node.ready, !node.unschedulable else { return false }

@@ -3,9 +3,9 @@ package import ClusterModel
 import Support
 import Synchronization
 
-/// Following the swarm. Its tasks send no events, so it is asked again and again.
+/// Watches the swarm by polling, because tasks send no events.
 extension SwarmCluster {
-    /// After this time without an answer nobody knows how the services are.
+    /// After this time without a response, the state of the services counts as unknown.
     private static let watchTimeout: Duration = .seconds(5)
 
     package func snapshot() async throws -> Cluster {
@@ -14,7 +14,8 @@ extension SwarmCluster {
         return SwarmSnapshotBuilder(state).cluster()
     }
 
-    /// Services do not say what their images bring along. An image never changes, so each is looked at once.
+    /// Reads whether each image has a health check, because the service's spec does not show a health check from the
+    /// image. Images are immutable, so the result is cached.
     private func imageChecks(of services: [SwarmService]) async throws -> [String: Bool] {
         let images = Set(services.filter { $0.mode != .job && $0.hasHealthCheck == nil }.map(\.image))
         for image in images.subtracting(imageChecks.withLock { $0.keys }).sorted() where !image.isEmpty {
@@ -42,11 +43,12 @@ extension SwarmCluster {
         }
     }
 
-    /// What is due by now: hosts that have rested, tasks that are home again, and moves that a failure has stopped.
+    /// Does the background work that is due. Activates uncordoned hosts after `reopenDelay`, and removes temporary
+    /// constraints that services no longer need. Also resumes task moves that Swarm has paused.
     ///
-    /// Nothing here waits, as others want to see the swarm meanwhile: what cannot be done yet is due at the next look again.
+    /// This method never waits, because that would block the watch. Unfinished work is retried at the next poll.
     ///
-    /// - Parameter isEnd: no task moves any more, so that none has to be kept from a host.
+    /// - Parameter isEnd: true if no more tasks will move, so that active hosts need not wait for `reopenDelay`.
     func reconcile(_ state: SwarmState, isEnd: Bool = false) async throws {
         let timeout = Self.watchTimeout
         let now = time.now
@@ -56,7 +58,8 @@ extension SwarmCluster {
         let reopened = state.nodes.filter { host in
             host.isJustReopened && (isEnd || host.opensAt.map { $0 <= now } ?? true)
         }
-        // An engine rejects what runs against a service's constraints on a host whose labels change.
+        // Remove the host's `opensAtLabel` only when no service has a constraint that excludes the host. When a host's
+        // labels change, Docker rejects all tasks on that host that violate a constraint.
         for host in reopened
         where !state.services.contains(where: { $0.labels[TemporaryServiceChange.excludeLabel + host.id] != nil }) {
             try await changeHost(host.id, timeout: timeout) { $0.isJustReopened ? $0.spec(.active, owner: nil) : nil }
@@ -73,9 +76,9 @@ extension SwarmCluster {
         }
     }
 
-    /// Whether the service does not go on leaving a host by itself, though its new tasks are healthy, or are none.
+    /// True if Swarm has paused the update that moves the service off a host, although no new task is still starting.
     ///
-    /// Only the second look in a row counts: after a failure the engine makes its next try a moment later.
+    /// This must be seen in two polls in a row, because Swarm retries by itself shortly after a task has failed.
     private func hasStalled(_ service: SwarmService, _ state: SwarmState) -> Bool {
         let hosts = TemporaryServiceChange.hosts(TemporaryServiceChange.excludeLabel, on: service.spec).keys
         let tasks = state.tasks.filter { $0.service == service.id }
@@ -93,12 +96,13 @@ extension SwarmCluster {
 }
 
 extension SwarmState {
-    /// What was lent to a service for hosts that have their task again, or are no longer in the swarm; and what a drain by hand
-    /// has left that has died.
+    /// Returns the service's temporary constraints that are no longer needed. This is the case if the host has left the
+    /// swarm, may get tasks again, or has its pinned task back. It is also the case for a constraint that a killed
+    /// manual drain has left behind.
     ///
     /// - Parameters:
-    ///   - run: the one at work.
-    ///   - rested: hosts that tasks may move to again.
+    ///   - run: the ID of the current run.
+    ///   - reopened: the hosts to which tasks may move again.
     func changesToRevert(
         of service: SwarmService,
         for run: String? = nil,
@@ -123,7 +127,9 @@ extension SwarmState {
 
     private func hasHost(_ id: String) -> Bool { nodes.contains { $0.id == id } }
 
-    /// Only a run can go on that has cordoned the host itself.
+    /// True if a service's constraint for this host is a leftover that can be removed. That is the case if `owner`,
+    /// which added the constraint, is not the current run and has no cordon on the host. An owner that still has its
+    /// cordon may be a run that will be resumed.
     private func isAbandoned(_ host: String, by owner: String, _ run: String?) -> Bool {
         guard let run, owner != run else { return false }
         return !nodes.contains { $0.id == host && $0.labels[SwarmNode.ownerLabel] == owner }

@@ -5,34 +5,36 @@ import HTTP
 package import Support
 import Synchronization
 
-/// A Docker Swarm, spoken to through any of its managers.
+/// The backend for a Docker Swarm, which it controls through any of its managers.
 ///
-/// Swarm can empty a host only at once. This empties it service by service: see ``ServiceLoan`` for how.
+/// Swarm's own drain stops all tasks of a host at once. This backend moves one service at a time; see
+/// ``TemporaryServiceChange``.
 package final class SwarmCluster: Sendable {
     let api: any SwarmAPI
     let time: any WallClock
-    /// Nil where only the managers can be reached.
+    /// Access to the Docker engine of each host. Nil if only the managers can be reached.
     let engines: (any HostContainerStopper)?
     package let lease: LeaseManager
-    /// What was seen last by whoever follows the swarm.
+    /// The latest snapshot from the watch.
     let lastSnapshot = Mutex<Cluster?>(nil)
-    /// Services whose move had stopped when they were seen last, and who made no new try by themselves.
+    /// The services whose task move Swarm had paused at the last poll, with no new task starting. If this is still so
+    /// at the next poll, Evenkeel resumes the move.
     let stalledServices = Mutex<Set<String>>([])
-    /// Since when each host is about to be as it was before its service.
+    /// For each uncordoned host that is not fully back in service: the time from which `hostReturnTimeout` is counted.
     let returningSince = Mutex<[String: Instant]>([:])
-    /// By image: whether it has a health check.
+    /// A cache of whether each image has a health check.
     let imageChecks = Mutex<[String: Bool]>([:])
-    /// Nobody has time any more to wait for tasks.
+    /// True after `cancelWaits()`: all code that waits for tasks or hosts must stop waiting at once.
     let isHurried = Atomic<Bool>(false)
-    /// When each service was last sent away, and from which host.
+    /// For each service: when Evenkeel last began to move its tasks, and off which host.
     let lastMoves = Mutex<[String: (host: String, at: Instant)]>([:])
 
-    /// Reaches a manager by the first way that leads to one.
+    /// Connects to a manager over the first route that works.
     ///
     /// - Parameters:
-    ///   - hosts: the way to the engine of any host; nil where there is none.
-    ///   - passedOver: told why a manager was left for another one.
-    /// - Throws: `ControlError`, one line each.
+    ///   - hosts: supplies a route to any host's engine; nil if there is none.
+    ///   - onFailover: called with the reason when a manager is abandoned for another one.
+    /// - Throws: `ControlError`, with a one-line message.
     package static func connect(
         by routes: [any DockerRoute],
         hosts: HostRouteProvider? = nil,
@@ -41,7 +43,8 @@ package final class SwarmCluster: Sendable {
     ) async throws -> SwarmCluster {
         let api = SwarmManagerClient(routes, time: time, onFailover: onFailover)
         do {
-            // At the start a wrong name is likelier than an election.
+            // Retry only briefly. On the first connection, a wrong manager name is a more likely cause of failure than
+            // a leader election.
             _ = try await api.exchange(.GET, "/swarm", timeout: .seconds(5))
             return SwarmCluster(api, engines: hosts.map(LazyConnectingContainerStopper.init(route:)), time: time)
         } catch {
@@ -63,7 +66,7 @@ package final class SwarmCluster: Sendable {
 // MARK: - Reading
 
 extension SwarmCluster {
-    /// - Returns: nil where the swarm has no such object.
+    /// - Returns: nil if the swarm has no such object.
     func read(_ path: String, timeout: Duration = SwarmManagerClient.defaultTimeout) async throws -> JSONValue? {
         let answer = try await api.exchange(.GET, path, timeout: timeout)
         if answer.status == 404 { return nil }
@@ -74,7 +77,7 @@ extension SwarmCluster {
         }
     }
 
-    /// - Parameter filters: by the engine's own names.
+    /// - Parameter filters: the filters for the list, named as in the Docker Engine API, such as `label` or `service`.
     func list(
         _ path: String,
         where filters: [String: [String]] = [:],
@@ -86,13 +89,13 @@ extension SwarmCluster {
         return try await read("\(path)?filters=\(query ?? "")", timeout: timeout)?.elements ?? []
     }
 
-    /// Everything that the picture is made of, within a few requests.
+    /// Reads everything that a snapshot needs, in a few requests.
     func state(timeout: Duration = SwarmManagerClient.defaultTimeout) async throws -> SwarmState {
         async let hosts = list("/nodes", timeout: timeout)
         async let services = list("/services", timeout: timeout)
         async let swarm = read("/swarm", timeout: timeout)
         let nodes = try await hosts.map { SwarmNode(json: $0) }
-        // Of the others a swarm keeps the last five of each place.
+        // Do not request stopped tasks: the swarm keeps the last five of them for each replica.
         let wanted = SwarmTask.State.allCases.filter { $0 <= .complete }.map(\.rawValue)
         var tasks = try await list("/tasks", where: ["desired-state": wanted], timeout: timeout)
         let closed = nodes.filter { $0.availability != .active }.map(\.id)
@@ -122,12 +125,12 @@ extension SwarmCluster {
 // MARK: - Writing
 
 extension SwarmCluster {
-    /// Reads a host, and writes what `change` makes of its spec, again where somebody wrote in between.
+    /// Reads a host and writes the spec that `change` returns. Retries after a write conflict.
     ///
     /// - Parameters:
-    ///   - patience: how long all managers may be silent.
-    ///   - change: nil leaves it as it is.
-    /// - Returns: false where there is no such host.
+    ///   - timeout: how long to retry while no manager answers.
+    ///   - change: returns nil to leave the host unchanged.
+    /// - Returns: false if the host does not exist.
     @discardableResult
     func changeHost(
         _ id: String,
@@ -142,7 +145,8 @@ extension SwarmCluster {
         }
     }
 
-    /// The same for a service. What its object holds besides comes back to the engine as it was.
+    /// Reads a service and writes the spec that `change` returns. Retries after a write conflict. Unknown fields are
+    /// preserved.
     @discardableResult
     func changeService(
         _ id: String,
@@ -166,8 +170,8 @@ extension SwarmCluster {
         throw ClusterAPIError.unreachable("the swarm changes faster than it can be written to")
     }
 
-    /// - Returns: false where what is to be changed is gone.
-    /// - Throws: `Conflict`, `ControlError`.
+    /// - Returns: false if the object is gone.
+    /// - Throws: `SwarmUpdateConflictError` or `ControlError`.
     private func write(_ path: String, _ spec: JSONValue, _ timeout: Duration) async throws -> Bool {
         try await lease.require(in: SwarmLeaseStore(cluster: self, timeout: timeout))
         let answer = try await api.exchange(.POST, path, try spec.data, timeout: timeout)

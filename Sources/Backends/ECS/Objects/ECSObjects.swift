@@ -1,4 +1,4 @@
-/// What the API tells of a cluster and what it runs, as far as it is used here.
+/// The fields of an ECS cluster that Evenkeel uses.
 struct ECSClusterDescription: Decodable, Hashable, Sendable {
     var clusterArn: String
     var clusterName: String
@@ -11,14 +11,14 @@ struct ECSTag: Codable, Hashable, Sendable {
     var value: String?
 }
 
-/// A label on a host, ours or another's.
+/// An attribute of a container instance, similar to a node label.
 struct ECSAttribute: Codable, Hashable, Sendable {
     var name: String
     var value: String?
     var targetId: String?
 }
 
-/// A host with ECS's agent.
+/// A host that runs the ECS agent.
 struct ContainerInstance: Decodable, Hashable, Sendable {
     struct RegisteredResource: Decodable, Hashable, Sendable {
         var name: String
@@ -42,25 +42,27 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     var capacityProviderName: String?
     var versionInfo: VersionInfo?
 
-    /// The run that keeps the host from service.
+    /// The attribute that names the run which has cordoned the host.
     static let ownerAttribute = "evenkeel.cordoned-by"
-    /// Where its sshd listens, for who cannot reach it by its id.
+    /// The attribute with the host's SSH address, for users who cannot reach the host by its ID.
     static let addressAttribute = "evenkeel.address"
-    /// How many tasks with a network interface of their own it takes, where a person knows better.
+    /// The attribute with which a user overrides how many `awsvpc` tasks the host can run.
     static let interfacesAttribute = "evenkeel.awsvpc-tasks"
 
     var name: String { ec2InstanceId ?? containerInstanceArn.split(separator: "/").last.map(String.init) ?? "" }
     var isDraining: Bool { status == "DRAINING" }
-    /// One that is still being registered, or has failed to be, may have an agent and takes no tasks.
+    /// True if the agent is connected and the host is registered. During or after a failed registration, a host takes
+    /// no tasks.
     var isReady: Bool { agentConnected == true && ["ACTIVE", "DRAINING"].contains(status) }
-    /// The greater one is the machine's own, of several registrations.
+    /// Ranks the registrations of a machine that has registered with ECS more than once. The registration with the
+    /// highest rank is the current one.
     var registrationRank: Int { (isReady ? 2 : 0) + (owner == nil ? 0 : 1) }
-    /// A machine outside AWS.
+    /// True for a machine outside AWS (ECS Anywhere).
     var isExternal: Bool { has("ecs.capability.external") }
     var owner: String? { attribute(Self.ownerAttribute) }
 
     func attribute(_ name: String) -> String? { attributes?.first { $0.name == name }?.value }
-    /// An attribute without a value is there all the same.
+    /// True if the attribute exists, even without a value.
     func has(_ name: String) -> Bool { attributes?.contains { $0.name == name } ?? false }
     func amount(_ name: String) -> Int64 { registeredResources?.first { $0.name == name }?.integerValue ?? 0 }
     func count(_ name: String) -> Int64 {
@@ -68,18 +70,18 @@ struct ContainerInstance: Decodable, Hashable, Sendable {
     }
 }
 
-/// Where hosts come from.
+/// An ECS capacity provider, which supplies hosts.
 struct CapacityProvider: Decodable, Hashable, Sendable {
     struct ManagedInstancesProvider: Decodable, Hashable, Sendable {}
     struct ManagedScaling: Decodable, Hashable, Sendable { var status: String? }
     struct AutoScalingGroupProvider: Decodable, Hashable, Sendable { var managedScaling: ManagedScaling? }
 
     var name: String
-    /// AWS maintains the hosts itself.
+    /// Set if AWS maintains the hosts itself.
     var managedInstancesProvider: ManagedInstancesProvider?
     var autoScalingGroupProvider: AutoScalingGroupProvider?
 
-    /// It ends hosts that run no tasks.
+    /// True if managed scaling is enabled, which terminates hosts without tasks.
     var hasManagedScaling: Bool { autoScalingGroupProvider?.managedScaling?.status == "ENABLED" }
 }
 
@@ -90,7 +92,7 @@ struct ECSTask: Decodable, Hashable, Sendable {
     var lastStatus: String
     var desiredStatus: String
     var healthStatus: String?
-    /// `service:NAME`, or the family of a task that was started by itself.
+    /// `service:NAME`, or the family of a standalone task.
     var group: String?
     var startedBy: String?
     var launchType: String?
@@ -144,7 +146,7 @@ struct ECSService: Decodable, Hashable, Sendable {
     var events: [Event]?
 
     var isDaemon: Bool { schedulingStrategy == "DAEMON" }
-    /// ECS starts no new tasks of it, not even for those that have to leave a host.
+    /// True if the primary deployment has failed. ECS then starts no new tasks, not even replacements during a drain.
     var hasFailedDeployment: Bool {
         deployments?.contains { $0.status == "PRIMARY" && $0.rolloutState == "FAILED" } ?? false
     }
@@ -152,18 +154,18 @@ struct ECSService: Decodable, Hashable, Sendable {
         (deployments?.count ?? 0) > 1 || deployments?.contains { $0.rolloutState == "IN_PROGRESS" } ?? false
     }
 
-    /// How many of its tasks must stay healthy while others are replaced (rounded up), and how many there may be then
-    /// (rounded down).
+    /// The minimum number of healthy tasks (rounded up) and the maximum number of tasks (rounded down) during a
+    /// replacement.
     var limits: (least: Int, most: Int) {
         let least = (desiredCount * (deploymentConfiguration?.minimumHealthyPercent ?? 100) + 99) / 100
         return (least, desiredCount * (deploymentConfiguration?.maximumPercent ?? 200) / 100)
     }
 
-    /// A new task runs before an old one is told to stop.
+    /// True if ECS starts a new task before it stops an old one.
     var startsFirst: Bool { limits.least >= desiredCount && limits.most > desiredCount }
 }
 
-/// What a task is made of; a revision never changes.
+/// An ECS task definition. A revision is immutable.
 struct TaskDefinition: Decodable, Hashable, Sendable {
     struct Container: Decodable, Hashable, Sendable {
         struct PortMapping: Decodable, Hashable, Sendable {
@@ -200,13 +202,14 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
         var host: HostVolumeProperties?
         var dockerVolumeConfiguration: DockerVolumeConfiguration?
 
-        /// On another host the task begins with what lies there.
+        /// True if the volume's data is on the host, so a task on another host starts without it.
         var isOnHost: Bool {
             if let docker = dockerVolumeConfiguration {
                 return docker.scope == "shared" && (docker.driver ?? "local") == "local"
             }
             guard let path = host?.sourcePath else { return false }
-            // Sockets and settings are the same on each.
+            // These system paths hold sockets and settings that exist on every host, so they do not tie a task to its
+            // host.
             return !["/var/run/", "/run/", "/proc", "/sys", "/etc/"].contains(where: path.hasPrefix)
         }
     }
@@ -218,18 +221,18 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     var networkMode: String?
     var containerDefinitions: [Container]?
     var placementConstraints: [ECSService.PlacementConstraint]?
-    /// What a host must have.
+    /// The attributes that a host must have.
     var requiresAttributes: [ECSAttribute]?
     var volumes: [Volume]?
 
-    /// Each task has a network interface of its own, and takes one of its host.
+    /// True if each task uses one of its host's network interfaces (`awsvpc`).
     var hasOwnInterface: Bool { networkMode == "awsvpc" }
 
     private var containers: [Container] { containerDefinitions ?? [] }
 
-    /// Of 1,024 for each core.
+    /// The CPU request. 1,024 units are one core.
     var cpuUnits: Int64 { cpu.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.cpu ?? 0) } }
-    /// MiB, as the placement counts them.
+    /// The memory in MiB that task placement counts.
     var mebibytes: Int64 {
         memory.flatMap { Int64($0) } ?? containers.reduce(0) { $0 + ($1.memoryReservation ?? $1.memory ?? 0) }
     }
@@ -238,10 +241,10 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
         return needs.compactMap { Int64($0.value) }.reduce(0, +)
     }
     var hasHealthCheck: Bool { containers.contains { $0.healthCheck != nil && $0.essential != false } }
-    /// Seconds; the agent's own limit where it says none.
+    /// The stop timeout in seconds. The agent's default applies if no container sets one.
     var stopTimeout: Int { containers.compactMap(\.stopTimeout).max() ?? 30 }
 
-    /// Ports of the host that each task takes; those that the host chooses are free for all.
+    /// The static host ports of each task. Dynamic ports cannot conflict, and are omitted.
     var fixedPorts: [(port: Int, protocol: String)] {
         if networkMode == "awsvpc" || networkMode == "none" { return [] }
         return containers.flatMap { $0.portMappings ?? [] }.compactMap { mapping in
@@ -251,7 +254,7 @@ struct TaskDefinition: Decodable, Hashable, Sendable {
     }
 }
 
-/// What was asked for and could not be had, in an answer that else went well.
+/// An item that failed in an otherwise successful ECS response.
 struct ECSFailure: Decodable, Hashable, Sendable {
     var arn: String?
     var reason: String?

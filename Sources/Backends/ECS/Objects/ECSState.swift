@@ -1,17 +1,18 @@
-/// What AWS knows of the cluster, as it answered.
+/// The hosts, tasks and services of an ECS cluster, as AWS reported them.
 struct ECSState: Hashable, Sendable {
     var cluster: ECSClusterDescription
     var instances: [ContainerInstance]
-    /// All that have not stopped.
+    /// All tasks that have not stopped.
     var tasks: [ECSTask]
     var services: [ECSService]
-    /// By their ARN.
+    /// The task definitions, by ARN.
     var definitions: [String: TaskDefinition]
-    /// Capacity providers whose hosts AWS services itself.
+    /// The capacity providers whose hosts AWS maintains itself.
     var managedProviders: Set<String> = []
-    /// Capacity providers that end hosts without tasks.
+    /// The capacity providers that terminate hosts without tasks.
     var scalingProviders: Set<String> = []
-    /// By the kind of host: the most tasks with a network interface of their own that one of them was ever seen to run.
+    /// The highest number of `awsvpc` tasks ever seen on one host. Keyed by kind of host: its instance type, and
+    /// whether it has a trunk interface.
     var interfacesSeen: [String: Int64] = [:]
 
     func instance(named name: String) -> ContainerInstance? { instances.first { $0.name == name } }

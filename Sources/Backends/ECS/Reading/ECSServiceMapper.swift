@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What all tasks of a service have in common, as planner and runs see it.
+/// Maps an ECS service to a workload, and its tasks to pods.
 struct ECSServiceMapper {
     private let service: ECSService
     private let namespace: String
@@ -37,7 +37,8 @@ struct ECSServiceMapper {
         return WorkloadID(kind: kind, namespace: namespace, name: service.serviceName)
     }
 
-    /// ECS itself keeps these limits while it empties a host.
+    /// The equivalent of a PDB, built from the service's `minimumHealthyPercent`. ECS itself enforces this limit while
+    /// it drains a host.
     var budget: DisruptionBudget? {
         let maxUnavailable = service.desiredCount - service.limits.least
         guard !service.isDaemon, !service.startsFirst, maxUnavailable > 0 else { return nil }
@@ -48,7 +49,7 @@ struct ECSServiceMapper {
         )
     }
 
-    /// Why a host with its tasks would never be empty.
+    /// The reasons why a host with tasks of this service would never become empty.
     private static func obstacles(_ service: ECSService) -> [EvictionRisk] {
         if service.isDaemon { return [] }
         return [deploymentRisk(of: service) ?? deadlockRisk(of: service)].compactMap(\.self)
@@ -72,7 +73,8 @@ struct ECSServiceMapper {
         let (minHealthy, maxTasks) = service.limits
         let count = service.desiredCount
         guard count > 0, !service.startsFirst, minHealthy >= count else { return nil }
-        // One task more, or one less, once ECS has rounded the percentages.
+        // Compute the values to suggest to the user: a `maximumPercent` that allows one extra task, and a
+        // `minimumHealthyPercent` that allows one task less. Both account for the rounding by ECS.
         let enough = ((count + 1) * 100 + count - 1) / count
         let few = (count - 1) * 100 / count
         let consequence = count == 1 ? ", which stops its only task before the new one starts" : " or less"
@@ -92,7 +94,8 @@ struct ECSServiceMapper {
         pod.nodeAffinity = affinity
         pod.evictionRisks = risks
         pod.startsFirst = service.startsFirst
-        // While no other one runs, ECS keeps it where it is, and its host never gets empty.
+        // If the service starts a new task first, ECS keeps the old task until the new one runs. The drain of the host
+        // must wait for that.
         pod.waitsForReplacement = service.startsFirst
         if service.placementConstraints?.contains(where: { $0.type == "distinctInstance" }) == true {
             pod.podAntiAffinity = [
@@ -108,7 +111,7 @@ struct ECSServiceMapper {
 }
 
 extension ECSService {
-    /// The only ones on whose hosts its tasks may run; empty for all hosts.
+    /// The capacity providers whose hosts the service's tasks may use. Empty allows all hosts.
     fileprivate var providers: Set<String> {
         Set(
             (capacityProviderStrategy ?? []).filter { ($0.weight ?? 0) > 0 || ($0.base ?? 0) > 0 }.map(
@@ -133,7 +136,7 @@ extension Pod {
             ready: isRunning && (task.healthStatus == "HEALTHY" || !isChecked && task.healthStatus != "UNHEALTHY"),
             terminating: task.isStopping,
             requests: Resources(
-                // 1,024 units are a core.
+                // 1,024 CPU units are one core.
                 cpu: ((definition?.cpuUnits ?? 0) * 1000 + 1023) / 1024,
                 memory: (definition?.mebibytes ?? 0) << 20,
                 pods: 1,
@@ -145,14 +148,15 @@ extension Pod {
     }
 }
 
-/// On which hosts tasks may run.
+/// Finds the hosts on which a service's tasks may run.
 struct ECSPlacementRules {
     private let instances: [ContainerInstance]
 
     init(_ instances: [ContainerInstance]) { self.instances = instances }
 
-    /// - Parameter needs: attributes that a host must have, by the task definition.
-    /// - Returns: the hosts as a rule on their names, empty where all will do; and the expressions that nobody can judge.
+    /// - Parameter needs: the attributes that the task definition requires of a host.
+    /// - Returns: two values. The first is a node affinity that names the allowed hosts, empty if all are allowed. The
+    ///   second lists the placement constraints that Evenkeel cannot evaluate.
     func eligibleHosts(
         _ constraints: [ECSService.PlacementConstraint],
         providers: Set<String>,
@@ -162,7 +166,7 @@ struct ECSPlacementRules {
         var hosts = instances.filter { host in
             needs.allSatisfy { host.has($0.name) && ($0.value == nil || $0.value == host.attribute($0.name)) }
         }
-        // A service for machines outside AWS runs on no others, and the other way round.
+        // A service with launch type EXTERNAL runs only on machines outside AWS, and other services never do.
         if let launchType { hosts.removeAll { $0.isExternal != (launchType == "EXTERNAL") } }
         var unknown: [String] = []
         if !providers.isEmpty { hosts.removeAll { !providers.contains($0.capacityProviderName ?? "") } }

@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Turns what AWS tells into the picture that planner and runs have of a cluster: container instances as nodes, services as
-/// workloads, tasks as pods.
+/// Converts the state of an ECS cluster into a `Cluster` snapshot: container instances become nodes, services become
+/// workloads, and tasks become pods.
 struct ECSSnapshotBuilder {
     let state: ECSState
 
@@ -15,7 +15,7 @@ struct ECSSnapshotBuilder {
             uniquingKeysWith: { $1 }
         )
         let hosts = Set(state.instances.map(\.containerInstanceArn))
-        // Nobody knows how those are whose host is no longer registered as such.
+        // Skip tasks on deregistered hosts, because their state is unknown.
         let tasks = state.tasks.filter { !$0.isOnFargate && $0.containerInstanceArn.map(hosts.contains) != false }
         var cluster = Cluster(
             nodes: state.instances.map(node),
@@ -29,7 +29,7 @@ struct ECSSnapshotBuilder {
         return cluster
     }
 
-    /// What people call things on ECS.
+    /// The wording of messages for ECS.
     private static let terms: OrchestratorWording = {
         var terms = OrchestratorWording()
         terms.pod = "task"
@@ -54,7 +54,7 @@ struct ECSSnapshotBuilder {
         let definition = state.definitions[task.taskDefinitionArn]
         let node = state.name(of: task.containerInstanceArn)
         if let service = task.service.flatMap({ services[$0] }) { return service.pod(task, on: node, definition) }
-        // Nobody starts it again elsewhere.
+        // A standalone task belongs to no service, so ECS does not replace it after it stops.
         let name = definition?.family ?? task.group?.split(separator: ":").last.map(String.init) ?? "task"
         return Pod(task, namespace: state.cluster.clusterName, name: name, on: node, definition)
     }
@@ -146,7 +146,8 @@ struct ECSSnapshotBuilder {
         return notes
     }
 
-    /// Types of hosts for which only the number of tasks that run there is known to fit.
+    /// Warnings for instance types for which Evenkeel does not know the maximum number of `awsvpc` tasks. It estimates
+    /// that number from the running tasks.
     private var interfaceNotes: [SnapshotWarning] {
         if state.interfacesSeen.isEmpty { return [] }
         let unknown = state.instances.filter(interfaces.isUnknown)
@@ -165,7 +166,7 @@ struct ECSSnapshotBuilder {
         }
     }
 
-    /// An emptied host looks like one that nobody needs.
+    /// Warnings about managed scaling, which may terminate a drained host as unused.
     private var scalingNotes: [SnapshotWarning] {
         Set(state.instances.compactMap(\.capacityProviderName)).intersection(state.scalingProviders).map { provider in
             .remark(

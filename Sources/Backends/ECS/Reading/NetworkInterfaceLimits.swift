@@ -1,13 +1,14 @@
-/// How many tasks with a network interface of their own (`awsvpc`) each host takes.
+/// The number of `awsvpc` tasks that each host can run. Each such task needs its own network interface.
 ///
-/// ECS refuses a further one with `RESOURCE:ENI`, and says nowhere how many there may be. The numbers here are those that
-/// hold for every type of a size; what a host was seen to run, or a person has written on it, counts for more.
+/// ECS rejects further tasks with `RESOURCE:ENI`, but does not report the limit. So this type has a table with a safe
+/// limit for each instance size, such as `large`. A higher observed count, or the host attribute
+/// `evenkeel.awsvpc-tasks`, takes precedence.
 ///
 /// Source: the table of instance types under "Elastic network interface trunking" in the ECS developer guide.
 struct NetworkInterfaceLimits {
     static let resource = "ENI"
 
-    /// By ``kind(of:)``: the most such tasks that one host was seen to run.
+    /// The highest number of `awsvpc` tasks seen on one host, by ``kind(of:)``.
     let seen: [String: Int64]
 
     func limit(of host: ContainerInstance) -> Int64 {
@@ -15,7 +16,7 @@ struct NetworkInterfaceLimits {
         return configuredLimit(on: host) ?? max(Self.knownLimit(host) ?? 0, seen[Self.kind(of: host), default: 0])
     }
 
-    /// Whether it may well take more than ``limit(of:)`` says.
+    /// True if the host's real maximum of `awsvpc` tasks is unknown, and may be higher than ``limit(of:)``.
     func isUnknown(_ host: ContainerInstance) -> Bool {
         !host.isExternal && configuredLimit(on: host) == nil && Self.knownLimit(host) == nil
     }
@@ -24,7 +25,8 @@ struct NetworkInterfaceLimits {
         host.attribute(ContainerInstance.interfacesAttribute).flatMap { Int64($0) }
     }
 
-    /// Hosts of one instance type take as many, if all have a trunk or none has.
+    /// A key made of the host's instance type, and whether it has a trunk interface. Hosts with the same key can run
+    /// the same number of `awsvpc` tasks.
     static func kind(of host: ContainerInstance) -> String {
         (host.attribute(typeAttribute) ?? "an unknown type") + (host.has(trunkAttribute) ? " with a trunk" : "")
     }
@@ -34,13 +36,14 @@ struct NetworkInterfaceLimits {
 
     // MARK: Well-known types
 
-    /// Without a trunk, and with one: the fewest that any general type of this size takes.
+    /// The maximum number of `awsvpc` tasks by instance size, without and with a trunk interface. Each is the lowest
+    /// value among the common instance types of that size.
     private static let sizes: [Substring: (own: Int64, trunk: Int64)] = [
         "medium": (1, 4), "large": (2, 10), "xlarge": (3, 20), "2xlarge": (3, 40), "4xlarge": (7, 60),
         "8xlarge": (7, 50), "9xlarge": (7, 50), "12xlarge": (7, 50), "16xlarge": (14, 98), "18xlarge": (14, 98),
         "24xlarge": (14, 98),
     ]
-    /// Of the burstable types, which have no trunk.
+    /// The maximum number of `awsvpc` tasks by size for burstable instance types, which have no trunk interface.
     private static let burstable: [Substring: Int64] = [
         "nano": 1, "micro": 1, "small": 2, "medium": 2, "large": 2, "xlarge": 3, "2xlarge": 3,
     ]
@@ -50,14 +53,14 @@ struct NetworkInterfaceLimits {
         guard parts.count == 2 else { return nil }
         let (family, size) = (parts[0], parts[1])
         if ["t3", "t3a", "t4g"].contains(family) {
-            // The only one that takes fewer than its sisters.
+            // `t3a.small` is the only type with a lower limit than the others of its size.
             return family == "t3a" && size == "small" ? 1 : burstable[size]
         }
         guard isGeneral(family), let limits = sizes[size] else { return nil }
         return host.has(trunkAttribute) ? limits.trunk : limits.own
     }
 
-    /// Such as `m5`, `c6gn` or `r7i`, and none of the odd ones such as `m7i-flex` and `m8azn`.
+    /// True for common families such as `m5`, `c6gn` or `r7i`. False for special ones such as `m7i-flex` and `m8azn`.
     private static func isGeneral(_ family: Substring) -> Bool {
         guard let letter = family.first, let generation = family.dropFirst().first?.wholeNumberValue else {
             return false
@@ -68,7 +71,7 @@ struct NetworkInterfaceLimits {
 }
 
 extension ECSState {
-    /// By the kind of host: the most tasks with a network interface of their own that one of them runs now.
+    /// The highest number of `awsvpc` tasks that one host runs now, by kind of host.
     var interfacesInUse: [String: Int64] {
         let tasks = tasks.filter { !$0.isOnFargate && definitions[$0.taskDefinitionArn]?.hasOwnInterface == true }
         let counts = Dictionary(grouping: tasks) { $0.containerInstanceArn ?? "" }.mapValues { Int64($0.count) }

@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// A `memberOf` constraint in ECS's cluster query language, judged for one host.
+/// Evaluates a `memberOf` constraint in the ECS cluster query language for one host.
 ///
 /// Source: "Create expressions to define container instances" in the ECS developer guide.
 struct PlacementExpression {
@@ -14,7 +14,8 @@ struct PlacementExpression {
 
     init(_ text: String) { tokens = Self.tokens(of: text) }
 
-    /// Nil where it asks for what changes all the time, or for something that nobody here knows.
+    /// Whether the host matches the expression. Nil if the expression is invalid, or depends on an unknown or
+    /// constantly changing value.
     func matches(for host: ContainerInstance) -> Bool? {
         var evaluator = Evaluator(tokens: tokens[...], host: host)
         let result = evaluator.parseOr()
@@ -38,7 +39,7 @@ struct PlacementExpression {
                 let word = rest.prefix { !$0.isWhitespace && !"()[],=<>&|!".contains($0) }
                 tokens.append(.word(String(word)))
                 rest = rest[word.endIndex...]
-                // A lone sign that means nothing must not hold the reading up.
+                // Skip a stray symbol, so that the loop always advances.
                 if word.isEmpty { rest = rest.dropFirst() }
             }
         }
@@ -49,7 +50,8 @@ struct PlacementExpression {
         "==", "!=", ">=", "<=", "=~", "!~", "&&", "||", ">", "<", "!", "(", ")", "[", "]", ",",
     ]
 
-    /// Reads from left to right; what cannot be judged is nil, and may be of no weight.
+    /// A recursive descent parser that evaluates an expression to true, false or nil (unknown). An unknown part does
+    /// not always make the whole result unknown: `true or unknown` is true.
     private struct Evaluator {
         var tokens: ArraySlice<Token>
         let host: ContainerInstance
@@ -135,11 +137,12 @@ struct PlacementExpression {
             return value.map { value in (value.map(members.contains) ?? false) != isNegated }
         }
 
-        /// The outer nil is for what cannot be judged, the inner one for an attribute that the host lacks.
+        /// Returns the host's value for the left side of a comparison, such as an attribute. The outer nil means that
+        /// Evenkeel does not support this left side. The inner nil means that the host lacks the attribute.
         private func value(of subject: String) -> String?? {
             if subject.hasPrefix("attribute:") {
                 let name = String(subject.dropFirst("attribute:".count))
-                // An attribute without a value is there all the same.
+                // An attribute without a value still exists.
                 return .some(host.attributes?.first { $0.name == name }.map { $0.value ?? "" })
             }
             return switch subject {

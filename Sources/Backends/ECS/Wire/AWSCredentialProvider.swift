@@ -3,14 +3,14 @@ import ClusterModel
 package import Foundation
 package import Support
 
-/// Finds credentials where every AWS tool looks for them, and new ones before they run out.
+/// Finds credentials in the standard AWS sources, and refreshes them before they expire.
 package actor AWSCredentialProvider {
-    /// Runs a line of shell, and gives what it wrote.
+    /// Runs a shell command and returns its output.
     package typealias CommandRunner = @Sendable (_ command: String) async throws -> Data
 
     private let environment: [String: String]
     private let profile: AWSProfile?
-    /// The profile was asked for by name, so it goes before the environment's keys.
+    /// True if the user has named the profile, so it takes precedence over keys in the environment.
     private let isProfileExplicit: Bool
     private let transport: any AWSTransport
     private let runCommand: CommandRunner
@@ -31,7 +31,7 @@ package actor AWSCredentialProvider {
         (self.transport, self.time, self.runCommand) = (transport, time, runCommand)
     }
 
-    /// - Throws: `ControlError.refused` where there are none.
+    /// - Throws: `ControlError.refused` if no credentials are found.
     func credentials() async throws -> AWSCredentials {
         if let cached, cached.expires.map({ time.now + Self.refreshMargin < $0 }) ?? true { return cached }
         let found = try await find()
@@ -39,7 +39,7 @@ package actor AWSCredentialProvider {
         return found
     }
 
-    /// The server did not take them.
+    /// Drops the cached credentials after AWS has rejected them.
     func invalidate() { cached = nil }
 
     private func find() async throws -> AWSCredentials {
@@ -65,7 +65,7 @@ package actor AWSCredentialProvider {
         if let id = profile["aws_access_key_id"], let secret = profile["aws_secret_access_key"], !profile.needsLogin {
             return AWSCredentials(keyID: id, secret: secret, token: profile["aws_session_token"])
         }
-        // AWS's own tool knows how to get to all the others.
+        // For roles, SSO and all other sources, ask the AWS CLI.
         let name = profile.name.replacing("'", with: "'\\''")
         let export = "\(Self.export) --profile '\(name)'"
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }
@@ -86,8 +86,8 @@ package actor AWSCredentialProvider {
         return found
     }
 
-    /// A service account of EKS, and a job of many CI systems, has a token for a role in the environment
-    /// (docs.aws.amazon.com, AWS SDKs and Tools, "Assume role credential provider").
+    /// Credentials from a web identity token, as EKS service accounts and many CI jobs have (docs.aws.amazon.com, AWS
+    /// SDKs and Tools, "Assume role credential provider").
     private func webIdentityCredentials() async throws -> AWSCredentials? {
         guard environment["AWS_WEB_IDENTITY_TOKEN_FILE"] != nil else { return nil }
         return try await credentials(
@@ -97,7 +97,7 @@ package actor AWSCredentialProvider {
         )
     }
 
-    /// A task of ECS, and a pod of EKS, has an agent for it.
+    /// Credentials from the container credentials endpoint of an ECS task or an EKS pod.
     private func containerCredentials() async throws -> AWSCredentials? {
         let relative = environment["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"].map { "http://169.254.170.2\($0)" }
         guard let url = (relative ?? environment["AWS_CONTAINER_CREDENTIALS_FULL_URI"]).flatMap({ URL(string: $0) })
@@ -111,7 +111,7 @@ package actor AWSCredentialProvider {
         return AWSCredentials(json: response.body)
     }
 
-    /// A machine of AWS tells the role that it has; others have no such service.
+    /// Credentials of the instance role, from the EC2 metadata service. Nil on a machine outside AWS.
     private func instanceCredentials() async throws -> AWSCredentials? {
         if environment["AWS_EC2_METADATA_DISABLED"]?.lowercased() == "true" { return nil }
         guard let root = URL(string: "http://169.254.169.254/latest/") else { return nil }

@@ -2,20 +2,21 @@ package import ClusterModel
 import Foundation
 import Support
 
-/// What AWS knows somebody by.
+/// An AWS access key, with an optional session token.
 package struct AWSCredentials: Hashable, Sendable {
     package var keyID: String
     package var secret: String
-    /// Only temporary ones have it.
+    /// The session token. Only temporary credentials have one.
     package var token: String?
-    /// When they are of no use any more; nil for those that last.
+    /// The expiry time. Nil for long-term credentials.
     package var expires: Instant?
 
     package init(keyID: String, secret: String, token: String? = nil, expires: Instant? = nil) {
         (self.keyID, self.secret, self.token, self.expires) = (keyID, secret, token, expires)
     }
 
-    /// Reads what a credential process, a container's agent or a machine's metadata service answers.
+    /// Parses the output of a `credential_process`, the container credentials endpoint or the instance metadata
+    /// service.
     init?(json: Data) {
         struct CredentialsResponse: Decodable {
             var AccessKeyId: String

@@ -1,22 +1,23 @@
 import BackendAPI
 import Foundation
 
-/// What AWS's own tools keep in `~/.aws`: keys and places under the names of profiles.
+/// A named profile from `~/.aws/config` and `~/.aws/credentials`.
 package struct AWSProfile: Hashable, Sendable {
     package let name: String
     private let values: [String: String]
 
     package subscript(key: String) -> String? { values[key] }
-    /// Nil where neither file has such a profile.
+    /// Nil if neither file has this profile.
     package init?(_ name: String, environment: [String: String], home: String) {
         let config = Self.text(of: environment["AWS_CONFIG_FILE"] ?? "\(home)/.aws/config")
         let keys = Self.text(of: environment["AWS_SHARED_CREDENTIALS_FILE"] ?? "\(home)/.aws/credentials")
         self.init(name, config: config, credentials: keys)
     }
 
-    /// The profile that counts: that of the settings, else the environment's, else `default`.
+    /// The profile to use: the one in the settings, or else in the environment, or else `default`.
     ///
-    /// As with AWS's own tool, one that is named must exist: the next source of credentials may belong to another account.
+    /// As in the AWS CLI, it is an error if the user names a profile that does not exist. Falling back to other
+    /// credentials could select a different AWS account.
     ///
     /// - Throws: `ControlError.refused`.
     package static func chosen(
@@ -27,7 +28,7 @@ package struct AWSProfile: Hashable, Sendable {
         let variable = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"].first { environment[$0]?.isEmpty == false }
         let named = name ?? variable.flatMap { environment[$0] }
         if let profile = AWSProfile(named ?? "default", environment: environment, home: home) { return profile }
-        // Keys in the environment go before its profile.
+        // If the profile is only named in the environment, `AWS_ACCESS_KEY_ID` takes precedence over it.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
             "\(name == nil ? variable ?? "" : "ecs.profile"): there is no profile \(named) in ~/.aws: "
@@ -36,8 +37,8 @@ package struct AWSProfile: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - config: has `[profile NAME]`, and `[default]`.
-    ///   - credentials: has `[NAME]`; its values go first.
+    ///   - config: the text of the config file, with `[profile NAME]` and `[default]` sections.
+    ///   - credentials: the text of the credentials file, with `[NAME]` sections. Its values take precedence.
     package init?(_ name: String, config: String, credentials: String) {
         let described = Self.section(
             name == "default" ? ["default", "profile default"] : ["profile \(name)"],
@@ -62,7 +63,7 @@ package struct AWSProfile: Hashable, Sendable {
                 let title = plain.dropFirst().prefix { $0 != "]" }.split(separator: " ").joined(separator: " ")
                 isInside = names.contains(title)
                 if isInside { found = found ?? [:] }
-                // A line that is set in belongs to the value above it.
+                // An indented line belongs to the value above it.
             } else if isInside, !plain.hasPrefix("#"), !plain.hasPrefix(";"), line.first?.isWhitespace == false {
                 let parts = plain.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) }
                 if parts.count == 2 { found?[parts[0]] = parts[1] }
@@ -71,7 +72,8 @@ package struct AWSProfile: Hashable, Sendable {
         return found
     }
 
-    /// Its keys come from another place than these files.
+    /// True if the profile's keys come from a role, SSO or a login, and are not stored in the AWS config or credentials
+    /// file.
     var needsLogin: Bool {
         ["role_arn", "sso_session", "sso_start_url", "login_session", "web_identity_token_file"].contains {
             values[$0] != nil

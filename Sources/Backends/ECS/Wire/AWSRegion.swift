@@ -1,6 +1,6 @@
-/// Where AWS has its services in a region.
+/// Builds the endpoint URL of an AWS service in a region.
 package enum AWSRegion {
-    /// By the beginning of the region's name (botocore, `partitions.json`).
+    /// The domain of each partition, by region prefix (botocore, `partitions.json`).
     private static let domains = [
         "cn-": "amazonaws.com.cn", "eusc-": "amazonaws.eu", "us-iso-": "c2s.ic.gov", "us-isob-": "sc2s.sgov.gov",
         "us-isof-": "csp.hci.ic.gov", "eu-isoe-": "cloud.adc-e.uk",

@@ -2,7 +2,7 @@ import ClusterModel
 import Foundation
 import LibCrypto
 
-/// Signature Version 4: how AWS knows who asks.
+/// Signs requests with AWS Signature Version 4.
 ///
 /// Source: "Create a signed AWS API request" in the IAM user guide.
 struct AWSRequestSigner: Sendable {
@@ -12,7 +12,7 @@ struct AWSRequestSigner: Sendable {
 
     private static let algorithm = "AWS4-HMAC-SHA256"
 
-    /// Adds the headers that prove who sends the request, and when. All headers that it has are signed.
+    /// Adds the date and authorization headers. All headers of the request are signed.
     func sign(_ request: inout AWSRequest, at now: Instant) {
         let time = Self.compact(now)
         request.headers["X-Amz-Date"] = time
@@ -33,7 +33,7 @@ struct AWSRequestSigner: Sendable {
             + "Signature=\(signature)"
     }
 
-    /// The key of one day, region and service.
+    /// The signing key for one day, region and service.
     func key(on day: String) -> [UInt8] {
         [day, region, service, "aws4_request"].reduce(Array("AWS4\(credentials.secret)".utf8)) {
             Self.hmac($1, key: $0)
@@ -42,7 +42,7 @@ struct AWSRequestSigner: Sendable {
 
     private static func hmac(_ text: String, key: [UInt8]) -> [UInt8] { HMAC.sha256(of: Array(text.utf8), key: key) }
 
-    /// As `20150830T123600Z`.
+    /// Formats a time like `20150830T123600Z`.
     private static func compact(_ now: Instant) -> String {
         "\(now)".prefix { $0 != "." }.filter { $0 != "-" && $0 != ":" } + "Z"
     }

@@ -1,8 +1,8 @@
 package import Foundation
 
-/// Carries requests to AWS; the edge has the HTTP client.
+/// Sends HTTP requests to AWS. The module `EvenkeelCommands` supplies the implementation.
 package protocol AWSTransport: Sendable {
-    /// - Throws: where no answer comes.
+    /// - Throws: an error if there is no response.
     func send(_ request: AWSRequest) async throws -> AWSResponse
 }
 
@@ -11,7 +11,6 @@ package struct AWSRequest: Hashable, Sendable {
     package var url: URL
     package var headers: [String: String]
     package var body: Data
-    /// How long the answer may take.
     package var timeout: Duration
 
     package init(

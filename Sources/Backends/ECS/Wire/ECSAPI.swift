@@ -3,7 +3,7 @@ import ClusterModel
 package import Foundation
 package import Support
 
-/// The API of ECS in one region.
+/// The client for the ECS API in one region.
 ///
 /// Source: the service model `ecs/2014-11-13`.
 package struct ECSAPI: Sendable {
@@ -13,7 +13,7 @@ package struct ECSAPI: Sendable {
     private let transport: any AWSTransport
     private let time: any WallClock
 
-    /// So long AWS may be silent, or ask to wait.
+    /// How long to retry while AWS does not answer, or throttles requests.
     private static let retryTimeout: Duration = .seconds(60)
 
     package init(
@@ -27,7 +27,7 @@ package struct ECSAPI: Sendable {
         (self.transport, self.time) = (transport, time)
     }
 
-    /// Asks again where AWS has too much to do, or does not answer.
+    /// Calls an operation and decodes its response. Retries if AWS throttles or does not answer.
     ///
     /// - Throws: `ControlError`.
     func call<Answer: Decodable>(_ operation: String, _ parameters: ECSRequest) async throws -> Answer {
@@ -38,7 +38,7 @@ package struct ECSAPI: Sendable {
         }
     }
 
-    /// The same where the answer says nothing more.
+    /// Calls an operation whose response is not needed.
     func perform(_ operation: String, _ parameters: ECSRequest) async throws {
         _ = try await send(operation, parameters)
     }
@@ -91,7 +91,7 @@ package struct ECSAPI: Sendable {
     }
 }
 
-/// What requests ask for; each operation takes some of it.
+/// The parameters of an ECS request. Each operation uses some of them.
 struct ECSRequest: Encodable, Sendable {
     var cluster: String?
     var clusters: [String]?
@@ -114,14 +114,14 @@ struct ECSRequest: Encodable, Sendable {
     var nextToken: String?
 }
 
-/// Why AWS did not do what was asked.
+/// An error response of the ECS API.
 struct ECSErrorResponse {
     var error: ClusterAPIError
-    /// The same may do better a little later.
+    /// True if the same request may succeed later.
     var isRetryable: Bool
     var isCredentialError: Bool
 
-    /// Nil for a success.
+    /// Nil if the response is a success.
     init?(_ response: AWSResponse, of operation: String, region: String) {
         if response.isSuccess { return nil }
         struct ErrorBody: Decodable {
@@ -130,7 +130,7 @@ struct ECSErrorResponse {
             var Message: String?
         }
         let errorBody = tryOrLog { try JSONDecoder().decode(ErrorBody.self, from: response.body) }
-        // As `com.amazonaws.ecs#ClusterNotFoundException`.
+        // The type has a form such as `com.amazonaws.ecs#ClusterNotFoundException`.
         let type = errorBody?.__type?.split(separator: "#").last.map(String.init) ?? "status \(response.status)"
         let text = errorBody?.message ?? errorBody?.Message ?? type
         isCredentialError = [

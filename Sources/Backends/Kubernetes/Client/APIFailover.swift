@@ -2,7 +2,8 @@ import BackendAPI
 import Support
 import Synchronization
 
-/// The ways to an API, of which one at a time is taken.
+/// Holds the routes (direct or through SSH) to a cluster's API servers. Uses one route at a time, and switches to the
+/// next after a failure.
 actor APIFailover {
     nonisolated let count: Int
     private nonisolated let lastServer: Mutex<String>
@@ -12,7 +13,7 @@ actor APIFailover {
     private var clients: [Int: APIServerClient] = [:]
     private var opening: [Int: Task<APIServerClient, any Error>] = [:]
     private var currentIndex = 0
-    /// The present way, or what it leads to, is not what it should be.
+    /// True if the current route has failed: the next request tries the next route.
     private var hasCurrentFailed = false
     private var isClosed = false
 
@@ -26,9 +27,9 @@ actor APIFailover {
 
     nonisolated var server: String { lastServer.withLock { $0 } }
 
-    /// The present way, opened where it is not; the next one where it is in doubt.
+    /// Returns the client for the current route, or for the next route after a failure. Connects if needed.
     ///
-    /// - Throws: `Setback`, and the next call tries the next way.
+    /// - Throws: `RequestFailure`. The next call then tries the next route.
     func currentClient() async throws -> APIServerClient {
         if hasCurrentFailed {
             hasCurrentFailed = false
@@ -47,7 +48,7 @@ actor APIFailover {
         }
     }
 
-    /// What this way leads to did not answer.
+    /// Records that the server of this client did not answer.
     func markFailed(_ client: APIServerClient) {
         if clients[currentIndex] === client { hasCurrentFailed = true }
     }
@@ -67,7 +68,7 @@ actor APIFailover {
         await client.close()
     }
 
-    /// However many requests wait for a way, it is opened once.
+    /// Opens a route only once, even if many requests wait for it.
     private func openClient(_ index: Int) async throws -> APIServerClient {
         if let client = clients[index] { return client }
         if isClosed { throw CancellationError() }

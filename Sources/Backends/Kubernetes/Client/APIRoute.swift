@@ -1,31 +1,31 @@
 import Foundation
 
-/// A way to one of a cluster's API servers.
+/// A route to one of a cluster's API servers: direct, or through an SSH tunnel.
 package protocol APIRoute: Sendable {
-    /// The machine or the address that it leads through, for messages.
+    /// The machine or address that the route uses, for messages.
     var name: String { get }
 
-    /// Opens the way; again where what it led to before is of no use any more.
+    /// Opens a connection. Called again if the previous connection is broken.
     ///
-    /// - Throws: `ControlError`: `.unreachable` where it may do better a little later.
+    /// - Throws: `ControlError`; `.unreachable` if a retry may succeed.
     func open() async throws -> any APIConnection
 
-    /// Closes for good what the way itself keeps open.
+    /// Permanently closes everything that the route itself keeps open.
     func close() async
 }
 
-/// Where a way leads.
+/// An open connection to one API server, made by an `APIRoute`.
 package protocol APIConnection: Sendable {
-    /// The server, and who asks it.
+    /// The server's URL and the user's credentials.
     var config: Kubeconfig { get }
-    /// Where the server is dialled instead of at its URL's host and port; its certificate is held to the URL all the same.
+    /// The address to connect to instead of the URL's host and port. The certificate must still match the URL.
     var address: APIAddress? { get }
-    /// What the server is called in messages.
+    /// The server's name in messages.
     var name: String { get }
 
-    /// Whether it can still be passed, which is looked at after a failure.
+    /// True if the connection is still usable. Checked after a request has failed.
     func isOpen() async -> Bool
-    /// Why the last connection got this far and no further; forgotten when told.
+    /// Returns why the last attempt to connect failed in the tunnel, and clears that reason.
     func takeFailure() -> String?
     func close() async
 }
@@ -40,7 +40,7 @@ package struct APIAddress: Hashable, Sendable {
     }
 }
 
-/// A server that is dialled from here.
+/// A direct connection from this machine to an API server, without a tunnel.
 struct DirectRoute: APIRoute, APIConnection {
     let config: Kubeconfig
 
@@ -52,7 +52,7 @@ struct DirectRoute: APIRoute, APIConnection {
     func takeFailure() -> String? { nil }
     func close() async {}
 
-    /// The URL that people know, without a slash at its end.
+    /// The server's URL as shown to users, without a trailing slash.
     private static func displayName(_ server: String) -> String {
         let shown = Kubeconfig.redacted(server)
         return shown.hasSuffix("/") ? String(shown.dropLast()) : shown
@@ -60,7 +60,7 @@ struct DirectRoute: APIRoute, APIConnection {
 }
 
 extension Kubeconfig {
-    /// One way for each of the servers; for the kubeconfig's own where none is named.
+    /// Returns one route for each endpoint, or a route to the kubeconfig's server if `endpoints` is empty.
     package func routes(to endpoints: [String] = []) -> [any APIRoute] {
         if endpoints.isEmpty { return [DirectRoute(config: self)] }
         return endpoints.map { endpoint in
@@ -71,7 +71,7 @@ extension Kubeconfig {
         }
     }
 
-    /// Where its URL says the server is; nil for no URL.
+    /// The host and port of the server's URL. Nil if the URL is invalid.
     package var address: APIAddress? {
         guard let url = URL(string: server), let host = url.host() else { return nil }
         return APIAddress(host: host, port: url.port ?? (url.scheme == "http" ? 80 : 443))

@@ -4,7 +4,7 @@ import Foundation
 import HTTP
 import Support
 
-/// What goes wrong before there is an answer.
+/// Turns connection and TLS errors into a `RequestFailure` with a message for the user.
 extension APIServerClient {
     func failure(_ error: HTTPError) async -> RequestFailure {
         if let proxy = config.proxy { return proxyFailure(error, URL(string: proxy)?.host() ?? "") }
@@ -36,7 +36,8 @@ extension APIServerClient {
         }
     }
 
-    /// The server wants to know who asks.
+    /// The error to report when the server answers 401 and the connection has no TLS. Credentials are never sent
+    /// without TLS.
     var credentialsWithheld: RequestFailure {
         RequestFailure(
             error: .refused(
@@ -45,7 +46,8 @@ extension APIServerClient {
         )
     }
 
-    /// What lies behind a proxy cannot be looked at more closely.
+    /// The error to report for a failed request through a proxy. The proxy hides the details of errors between itself
+    /// and the API server.
     private func proxyFailure(_ error: HTTPError, _ proxy: String) -> RequestFailure {
         switch error {
         case .proxyFailed(407):
@@ -63,7 +65,7 @@ extension APIServerClient {
         }
     }
 
-    /// The way itself knows best why nothing came of a connection.
+    /// The error that the tunnel reports, if any. This error is more precise than the socket's.
     private var tunnelFailure: RequestFailure? { connection.takeFailure().map(unreachableFailure) }
 
     private func unreachableFailure(_ reason: String) -> RequestFailure {
@@ -112,7 +114,7 @@ extension APIServerClient {
         }
     }
 
-    /// A server that goes down or comes up does that, as does one with another protocol.
+    /// The failure for an aborted TLS handshake. The server may be stopping or starting, or may use another protocol.
     private var brokenHandshake: RequestFailure {
         let line = "\(server): it broke off the TLS handshake: is it coming up just now, and is the port right?"
         return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: true)

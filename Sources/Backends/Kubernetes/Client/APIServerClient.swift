@@ -4,7 +4,7 @@ import Foundation
 import HTTP
 import Support
 
-/// Carries requests to one API server, says who asks, and turns what goes wrong into one line.
+/// Sends authenticated requests to one API server, and turns errors into one-line messages.
 final class APIServerClient: Sendable {
     let connection: any APIConnection
     let time: any WallClock
@@ -16,7 +16,7 @@ final class APIServerClient: Sendable {
     var server: String { connection.name }
     var config: Kubeconfig { connection.config }
 
-    /// - Throws: `ControlError` where certificates or keys cannot be read.
+    /// - Throws: `ControlError` if a certificate or key cannot be read.
     init(_ connection: any APIConnection, userAgent: String, time: any WallClock) throws {
         self.connection = connection
         self.time = time
@@ -33,7 +33,9 @@ final class APIServerClient: Sendable {
 
     func close() async { await connection.close() }
 
-    /// Where the certificate has another name than what is dialled, that name is asked for there.
+    /// Returns the base URL, and the address to connect to if that differs from the URL's host.
+    ///
+    /// The URL always has the name that the server's certificate must match.
     private static func connectTarget(
         _ connection: any APIConnection
     ) -> (root: String, place: (host: String, port: Int)?) {
@@ -48,9 +50,9 @@ final class APIServerClient: Sendable {
         return (url.string ?? server, (address.host, address.port))
     }
 
-    /// Sends a request and reads the whole answer, a refusal too.
+    /// Sends a request and reads the whole response, also for an error status.
     ///
-    /// - Throws: `Setback` where there is none.
+    /// - Throws: `RequestFailure` if there is no response.
     func exchange(_ request: APITransport.Request) async throws -> APITransport.Response {
         try await authenticated(request, isUnauthorized: { $0.status == 401 }) { client, message in
             let answer = try await client.exchange(message)
@@ -58,9 +60,9 @@ final class APIServerClient: Sendable {
         }
     }
 
-    /// Sends a request and hands over the lines of its answer as they come, until `take` answers false.
+    /// Sends a request and passes each line of the response to `take`, until `take` returns false.
     ///
-    /// - Returns: nil after the last line, or the answer where it is a refusal.
+    /// - Returns: nil after the last line, or the response if its status is not 200.
     func stream(
         _ request: APITransport.Request,
         opened: () -> Void,
@@ -76,8 +78,7 @@ final class APIServerClient: Sendable {
         }
     }
 
-    /// Sends a request by `send`; once more with a new proof of who asks where the server does not take the first one, and a
-    /// new one can be had.
+    /// Sends a request with `send`. After a 401, retries once with new credentials from the plugin or the token file.
     private func authenticated<Value>(
         _ request: APITransport.Request,
         isUnauthorized: (Value) -> Bool,
@@ -104,7 +105,7 @@ final class APIServerClient: Sendable {
         }
     }
 
-    /// Says who asks.
+    /// Builds the HTTP client and the request, with the user's credentials.
     private func prepare(
         _ request: APITransport.Request
     ) async throws -> (HTTPClient, HTTPRequest, PluginCredential?) {
@@ -138,10 +139,11 @@ final class APIServerClient: Sendable {
         return String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
     }
 
-    /// Whether the server does not take our certificate, or wants one.
+    /// True if the server rejects the client certificate, or demands one.
     var isClientCertificateRejected: Bool {
         get async {
-            // A plugin may have a certificate of its own.
+            // Skip the check with a credential plugin: the plugin may supply its own client certificate, which this
+            // check would not send.
             guard baseURL.hasPrefix("https"), plugin == nil else { return false }
             return await tryOrLog {
                 try await HTTPClient(options).isClientCertificateRejected(by: baseURL, within: .seconds(2))
@@ -149,7 +151,7 @@ final class APIServerClient: Sendable {
         }
     }
 
-    /// Until when the certificate is valid that the server shows now; nil where it shows none.
+    /// The expiry time of the certificate that the server presents now. Nil if it presents none.
     func certificateExpiry() async -> Instant? {
         let certificate = await tryOrLog { try await HTTPClient(options).certificate(of: baseURL, within: .seconds(5)) }
         return tryOrLog {

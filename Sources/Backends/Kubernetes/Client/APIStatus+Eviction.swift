@@ -1,24 +1,28 @@
 import BackendAPI
 
 extension APIStatus {
-    /// What a refused eviction means.
+    /// The meaning of an error response to an eviction request.
     enum EvictionErrorKind: Hashable {
         case outcome(EvictionOutcome)
-        /// The pod may be another one by now, or only have changed: it must be looked at.
+        /// The pod has changed or was replaced by a pod of the same name. The caller must read it again.
         case podChanged
-        /// Nothing particular to evictions.
+        /// An error that is not specific to evictions.
         case other
     }
 
-    /// Three answers share the code 429: only the one whose cause is the budget, and that names no time to wait, says
-    /// that the budget is spent.
+    /// Classifies an error response to an eviction.
+    ///
+    /// Status 429 has three meanings. Without the cause `DisruptionBudget`, the server is overloaded. With that cause
+    /// and a retry delay, the PDB's status is not up to date yet. With that cause and no retry delay, the PDB allows no
+    /// disruption.
     var evictionErrorKind: EvictionErrorKind {
         if isDenial || isWebhookFailure { return .outcome(.denied(message: message)) }
         switch code {
         case 404 where objectKind == "pods" || objectKind == "namespaces": return .outcome(.gone)
         case 409: return .podChanged
         case 403 where causes.contains { $0.reason == "NamespaceTerminating" }: return .outcome(.namespaceTerminating)
-        // Not a missing right: the controller has to catch up with the budget (kubernetes, checkAndDecrement in eviction.go).
+        // This 403 is not about permissions: the disruption controller has not updated the PDB yet (Kubernetes,
+        // `checkAndDecrement` in eviction.go).
         case 403 where objectKind == "poddisruptionbudget": return .outcome(.budgetSpent(message: message))
         case 429:
             guard let cause = causes.first(where: { $0.reason == "DisruptionBudget" }) else {
@@ -26,7 +30,7 @@ extension APIStatus {
             }
             if let retryAfter { return .outcome(.budgetNotCounted(retryAfter: retryAfter)) }
             return .outcome(.budgetSpent(message: cause.message))
-        // More than one budget is the one internal error of an eviction that comes without a reason.
+        // An eviction fails with 500 and no reason only if more than one PDB selects the pod.
         case 500 where isStatus && reason.isEmpty: return .outcome(.impossible(message: message))
         default: return .other
         }

@@ -1,17 +1,17 @@
 import BackendAPI
 import Support
 
-/// The Status object that a Kubernetes API answers a refusal with.
+/// The Status object that the Kubernetes API returns with an error.
 struct APIStatus: Sendable {
     var code = 0
     var reason = ""
     var message = ""
-    /// What the refusal is about: `details.kind`.
+    /// The kind of object that the error is about: `details.kind`.
     var objectKind = ""
     var causes: [Cause] = []
-    /// From the header, or else the details.
+    /// The delay from the `Retry-After` header, or else from `details.retryAfterSeconds`.
     var retryAfter: Duration?
-    /// The body was a Status; an overloaded server, and any proxy, answers in other words.
+    /// True if the body was a Status object. Proxies and overloaded servers send other bodies.
     var isStatus = false
 
     struct Cause: Hashable, Sendable {
@@ -34,7 +34,7 @@ struct APIStatus: Sendable {
 
     private init() {}
 
-    /// Reads a Status; in a watch it comes as the object of an event.
+    /// Parses a Status. In a watch, the Status is the object of an event.
     init(json cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             switch key {
@@ -69,18 +69,21 @@ struct APIStatus: Sendable {
 }
 
 extension APIStatus {
-    /// An admission webhook or a ValidatingAdmissionPolicy said no. It may choose any code, so only the words tell.
+    /// True if an admission webhook or a ValidatingAdmissionPolicy denied the request. Both may use any status code, so
+    /// the message decides.
     var isDenial: Bool {
         message.contains("denied the request") || message.contains("denied request")
     }
 
-    /// Whoever asks has no right to it. Other refusals with this code are about the object: a quota, a policy, its namespace.
+    /// True if the user lacks the RBAC permission. Other 403 errors are about the object: a quota, a policy or its
+    /// namespace.
     var isForbidden: Bool { code == 403 && message.contains("User \"") && message.contains("\" cannot ") }
 
-    /// A webhook that has to be asked does not answer.
+    /// True if a required admission webhook does not answer.
     var isWebhookFailure: Bool { message.contains("failed calling webhook") }
 
-    /// Rights that `docs/rbac.yaml` does not give, as they are worth far more than they are used for.
+    /// The manifests that grant optional permissions, by request. `docs/rbac.yaml` omits these permissions, because
+    /// they allow far more than Evenkeel needs.
     private static let extraRBACFiles = [
         ("get deployments ", "docs/rbac-start-first.yaml"), ("patch deployments ", "docs/rbac-start-first.yaml"),
         ("create pods ", "docs/rbac-way-back.yaml"),
@@ -90,7 +93,7 @@ extension APIStatus {
         extraRBACFiles.first { purpose.hasPrefix($0.0) }?.1
     }
 
-    /// What a user reads, and whether asking again may help.
+    /// Converts the status to a failure: the message for the user, and whether a retry may help.
     func failure(_ request: APITransport.Request, at server: String) -> RequestFailure {
         let line = "\(server): \(code) for \u{201C}\(request.purpose)\u{201D}: \(message)"
         if isDenial { return RequestFailure(error: .denied("\(server): may not \(request.purpose) now: \(message)")) }
@@ -104,7 +107,7 @@ extension APIStatus {
         case 429, 502, 503, 504:
             return RequestFailure(error: .unreachable(line), isRetryable: true, retryAfter: retryAfter)
         case 500...599:
-            // The server's own backends failed: etcd between two leaders, or frozen; a webhook that is down.
+            // A backend of the API server failed: etcd is electing a leader or hangs, or a webhook is down.
             return RequestFailure(error: .unreachable(line), isRetryable: true, retryAfter: retryAfter)
         default: return RequestFailure(error: .unexpected(line))
         }

@@ -4,21 +4,21 @@ import HTTP
 import Support
 import Synchronization
 
-/// Carries requests to the API by one of the ways to it; by the next one where that leads nowhere.
+/// Sends requests to the Kubernetes API over one route, and fails over to the next route if that one fails.
 final class APITransport: Sendable {
     private let failover: APIFailover
     private let time: any WallClock
-    /// How far the server's clock was ahead of this machine's, as of the last answer.
+    /// How far the server's clock was ahead of this machine's clock at the last response.
     private let clockOffset = Mutex(Duration.zero)
     private let rateLimiter: RequestRateLimiter
     private let access = TransientAuthErrorDetector()
     private let onFailover: @Sendable (String) -> Void
-    /// Nil unless the command continues a run.
+    /// Makes requests wait for an API server that is down. Nil unless the command continues an existing run.
     let serverWait: APIServerWait?
 
     /// - Parameters:
-    ///   - routes: in the order in which they are tried; at least one.
-    ///   - passedOver: told why a way was left for another one.
+    ///   - routes: the routes in the order in which they are tried; at least one.
+    ///   - onFailover: called with the reason when a route is abandoned for another one.
     init(
         _ routes: [any APIRoute],
         userAgent: String,
@@ -34,15 +34,17 @@ final class APITransport: Sendable {
         self.serverWait = serverWait
     }
 
-    /// The server that was asked last, for messages.
+    /// The server of the most recent request, for messages.
     var server: String { failover.server }
 
     func shutdown() async { await failover.close() }
 
-    /// The server's time, by which all that share the cluster can judge alike; this machine's clock may be wrong.
+    /// The current time on the API server's clock. All computers that use the cluster agree on this time, even if their
+    /// own clocks are wrong.
     var serverTime: Instant { time.now + clockOffset.withLock(\.self) }
 
-    /// An answer says the time in whole seconds, and takes a while to arrive.
+    /// Updates `clockOffset` from the `Date` header. Small differences are ignored: the header has whole seconds and
+    /// arrives late.
     private func compareClocks(_ response: Response) {
         guard let date = response.headers["date"].flatMap({ KubernetesClient.instant(httpDate: $0) }) else { return }
         let difference = date.since(time.now)
@@ -51,41 +53,41 @@ final class APITransport: Sendable {
 
     private static let minClockOffsetSeconds = 5.0
 
-    /// The way that requests take now.
+    /// Returns the client for the current route.
     func currentClient() async throws -> APIServerClient {
         do { return try await failover.currentClient() } catch let error as RequestFailure { throw error.error }
     }
 
-    /// Has the way looked at before the next request, and another one taken where there is one.
+    /// Marks the route of this client as failed. The next request uses another route, if there is one.
     func markFailed(_ client: APIServerClient) async { await failover.markFailed(client) }
 
     struct Request {
         var method: HTTPRequest.Method = .GET
         var path: String
-        /// For messages: the verb and the resource, as roles have them.
+        /// The RBAC verb and resource, for messages. For example "list pods".
         var purpose: String
         var json: String?
         var contentType = "application/json"
         var timeout: Duration = .seconds(20)
-        /// Whether the answer may come compressed with gzip, which a server does for big ones only.
+        /// True if the response may be compressed with gzip. The server compresses only large responses.
         var acceptsGzip = false
-        /// Must not wait for others.
+        /// True if the request must not wait behind other requests in the rate limiter.
         var isUrgent = false
     }
 
-    /// An answer that was read to its end.
+    /// A complete response of the API server.
     struct Response: Sendable {
         var status: Int
-        /// By name in lower case.
+        /// The headers, by lowercase name.
         var headers: [String: String]
         var bytes: [UInt8]
 
         var isSuccess: Bool { (200..<300).contains(status) }
     }
 
-    /// Sends a request and reads the whole answer, a refusal too.
+    /// Sends a request and reads the whole response, also for an error status.
     ///
-    /// - Throws: `Setback` where there is none.
+    /// - Throws: `RequestFailure` if there is no response.
     func exchange(_ request: Request) async throws -> Response {
         try await rateLimiter.waitForToken(isUrgent: request.isUrgent)
         return try await withFailover { client in
@@ -97,13 +99,15 @@ final class APITransport: Sendable {
             }
             compareClocks(response)
             try response.recordAccess(request, in: access, at: server, time.now)
-            // It answers, but something behind it does not: the next request may do better elsewhere.
+            // The server answers, but one of its backends fails. The next request may succeed on another server.
             if response.status >= 500, failover.count > 1 { await failover.markFailed(client) }
             return response
         }
     }
 
-    /// A new process cannot know whether it had a right before, so the server's readiness tells whether a refusal is final.
+    /// Checks whether a 401 or 403 is permanent, or comes from a server that is still starting. The denial is permanent
+    /// if a ready server repeats it. A new process needs this check, because it does not know whether the request was
+    /// allowed earlier.
     private func confirm(
         _ errorResponse: Response,
         to request: Request,
@@ -113,16 +117,17 @@ final class APITransport: Sendable {
             access.recordUnavailable(at: time.now)
             return errorResponse
         }
-        // The server may have become ready after the refusal.
+        // Send the request again: the server may have been starting when it answered 401 or 403, and be ready only now.
         let response = try await client.exchange(request)
         if response.isAllowed == false { access.recordDenied(response.permission(for: request)) }
         return response
     }
 
-    /// Waits a moment if the command continues a run and the server is down or starting.
+    /// Waits a moment if the server is down or starting. Only a command that continues an existing run waits like this.
     ///
-    /// - Returns: false if the server is ready: then the error is about this request, and the usual timeout applies.
-    /// - Throws: `ControlError` when the wait gives up.
+    /// - Returns: false if the server is ready. The error is then specific to this request, and the usual timeout
+    ///   applies.
+    /// - Throws: `ControlError` when the waiting for the server is given up.
     func pausesForServer(after failure: RequestFailure) async throws -> Bool {
         guard let serverWait, serverWait.isActive else { return false }
         if !failure.shouldFailOver, await tryOrLog({ try await withFailover { try await Self.isReady($0) } }) == true {
@@ -132,15 +137,15 @@ final class APITransport: Sendable {
         return true
     }
 
-    /// A proxy in front of the API may not pass `/readyz` on, and answers 404.
+    /// Checks `/readyz`. A 404 counts as ready, because a proxy in front of the API may not forward that path.
     private static func isReady(_ client: APIServerClient) async throws -> Bool {
         let response = try await client.exchange(Request(path: "/readyz", purpose: "get /readyz", timeout: .seconds(5)))
         return response.isSuccess || response.status == 404
     }
 
-    /// Sends a request and hands over the lines of its answer as they come, until `take` answers false.
+    /// Sends a request and passes each line of the response to `take`, until `take` returns false.
     ///
-    /// - Returns: nil after the last line, or the answer where it is a refusal.
+    /// - Returns: nil after the last line, or the response if it has an error status.
     func stream(
         _ request: Request,
         opened: () -> Void,
@@ -161,7 +166,8 @@ final class APITransport: Sendable {
         }
     }
 
-    /// As long as nothing was sent, each way is tried once; else whoever asks must decide whether it may be repeated.
+    /// Runs `body` with the current route. If the request could not be sent, tries the next route. A request that was
+    /// sent is not repeated here: the caller decides about a retry.
     private func withFailover<Value>(_ body: (APIServerClient) async throws -> Value) async throws -> Value {
         var failures: [RequestFailure] = []
         while true {

@@ -3,9 +3,9 @@ import ClusterModel
 import HTTP
 import LibCrypto
 
-/// Certificates and keys of a kubeconfig, as TLS takes them.
+/// Validates a kubeconfig's certificates and keys, and converts them for the HTTP client.
 enum KubeconfigTLS {
-    /// - Throws: `ControlError` where certificates cannot be read.
+    /// - Throws: `ControlError` if the CA certificates cannot be read.
     static func trust(of config: Kubeconfig) throws -> HTTPOptions.TLSTrust {
         if config.skipsVerification { return .insecure }
         guard let authority = config.certificateAuthority else { return .system(and: nil) }
@@ -13,15 +13,15 @@ enum KubeconfigTLS {
         return .only(authority.pem)
     }
 
-    /// Nil where the kubeconfig has no client certificate.
+    /// Returns the client certificate and key. Nil if the kubeconfig has none.
     ///
-    /// - Throws: `ControlError` where certificate or key cannot be read.
+    /// - Throws: `ControlError` if the certificate or the key cannot be read.
     static func identity(of config: Kubeconfig) throws -> HTTPOptions.ClientCertificate? {
         guard let certificate = config.certificate, let key = config.key else { return nil }
         return try identity(certificate, key)
     }
 
-    /// - Throws: `ControlError` where one of them is no PEM.
+    /// - Throws: `ControlError` if the certificate or the key is not in PEM format.
     static func identity(
         _ certificate: Kubeconfig.PEMData,
         _ key: Kubeconfig.PEMData
@@ -41,7 +41,7 @@ enum KubeconfigTLS {
         return certificates
     }
 
-    /// - Throws: `ControlError` where our own certificate is not valid any more.
+    /// - Throws: `ControlError` if the client certificate has expired.
     static func checkExpiry(of config: Kubeconfig, at now: Instant) throws {
         guard let material = config.certificate, let end = try expiry(of: material), end < now else { return }
         throw ClusterAPIError.refused(
@@ -49,7 +49,6 @@ enum KubeconfigTLS {
         )
     }
 
-    /// Until when a certificate is valid.
     static func expiry(of certificate: Kubeconfig.PEMData) throws -> Instant? {
         try certificates(certificate).first.map { Instant(milliseconds: $0.notAfter * 1000) }
     }

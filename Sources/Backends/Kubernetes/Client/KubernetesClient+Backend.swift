@@ -1,15 +1,15 @@
 package import BackendAPI
 import Support
 
-/// Kubernetes has every part of a backend.
+/// Kubernetes supports all optional features of a backend.
 extension KubernetesClient: ClusterBackend {
     package var system: String { "Kubernetes" }
     package var clusterName: String { context }
 
     package func evictionDelays(on node: String) async throws -> [String] { try await delays(on: node, at: time.now) }
 
-    /// The node controller waits 50 s for a silent kubelet (`--node-monitor-grace-period`), and looks every 5 s. A kubelet
-    /// reports a dead container runtime sooner.
+    /// The time until a failed node shows as NotReady. The node controller waits 50 s for a silent kubelet
+    /// (`--node-monitor-grace-period`), and checks every 5 s. A kubelet reports a dead container runtime sooner.
     package var notReadyDelay: Duration { .seconds(60) }
 
     package var probePods: (any ProbePodAPI)? { self }

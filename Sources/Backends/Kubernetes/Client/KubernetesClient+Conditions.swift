@@ -3,13 +3,13 @@ import ClusterModel
 import HTTP
 import Support
 
-/// The conditions by which a node says that it is in maintenance, which Kubernetes 1.37 has names for (KEP-5683).
+/// Sets the node conditions for maintenance that Kubernetes 1.37 defines (KEP-5683).
 ///
-/// Nobody owns them: so ours are known by their reasons, and what somebody else has written is left alone.
+/// Conditions have no owner. Evenkeel recognizes its own by their `reason`, and does not change the others.
 extension KubernetesClient {
     private static let firstRelease = Version(major: 1, minor: 37)
 
-    /// The server behind the address may be upgraded while a run is at work.
+    /// Asks for the version each time, because the API server may be upgraded during a run.
     package func supportsConditions() async throws -> Bool {
         let version = try await Self.serverVersion(requester)
         return (version.emulated ?? version.release).map { $0 >= Self.firstRelease } ?? false
@@ -32,7 +32,7 @@ extension KubernetesClient {
                         {"metadata":{"resourceVersion":\(quoted(seen.version))},\
                         "status":{"conditions":[\(changes.joined(separator: ","))]}}
                         """,
-                    // The only kind of patch that touches single conditions.
+                    // Only a strategic merge patch can change single conditions.
                     contentType: "application/strategic-merge-patch+json"
                 ),
                 ignoringNotFound: true
@@ -46,7 +46,7 @@ extension KubernetesClient {
     }
 }
 
-/// A node's conditions, as far as they are about its maintenance.
+/// The maintenance conditions of a node.
 struct NodeLifecycleConditions {
     private struct Condition {
         var isTrue: Bool
@@ -57,7 +57,7 @@ struct NodeLifecycleConditions {
     private(set) var version = ""
     private var entries: [String: Condition] = [:]
 
-    /// How the reasons of ours begin.
+    /// The prefix of `reason` in the conditions that Evenkeel writes.
     static let reasonPrefix = "Evenkeel"
 
     init(json cursor: inout JSONCursor) throws {
@@ -82,16 +82,18 @@ struct NodeLifecycleConditions {
         }
     }
 
-    /// An element of a strategic merge patch; nil where the node shows this already, or somebody else says so by himself.
+    /// Returns an element of a strategic merge patch. Nil if the node already has this condition, or another writer has
+    /// set it.
     ///
-    /// - Parameter text: nil where the condition is to go.
+    /// - Parameter text: nil to remove the condition.
     func change(of kind: MaintenanceCondition.Kind, to text: String?, at now: Instant) -> String? {
         let present = entries[kind.type]
         let isOurs = present?.reason.hasPrefix(Self.reasonPrefix) == true
         guard let text else { return isOurs ? "{\"type\":\"\(kind.type)\",\"$patch\":\"delete\"}" : nil }
         if let present, present.isTrue, !isOurs || present.text == text { return nil }
         let time = quoted("\(now)")
-        // What is left out of the patch stays as it is.
+        // If the condition is already true, omit `lastTransitionTime` from the patch, so that the field keeps its
+        // value.
         let transition = present?.isTrue == true ? "" : ",\"lastTransitionTime\":\(time)"
         return """
             {"type":"\(kind.type)","status":"True","reason":"\(Self.reasonPrefix)\(kind.cause)","message":\(quoted(text)),\

@@ -1,11 +1,11 @@
-/// Which of the APIs that only some clusters have this server serves. Every user may ask that.
+/// API discovery: finds out which optional APIs this server serves. Every user is allowed to ask.
 extension KubernetesClient {
     /// The kinds of Dynamic Resource Allocation, each in its newest version; none before Kubernetes 1.32.
     func deviceKinds() async throws -> [WatchedKind] {
         let served = try await discover("resource.k8s.io", list: "versions", field: "groupVersion")
         func versions(_ known: String...) -> [String] { known.map { "resource.k8s.io/\($0)" }.filter(served.contains) }
         guard let newest = versions("v1", "v1beta2", "v1beta1").first else { return [] }
-        // The rules became stable later than the other kinds, so they may have an older version.
+        // DeviceTaintRule became stable later than the other kinds, so it may have an older version.
         for version in versions("v1", "v1beta2", "v1alpha3") {
             let rules = WatchedKind.deviceTaintRules(version)
             if try await serves(rules) { return WatchedKind.devices(newest) + [rules] }
@@ -17,12 +17,13 @@ extension KubernetesClient {
         try await discover(kind.type.apiVersion, list: "resources", field: "name").contains(kind.plural)
     }
 
-    /// One field of each entry of a discovery document; empty where the server has no such document.
+    /// Returns one field of each entry in a discovery document. Empty if the server has no such document.
     private func discover(_ api: String, list: String, field: String) async throws -> [String] {
         let request = APITransport.Request(path: "/apis/\(api)", purpose: "get /apis/\(api)")
         return try await retryPolicy.run { () -> [String] in
             let answer = try await self.transport.exchange(request)
-            // A server without the group answers with a page that is no Status.
+            // Check only the status code: a server without the API group answers with a body that is not a Status
+            // object.
             if [403, 404].contains(answer.status) { return [] }
             guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: self.transport.server) }
             return try answer.read(for: request, at: self.transport.server) { cursor in

@@ -3,7 +3,7 @@ import ClusterModel
 import HTTP
 import Synchronization
 
-/// Events on nodes and workloads, as `kubectl describe` shows them.
+/// Records Events for nodes and workloads, which `kubectl describe` shows.
 extension KubernetesClient: EventRecorder {
     package var eventRecorder: (any EventRecorder)? { self }
 
@@ -26,11 +26,10 @@ extension KubernetesClient: EventRecorder {
         )
     }
 
-    /// Nil for a workload that is gone, or of a kind that no event is written for.
+    /// The object that the Event is about. Nil if the workload is gone, or its kind gets no Events.
     private func subject(of notice: NodeMaintenanceEvent) async throws -> EventInvolvedObject? {
         guard let workload = notice.workload else {
-            // Events of what belongs to no namespace lie in this one, and name the node by its name where others have a UID:
-            // both as the kubelet has it.
+            // Like the kubelet, write node Events to the `default` namespace, and use the node's name as its UID.
             return EventInvolvedObject(
                 apiVersion: "v1",
                 kind: "Node",
@@ -49,7 +48,7 @@ extension KubernetesClient: EventRecorder {
         )
     }
 
-    /// `kubectl describe` finds events by it.
+    /// Returns the workload's UID, which `kubectl describe` uses to find Events.
     private func uid(of workload: WorkloadID) async throws -> String? {
         if let known = workloadUIDs.withLock({ $0[workload] }) { return known }
         let uid = try await read(workload) { cursor in
@@ -62,7 +61,7 @@ extension KubernetesClient: EventRecorder {
     }
 }
 
-/// What an event is about.
+/// The `involvedObject` of an Event.
 private struct EventInvolvedObject {
     var apiVersion: String
     var kind: String
@@ -71,7 +70,7 @@ private struct EventInvolvedObject {
     var uid: String
 
     var json: String {
-        // A node has no namespace, though its events have one.
+        // A node has no namespace, although its Events have one.
         let namespaceField = kind == "Node" ? "" : "\"namespace\":\(quoted(namespace)),"
         return
             "{\"apiVersion\":\"\(apiVersion)\",\"kind\":\"\(kind)\",\(namespaceField)\"name\":\(quoted(name)),\"uid\":\(quoted(uid))}"

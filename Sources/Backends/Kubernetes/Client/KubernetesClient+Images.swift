@@ -1,7 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 
-/// What a node has to fetch before the next pod of a workload can start there.
+/// Reads the images that a node must pull before it can start a pod of a workload.
 extension KubernetesClient: WorkloadImageSource {
     package func images(of workload: WorkloadID) async throws -> PodImages? {
         try await retryPolicy.run {

@@ -3,13 +3,14 @@ import ClusterModel
 import HTTP
 
 extension KubernetesClient: LeasingBackend {
-    /// How old a proof of the lease may be that a write relies on. With the time limit of a request it stays below a lease's life.
+    /// Evenkeel changes the cluster only if it has renewed its Lease within this time. This time plus the request
+    /// timeout is less than the Lease duration. So a request ends before the Lease can expire.
     static let leaseFreshness: Duration = .seconds(5)
 
     package var leaseStore: any LeaseStore { KubernetesLeaseStore(client: self) }
 }
 
-/// The cluster's lease: `kube-system/evenkeel`.
+/// Stores the cluster lock in the Lease `kube-system/evenkeel`.
 private struct KubernetesLeaseStore: LeaseStore {
     private static let collection = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
     private static let path = collection + "/evenkeel"
@@ -42,7 +43,7 @@ private struct KubernetesLeaseStore: LeaseStore {
     }
 
     func clear(_ stored: Lease) async throws {
-        // A duration of nothing is refused.
+        // The API server rejects a duration of zero.
         let released = LeaseRecord(
             holder: "",
             acquired: stored.terms.acquired,

@@ -4,7 +4,7 @@ import Foundation
 import Support
 import Synchronization
 
-/// The picture that all lists give, and how each watch goes on from it.
+/// The snapshot from listing all kinds, and the state that the watches need to continue from it.
 struct ClusterListResult: Sendable {
     var cluster: Cluster
     var eventMapper: WatchEventMapper
@@ -12,10 +12,10 @@ struct ClusterListResult: Sendable {
     var versions: [WatchedKind: String]
 }
 
-/// One list, read to its end.
+/// All objects of one kind, from all pages of its list.
 struct KindListResult: Sendable {
     var collector = ObjectCollector()
-    /// Nil where the kind cannot be listed.
+    /// The list's `resourceVersion`. Nil if the kind cannot be listed.
     var version: String?
 }
 
@@ -32,7 +32,7 @@ extension KubernetesClient {
         return ClusterListResult(cluster: cluster, eventMapper: eventMapper, versions: versions)
     }
 
-    /// Lists every kind, all at the same time: one page is read while others travel.
+    /// Lists all kinds concurrently, so that one page is parsed while others are in transit.
     fileprivate func collectAllKinds(
         keepsObjects: Bool = false
     ) async throws -> (ObjectCollector, [WatchedKind: String]) {
@@ -56,7 +56,7 @@ extension KubernetesClient {
         }
     }
 
-    /// A list whose later pages the server has forgotten is begun anew: going on would mix two moments.
+    /// Lists one kind. Starts again if the `continue` token expires, so that all pages show the same moment.
     func list(
         _ kind: WatchedKind,
         _ retryPolicy: RetryPolicy,
@@ -72,7 +72,7 @@ extension KubernetesClient {
         )
     }
 
-    /// Nil where a later page was too old.
+    /// Lists all pages. Nil if the `continue` token expired (410 Gone).
     private func listOnce(
         _ kind: WatchedKind,
         _ retryPolicy: RetryPolicy,
@@ -97,7 +97,8 @@ extension KubernetesClient {
         return listed
     }
 
-    /// A server refuses a user without the right before it looks whether it has the API at all.
+    /// True if the user should be warned that this kind could not be listed. No warning is needed if the server does
+    /// not serve the kind. A 403 does not show that, because the server answers 403 for such kinds too.
     private func isWorthReporting(_ note: SnapshotWarning, about kind: WatchedKind) async throws -> Bool {
         guard case .notPermitted = note else { return !kind.isListOnly }
         return kind.mayBeAbsent ? try await serves(kind) : true
@@ -120,7 +121,7 @@ extension KubernetesClient {
         var request = APITransport.Request(path: "\(kind.path)?limit=500\(more)", purpose: "list \(kind.plural)")
         request.acceptsGzip = true
         return try await retryPolicy.run {
-            // If it fails for whatever reason, compression is the first thing to do without.
+            // After any failure, retry without compression.
             defer { request.acceptsGzip = false }
             let answer = try await self.transport.exchange(request)
             switch answer.status {

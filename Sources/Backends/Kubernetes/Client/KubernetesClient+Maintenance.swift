@@ -4,7 +4,8 @@ import Support
 /// The records of `evenkeel maintain`: one key each in the ConfigMap `kube-system/evenkeel-maintenance`.
 extension KubernetesClient: MaintenanceRecordStore {
     private static let recordsName = "evenkeel-maintenance"
-    /// Windows and dead machines are looked after side by side, so a write may meet that of the other key.
+    /// The maximum number of attempts after write conflicts. The records for maintenance windows and for dead nodes
+    /// share one ConfigMap, and may be written at the same time.
     private static let maxConflicts = 5
 
     package var maintenanceRecords: (any MaintenanceRecordStore)? { self }

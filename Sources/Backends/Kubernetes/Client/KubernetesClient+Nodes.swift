@@ -2,7 +2,8 @@ package import BackendAPI
 package import ClusterModel
 import HTTP
 
-/// Cordons that know their owner, evictions and deletions.
+/// Cordons and uncordons nodes, and evicts and deletes pods. An annotation on the node records which run has set the
+/// cordon.
 extension KubernetesClient: ClusterMaintenanceAPI {
     package func cordon(node: String, owner: String) async throws -> CordonOutcome {
         try await writeRetryPolicy.run {
@@ -15,7 +16,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
-    /// - Parameter owner: nil for a cordon that names nobody.
+    /// - Parameter owner: the value of the annotation that records who cordoned the node. Nil for a cordon without that
+    ///   annotation.
     package func uncordon(node: String, cordonedBy owner: String?) async throws -> UncordonOutcome {
         try await writeRetryPolicy.run {
             guard let current = try await self.node(node) else { return .nothingToDo }
@@ -24,7 +26,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
                 try await self.patch(current, annotation: "null", unschedulable: "null")
                 return .uncordoned
             }
-            // Somebody uncordoned it meanwhile; a name left behind would claim their next cordon for us.
+            // Another tool or user has uncordoned the node, but Evenkeel's owner annotation is still on it. Remove the
+            // annotation. Otherwise a later cordon by another tool would seem to be Evenkeel's.
             if let owner, current.cordonOwner == owner {
                 try await self.patch(current, annotation: "null", unschedulable: nil)
             }
@@ -47,7 +50,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         return try await send(request, toRemove: pod, uid)
     }
 
-    /// Past every budget.
+    /// Deletes the pod without an eviction, so no PDB applies.
     package func delete(pod: PodID, uid: String) async throws -> EvictionOutcome {
         let request = APITransport.Request(
             method: .DELETE,
@@ -82,8 +85,10 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
-    /// An internal error without a reason may also be the server's own trouble: only the budgets tell. Where they cannot
-    /// be read, false.
+    /// True if at most one PDB selects the pod. False if the PDBs cannot be read.
+    ///
+    /// An eviction that fails with 500 and no reason has two possible causes: several PDBs, or a server error. Counting
+    /// the PDBs distinguishes the two.
     private func hasAtMostOneBudget(_ pod: PodID) async throws -> Bool {
         let namespacePath = "/namespaces/\(pod.namespace)"
         let podRequest = APITransport.Request(path: "/api/v1\(namespacePath)/pods/\(pod.name)", purpose: "get pods")
@@ -118,7 +123,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
-    /// What tells this cluster from all others: the UID of its namespace `kube-system`, which lives as long as it does.
+    /// The cluster's unique ID: the UID of the namespace `kube-system`, which lives as long as the cluster.
     package func identity() async throws -> String? {
         let request = APITransport.Request(path: "/api/v1/namespaces/kube-system", purpose: "get namespaces")
         return try await getIfExists(request) { cursor in
@@ -128,7 +133,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
-    /// The node as it is; nil where the cluster has none of this name.
+    /// Reads a node. Nil if the cluster has no node of this name.
     package func readNode(_ name: String) async throws -> Node? {
         try await writeRetryPolicy.run { try await self.node(name) }
     }
@@ -139,7 +144,7 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         }
     }
 
-    /// Nil where the server says that there is no such object.
+    /// Reads an object. Nil if the server answers that it does not exist.
     func getIfExists<Value>(
         _ request: APITransport.Request,
         _ body: (inout JSONCursor) throws -> Value
@@ -151,13 +156,15 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         throw status.failure(request, at: transport.server)
     }
 
-    /// Writes only if the node is as it was seen, and never its taints: a controller keeps the cordon's own taint.
+    /// Patches the node only if it is unchanged since it was read. Taints are not written: a controller maintains the
+    /// cordon's taint.
     private func patch(_ node: Node, annotation: String, unschedulable: String?) async throws {
         let spec = unschedulable.map { ",\"spec\":{\"unschedulable\":\($0)}" } ?? ""
         let endOfWork = annotation == "null" && node.isKeptFromScaleDown ? ",\(Self.allowScaleDownPatch)" : ""
         let request = APITransport.Request(
             method: .PATCH,
-            // The server keeps in mind that one writer has set both fields; see `CordonWriters`.
+            // One request sets both `spec.unschedulable` and the owner annotation. So `managedFields` shows that one
+            // writer has set both; see `CordonFieldManagers`.
             path: "/api/v1/nodes/\(node.name)",
             purpose: "patch nodes",
             json: """
@@ -170,8 +177,8 @@ extension KubernetesClient: ClusterMaintenanceAPI {
         try await write(request)
     }
 
-    /// - Parameter absenceIsFine: what is to be deleted may be gone already.
-    /// - Throws: `Conflict` where somebody wrote in between, else `Setback`.
+    /// - Parameter ignoringNotFound: treats a 404 as success, for an object that may be deleted already.
+    /// - Throws: `WriteConflictError` if another client changed the object in between; otherwise `RequestFailure`.
     func write(_ request: APITransport.Request, ignoringNotFound: Bool = false) async throws {
         let answer = try await transport.exchange(request)
         if answer.isSuccess { return }

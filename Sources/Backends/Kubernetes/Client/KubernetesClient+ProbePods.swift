@@ -52,7 +52,8 @@ extension KubernetesClient: ProbePodAPI {
         switch status.code {
         case 404: return nil
         case 409:
-            // The existing pod may have started before the maintenance ended, so it proves nothing.
+            // A probe pod of this name already exists. It may have started before the node's maintenance ended, so it
+            // does not show that the node can start pods now. Delete it, and try again.
             try await deleteOnce(pod)
             throw WriteConflictError(error: failure.error)
         case 403 where status.isForbidden:
@@ -88,7 +89,7 @@ extension KubernetesClient: ProbePodAPI {
         return names ?? []
     }
 
-    /// A kubelet reports a failed sandbox only as an event, not in the pod's status.
+    /// A kubelet reports a failed sandbox only as an Event, not in the pod's status.
     private func sandboxError(of pod: PodID, uid: String) async throws -> String? {
         let path = "/api/v1/namespaces/\(pod.namespace)/events?fieldSelector=involvedObject.uid%3D\(uid)"
         return try await requester.get(path, to: "list events in namespace \(pod.namespace)") { cursor in

@@ -2,12 +2,13 @@ package import BackendAPI
 import Foundation
 import Support
 
-/// The campaign's state: the ConfigMap `kube-system/evenkeel-campaign`.
+/// Stores the shared state of a run in the ConfigMap `kube-system/evenkeel-campaign`.
 extension KubernetesClient: RunStateStore {
     private static let name = "evenkeel-campaign"
-    /// Packed, as a ConfigMap takes 1 MiB, and the plan and state of 5,000 nodes are more than that.
+    /// The key of the gzip-compressed state. A ConfigMap holds only 1 MiB, and a plan and state for 5,000 nodes are
+    /// larger.
     private static let key = "campaign.gz"
-    /// As it is: the form before that.
+    /// The key of the uncompressed state, which older versions wrote.
     private static let plainKey = "campaign"
 
     package var location: String { "configmap kube-system/\(Self.name)" }
@@ -32,7 +33,8 @@ extension KubernetesClient: RunStateStore {
             guard status.code == 409 || status.code == 404 else {
                 throw status.failure(request, at: self.transport.server)
             }
-            // The answer to an earlier try may have been lost on its way.
+            // The conflict may come from an earlier attempt of this write, which succeeded although its response was
+            // lost. If the stored text is the same, treat the write as successful.
             guard let present = try await self.readRunState(), present.text == text else { return nil }
             return present.version
         }
@@ -40,7 +42,7 @@ extension KubernetesClient: RunStateStore {
 
     private func readRunState() async throws -> StoredRunState? {
         try await storedConfigMap(Self.name).map { map in
-            // What cannot be unpacked is left empty, which nobody takes for a campaign.
+            // Data that cannot be decompressed becomes empty text, which is never a valid run state.
             let packed = map.binaryData[Self.key].map { data in tryOrLog { try Gzip.decompress(Array(data)) } ?? [] }
             let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? map.data[Self.plainKey] ?? ""
             return StoredRunState(text: text, version: map.version ?? "")

@@ -2,15 +2,16 @@ import BackendAPI
 import ClusterModel
 import HTTP
 
-/// Keeping autoscalers from a node that is in work: an empty, cordoned node is what they look for.
+/// Stops autoscalers from removing a node during its maintenance. An empty, cordoned node is a candidate for
+/// scale-down.
 extension KubernetesClient {
-    /// As Cluster Autoscaler ("How can I prevent Cluster Autoscaler from scaling down a particular node?") and Karpenter
-    /// ("Disruption", node-level controls) have them.
+    /// The annotations of Cluster Autoscaler ("How can I prevent Cluster Autoscaler from scaling down a particular
+    /// node?") and Karpenter ("Disruption", node-level controls).
     private static let noScaleDownAnnotations = [
         "cluster-autoscaler.kubernetes.io/scale-down-disabled", "karpenter.sh/do-not-disrupt",
     ]
 
-    /// The annotations of a patch that takes the signs away.
+    /// The JSON for a merge patch that removes these annotations again.
     static var allowScaleDownPatch: String { annotations("null") }
 
     private static func annotations(_ value: String) -> String {
@@ -28,7 +29,8 @@ extension KubernetesClient {
                 }
                 return head
             }
-            // What somebody else has asked of the autoscalers stays, and is theirs to end.
+            // If the node already has an annotation that prevents scale-down, change nothing. Only the tool or user
+            // that set the annotation should remove it.
             guard let head, head.annotations.isEmpty else { return }
             try await self.requireLease()
             try await self.write(

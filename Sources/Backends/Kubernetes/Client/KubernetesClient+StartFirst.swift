@@ -3,24 +3,27 @@ import ClusterModel
 import HTTP
 import Synchronization
 
-/// Moving the only pod of a Deployment without an outage: its rollout is restarted, and on a cordoned node that brings a new pod
-/// elsewhere before the old one ends.
+/// Moves the only pod of a Deployment without an outage, by a rollout restart.
+///
+/// The old node is cordoned, so the new pod starts on another node before the old pod ends.
 extension KubernetesClient {
-    /// Says for which pod the template was changed, so that nobody restarts it twice.
+    /// A pod template annotation with the UID of the moved pod. Prevents a second restart for the same pod.
     private static let movedPodAnnotation = "evenkeel.io/moved-pod"
 
-    /// What matters of a Deployment here.
+    /// The fields of a Deployment that show the state of its rollout.
     private struct DeploymentRolloutState {
         var version = ""
         var replicas = 1
-        /// It brings no new pod.
+        /// True if the Deployment is paused, so that it creates no new pod.
         var isPaused = false
         var movedPod: String?
-        /// All of its pods are of the present template, and no old one is left.
+        /// True if all pods have the current template and no old pod is left.
         var isDone = false
     }
 
-    /// - Returns: nil where the pod is to be evicted as usual.
+    /// Restarts the pod's Deployment instead of evicting the pod.
+    ///
+    /// - Returns: nil if the pod must be evicted as usual.
     func replaceFirst(_ pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
         let candidates = startFirstDeployments.withLock { $0 }.filter {
             $0.namespace == pod.namespace && pod.name.hasPrefix("\($0.name)-")
@@ -29,7 +32,7 @@ extension KubernetesClient {
         return try await writeRetryPolicy.run {
             guard let owner = try await self.replicaSet(of: pod, uid),
                 let deployment = candidates.first(where: { "\($0.name)-\(owner.hash)" == owner.name }),
-                // Somebody, or an autoscaler, may have scaled it up meanwhile.
+                // A user or an autoscaler may have scaled the Deployment up in the meantime.
                 let rollout = try await self.rollout(of: deployment), rollout.replicas == 1, !rollout.isPaused
             else { return nil }
             if rollout.movedPod == uid { return .admitted }
@@ -42,7 +45,7 @@ extension KubernetesClient {
         }
     }
 
-    /// Nil where the pod is gone, or belongs to something else whose name begins alike.
+    /// The pod's ReplicaSet and template hash. Nil if the pod is gone, or has no ReplicaSet as its owner.
     private func replicaSet(of pod: PodID, _ uid: String) async throws -> (name: String, hash: String)? {
         let path = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
         let purpose = "get pods in namespace \(pod.namespace)"

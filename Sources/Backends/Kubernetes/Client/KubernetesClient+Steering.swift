@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The taint that steers pods away from nodes still to come.
+/// Sets and removes the taint that keeps new pods off nodes that the run will drain later.
 extension KubernetesClient {
     private static let steeringTaint = OwnedTaint(
         key: PendingMaintenanceTaint.taint.key,

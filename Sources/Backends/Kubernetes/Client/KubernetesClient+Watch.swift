@@ -2,7 +2,7 @@ package import BackendAPI
 import ClusterModel
 import Support
 
-/// Following the cluster: one list of everything, then a watch for each kind.
+/// Watches the cluster: lists everything once, then runs one watch for each kind.
 extension KubernetesClient {
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         .following { try await self.follow($0) }
@@ -18,9 +18,11 @@ extension KubernetesClient {
         }
     }
 
-    /// Lists until the server answers, and tells once if it does not do so at the first try.
+    /// Lists all objects again, and retries until the server answers. Calls `interrupted` at most once, if the watch
+    /// was lost or a list fails.
     ///
-    /// A server that has just been restarted may refuse everybody for some seconds; a refusal that lasts ends it.
+    /// A 401 or 403 is retried too, because a restarted server may deny all requests for some seconds. If the denial
+    /// persists, the error is thrown.
     private func listAgain(after end: WatchEndReason, interrupted: (String) -> Void) async throws -> ClusterListResult {
         var isReported = false
         func tell(_ reason: String) {
@@ -45,17 +47,17 @@ extension KubernetesClient {
         }
     }
 
-    /// Why a watch ended for good.
+    /// The reason why a watch has ended and is not resumed.
     private enum WatchEndReason: Sendable {
-        /// The picture is old enough to be listed anew, should a watch have missed something.
+        /// The periodic full list is due. This list corrects anything that a watch has missed.
         case relistDue
         case lost(reason: String)
     }
 
-    /// How long a picture is built on by watches alone.
+    /// The maximum time between two full lists.
     private static let relistInterval: Duration = .seconds(1800)
 
-    /// Watches every kind until one of the watches has ended for good.
+    /// Watches all kinds until one watch ends and cannot be resumed.
     private func watchAll(
         _ listing: ClusterListResult,
         _ emit: @escaping @Sendable (ClusterWatchEvent) -> Void
@@ -73,7 +75,8 @@ extension KubernetesClient {
         }
     }
 
-    /// Looks every minute whether somebody has changed a quota, as for pods that a wave waits for.
+    /// Polls the ResourceQuotas every minute. A wave may be waiting for pods that a quota blocks, and a user may raise
+    /// that quota.
     private func pollQuotas(
         since start: [PodQuota],
         until due: Instant,
@@ -82,7 +85,7 @@ extension KubernetesClient {
         var known = start
         while time.now < due {
             try await time.sleep(until: time.now + .seconds(60))
-            // If the server does not answer, the watches tell that.
+            // Ignore errors: the watches report a server that does not answer.
             guard let listed = await tryOrLog({ try await list(.quotas, noRetryPolicy) }), listed.version != nil else {
                 continue
             }
@@ -93,8 +96,8 @@ extension KubernetesClient {
         return .relistDue
     }
 
-    /// Watches one kind. A stream that ends is resumed where it was; where the server does not remember so far back, or
-    /// the watch cannot be had twice, this kind alone is listed anew.
+    /// Watches one kind, and resumes the stream when it ends. Lists this kind again after 410 Gone, or after two failed
+    /// attempts.
     private func watch(
         _ kind: WatchedKind,
         from start: String,
@@ -119,16 +122,16 @@ extension KubernetesClient {
                     return .lost(reason: "\(error)")
                 }
             }
-            // Streams end every minute or so; one that ends at once must not be asked for without a pause.
+            // Streams normally end after about a minute. If a stream ends at once, pause before the next request.
             let pause = Duration.seconds(0.5 + retryPolicy.jitter() / 2)
             if time.now.since(began) < pause { try await time.sleep(until: began + pause) }
         }
         return .relistDue
     }
 
-    /// One stream, to its end.
+    /// Reads one watch stream to its end.
     ///
-    /// - Returns: why changes may have been missed; nil where none were.
+    /// - Returns: the reason why changes may have been missed, or nil if none were missed.
     private func follow(
         _ kind: WatchedKind,
         _ version: inout String,
@@ -150,14 +153,14 @@ extension KubernetesClient {
         }
     }
 
-    /// One try, and no more: whoever looks must know soon that it sees nothing.
+    /// A policy without retries, so that a lost watch is reported quickly.
     private var noRetryPolicy: RetryPolicy {
         var policy = retryPolicy
         policy.limit = .zero
         return policy
     }
 
-    /// - Returns: what the server ended the watch with; nil where the stream just ended.
+    /// - Returns: the Status with which the server ended the watch, or nil if the stream ended normally.
     private func stream(
         _ kind: WatchedKind,
         _ version: inout String,
@@ -184,7 +187,7 @@ extension KubernetesClient {
         return errorResponse.map { APIStatus($0) } ?? ended
     }
 
-    /// A watch of about a minute: a connection that died without a word is noticed soon after.
+    /// Builds a watch request that lasts about a minute, so that a silently dead connection is noticed soon.
     private func request(_ kind: WatchedKind, _ version: String) -> APITransport.Request {
         let seconds = Int64(50 + retryPolicy.jitter() * 20)
         let query = "watch=1&allowWatchBookmarks=true&timeoutSeconds=\(seconds)&resourceVersion=\(version)"

@@ -1,9 +1,9 @@
 import ClusterModel
 import Foundation
 
-/// Single controllers, read by a list: that needs no right which a plan does not need.
+/// Reads single workload controllers with a list request, because planning needs the `list` permission anyway.
 extension KubernetesClient {
-    /// Nil for a workload that is gone, or of a kind that is not read.
+    /// Reads one workload. Nil if it is gone, or its kind is not supported.
     func read<Value>(_ workload: WorkloadID, _ body: (inout JSONCursor) throws -> Value) async throws -> Value? {
         guard let resource = workload.resource else { return nil }
         let name = workload.name.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
@@ -22,7 +22,7 @@ extension KubernetesClient {
 }
 
 extension WorkloadID {
-    /// The group and version of its kind, and the kind's name in paths.
+    /// The API group and version of the workload's kind, and the resource name in URL paths.
     var resource: (group: String, plural: String)? {
         switch kind {
         case "Deployment": ("apps/v1", "deployments")

@@ -3,31 +3,31 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// A cluster's API, spoken to over HTTP.
+/// The client for a cluster's Kubernetes API.
 package final class KubernetesClient: Sendable {
     let transport: APITransport
     let retryPolicy: RetryPolicy
     /// `policy/v1` or, before Kubernetes 1.21, `policy/v1beta1`.
     let policyVersion: String
-    /// The version of an Eviction. Kubernetes 1.21 has budgets in `policy/v1`, and evictions in `policy/v1beta1` only
+    /// The API version of an Eviction. Kubernetes 1.21 has PDBs in `policy/v1`, but evictions only in `policy/v1beta1`
     /// (kubernetes.io, API-initiated eviction).
     let evictionVersion: String
-    /// The kubeconfig's context.
+    /// The name of the kubeconfig's context.
     package let context: String
-    /// Single pods start elsewhere before they end here, where nothing speaks against it.
+    /// True if a Deployment with a single pod starts the replacement pod before the old pod stops, where that is safe.
     let startsFirst: Bool
     package let lease: LeaseManager
-    /// Deployments whose single pod is to leave only when another one is Ready, as they were listed last.
+    /// The Deployments whose only pod stops only after its replacement is Ready, as of the last list.
     let startFirstDeployments = Mutex<Set<WorkloadID>>([])
-    /// Of workloads that events were written for.
+    /// A cache of the UIDs of workloads for which Events were recorded.
     let workloadUIDs = Mutex<[WorkloadID: String]>([:])
 
     var time: any WallClock { retryPolicy.time }
 
-    /// Reaches the server and learns what it serves.
+    /// Connects to the API server and discovers its API versions.
     ///
-    /// - Parameter jitter: numbers from 0 to 1, by which pauses between tries differ.
-    /// - Throws: `ControlError`, one line each.
+    /// - Parameter jitter: returns numbers from 0 to 1, which vary the delays between retries.
+    /// - Throws: `ControlError`, with a one-line message.
     package static func connect(
         _ config: Kubeconfig,
         userAgent: String,
@@ -38,17 +38,17 @@ package final class KubernetesClient: Sendable {
         try await connect(by: config.routes(), userAgent: userAgent, time: time, rate: rate, jitter: jitter)
     }
 
-    /// Reaches a server by the first way that leads to one, and learns what it serves. Where one does not answer any
-    /// more, the next way is taken.
+    /// Connects over the first route that works, and discovers the API versions. Fails over to the next route if a
+    /// server stops answering.
     ///
     /// - Parameters:
-    ///   - rate: how fast it may ask, whichever server answers.
-    ///   - jitter: numbers from 0 to 1, by which pauses between tries differ.
-    ///   - startsFirst: single pods start elsewhere before they end here, where nothing speaks against it; else only those
-    ///     whose workload asks for it.
-    ///   - serverWait: lets all requests wait for a server that is down, until the cluster is followed.
-    ///   - passedOver: told why a way was left for another one.
-    /// - Throws: `ControlError`, one line each.
+    ///   - rate: the request rate limit, shared by all servers.
+    ///   - jitter: returns numbers from 0 to 1, which vary the delays between retries.
+    ///   - startsFirst: if true, a Deployment with a single pod starts the replacement pod before the old pod stops,
+    ///     where that is safe. If false, only workloads that opt in do so.
+    ///   - serverWait: makes all requests wait for a server that is down, until the watch has started.
+    ///   - onFailover: called with the reason when a route is abandoned for another one.
+    /// - Throws: `ControlError`, with a one-line message.
     package static func connect(
         by routes: [any APIRoute],
         userAgent: String,
@@ -68,7 +68,8 @@ package final class KubernetesClient: Sendable {
             onFailover: onFailover
         )
         do {
-            // At the start a wrong address is likelier than a server that restarts, unless a run is to be continued.
+            // Retry only briefly: on the first connection, a wrong address is more likely than a restarting server. A
+            // command that resumes a run waits longer, through `serverWait`.
             let briefRetries = RetryPolicy(
                 time: time,
                 jitter: jitter,
@@ -111,10 +112,10 @@ package final class KubernetesClient: Sendable {
         lease = LeaseManager(time: retryPolicy.time, freshness: Self.leaseFreshness)
     }
 
-    /// Closes all connections; the client is of no use afterwards.
+    /// Closes all connections. The client cannot be used afterwards.
     package func shutdown() async throws { await transport.shutdown() }
 
-    /// For writes: as long as a control plane of one machine may take to come back.
+    /// The retry policy for writes. Retries continue long enough for a single-node control plane to restart.
     var writeRetryPolicy: RetryPolicy {
         var persistence = retryPolicy
         persistence.limit = .seconds(180)
@@ -123,7 +124,7 @@ package final class KubernetesClient: Sendable {
 
     var requester: RetryingAPIReader { RetryingAPIReader(transport: transport, retryPolicy: retryPolicy) }
 
-    /// What answers now: while a control plane is upgraded, it changes.
+    /// Reads the server's current version, which changes during a control plane upgrade.
     static func serverVersion(_ requester: RetryingAPIReader) async throws -> APIServerVersion {
         try await requester.get("/version", to: "get /version") { try APIServerVersion(json: &$0) }
     }

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 
-/// A `coordination.k8s.io/v1` Lease, as far as it matters here.
+/// The fields of a `coordination.k8s.io/v1` Lease that Evenkeel uses.
 struct Lease: Hashable {
     var terms = LeaseRecord(holder: "", acquired: nil, renewed: nil, duration: .zero)
     /// Empty for a lease that is still to be created.
@@ -42,6 +42,6 @@ struct Lease: Hashable {
             """
     }
 
-    /// The API takes exactly six decimals.
+    /// Formats a time as a `MicroTime`. The API requires exactly six digits for the fraction of a second.
     private static func micro(_ instant: Instant) -> String { "\(instant)".replacing("Z", with: "000Z") }
 }

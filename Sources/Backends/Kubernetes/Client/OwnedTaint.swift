@@ -2,10 +2,10 @@ import BackendAPI
 import ClusterModel
 import HTTP
 
-/// A taint of ours on nodes, whose owner stands in an annotation.
+/// A node taint that Evenkeel sets. An annotation records the taint's owner.
 ///
-/// `spec.taints` is one list for everybody, and other taints carry times of their own: so it is changed by JSON Patch, which
-/// touches our entry only, and by a write that fails if anything else has changed.
+/// Other controllers also write to `spec.taints`, and their taints and timestamps must stay unchanged. So Evenkeel uses
+/// a JSON Patch that changes only its own entry, and fails if the node has changed.
 struct OwnedTaint: Sendable {
     var key: String
     var value: String?
@@ -23,14 +23,14 @@ extension Taint {
 }
 
 extension KubernetesClient {
-    /// Nil for a node that is gone.
+    /// Reads the state of this taint on a node. Nil if the node is gone.
     func node(_ name: String, as taint: OwnedTaint) async throws -> NodeTaintState? {
         try await getIfExists(APITransport.Request(path: "/api/v1/nodes/\(name)", purpose: "get nodes")) {
             try NodeTaintState(json: &$0, taint)
         }
     }
 
-    /// Writes the owner down, and adds the taint where it is not there yet.
+    /// Sets the owner annotation, and adds the taint if it is missing.
     func taint(_ node: NodeTaintState, owner: String) async throws {
         let addition = node.taintIndex == nil ? [node.addition] : []
         try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationChange(owner)] + addition)
@@ -41,9 +41,9 @@ extension KubernetesClient {
         try await applyJSONPatch(node.name, at: node.resourceVersion, [node.annotationRemoval] + removal)
     }
 
-    /// Writes only if the node is as it was seen.
+    /// Patches the node only if it still has this `resourceVersion`.
     ///
-    /// - Parameter changes: operations of a JSON Patch.
+    /// - Parameter changes: the operations of a JSON Patch.
     func applyJSONPatch(_ node: String, at resourceVersion: String, _ changes: [String]) async throws {
         let version =
             "{\"op\":\"replace\",\"path\":\"/metadata/resourceVersion\",\"value\":\(quoted(resourceVersion))}"
@@ -60,14 +60,14 @@ extension KubernetesClient {
     }
 }
 
-/// A node as far as one taint of ours goes.
+/// The state of one `OwnedTaint` on a node.
 struct NodeTaintState {
     private let taint: OwnedTaint
     private(set) var name = ""
     private(set) var resourceVersion = ""
-    /// Whom our annotation names.
+    /// The value of the annotation that records who has set the taint.
     private(set) var owner: String?
-    /// Where the taint stands in the list.
+    /// The index of the taint in `spec.taints`. Nil if the node does not have the taint.
     private(set) var taintIndex: Int?
     private var hasAnnotations = false
     private var taintCount = 0

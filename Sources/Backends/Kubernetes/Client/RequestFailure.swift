@@ -1,29 +1,29 @@
 import BackendAPI
 
-/// A request that was not answered, or answered with a refusal, and whether asking again may bring more.
+/// An API request that got no response or an error response, and whether a retry may help.
 struct RequestFailure: Error {
     var error: ClusterAPIError
-    /// The same request may do better a little later.
+    /// True if the same request may succeed later.
     var isRetryable = false
-    /// Nobody answers at the address at all.
+    /// True if nothing answers at the server's address.
     var isUnreachable = false
-    /// There was no connection that the request could have been sent over.
+    /// True if the request was not sent, because there was no connection.
     var isUnsent = false
-    /// The connection broke, or no answer came in time.
+    /// True if the connection broke or the response timed out.
     var isUnanswered = false
-    /// The server refuses what it is going to allow again.
+    /// True for a 401 or 403 that is probably temporary, for example while the API server starts.
     var isTemporaryDenial = false
-    /// What the server asks to wait.
+    /// The delay that the server requests before a retry.
     var retryAfter: Duration?
 
-    /// Another server of the cluster may do better.
+    /// True if another API server of the cluster may succeed.
     var shouldFailOver: Bool { isUnsent || isUnanswered }
 }
 
 extension RequestFailure {
-    /// What came of all ways to a cluster.
+    /// Combines the failures of all routes to a cluster.
     ///
-    /// - Parameter all: at least one.
+    /// - Parameter all: at least one failure.
     init(_ all: [RequestFailure]) {
         self = all[all.count - 1]
         let lines = all.reduce(into: [String]()) { if !$0.contains("\($1.error)") { $0.append("\($1.error)") } }
@@ -35,7 +35,7 @@ extension RequestFailure {
     }
 }
 
-/// Somebody wrote in between: read again, then write again.
+/// A 409 Conflict: another client changed the object. The caller must read it again before the next write.
 struct WriteConflictError: Error {
     var error: ClusterAPIError
 }

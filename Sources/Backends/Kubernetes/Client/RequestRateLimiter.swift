@@ -2,10 +2,10 @@ import ClusterModel
 import Support
 import Synchronization
 
-/// How fast a client may ask an API server.
+/// The rate limit for requests to an API server.
 package struct RequestRateLimit: Hashable, Sendable {
     package var perSecond: Int
-    /// How many requests may go at once after a pause.
+    /// The number of requests that may be sent at once after an idle period.
     package var burst: Int
 
     package static let standard = RequestRateLimit(perSecond: 50, burst: 100)
@@ -16,13 +16,12 @@ package struct RequestRateLimit: Hashable, Sendable {
     }
 }
 
-/// Lets requests go at a steady rate, those of a burst at once.
+/// A token bucket that limits the request rate, and serves requests in order.
 ///
-/// Each takes its turn when it asks, so that none overtakes another; the lease's are counted, but never wait: a run that
-/// cannot renew it in time loses the cluster.
+/// Lease requests use a token but never wait: a run that renews its Lease too late loses the cluster lock.
 final class RequestRateLimiter: Sendable {
     private struct TokenBucket {
-        /// Below zero as many as wait.
+        /// The available tokens. A negative value is the number of waiting requests.
         var tokens: Double
         var updatedAt: Instant
     }
@@ -40,7 +39,7 @@ final class RequestRateLimiter: Sendable {
     func waitForToken(isUrgent: Bool) async throws {
         let now = time.now
         let missing = bucket.withLock { bucket in
-            // A clock that is set back brings nothing, and takes nothing away.
+            // If the clock is set back, no tokens are added or removed.
             let passed = max(.zero, now.since(bucket.updatedAt))
             let gained = Double(passed.components.seconds) + Double(passed.components.attoseconds) / 1e18
             bucket.tokens = min(Double(rate.burst), bucket.tokens + gained * Double(rate.perSecond)) - 1

@@ -1,21 +1,22 @@
 import ClusterModel
 import Support
 
-/// Repeats what may be repeated: after a conflict at once, after a setback with growing pauses.
+/// Retries a request: at once after a write conflict, and with exponential backoff after a temporary failure.
 struct RetryPolicy: Sendable {
     let time: any WallClock
-    /// A number from 0 to 1 that differs from caller to caller, so that they do not all come back at one moment.
+    /// Returns a random number from 0 to 1, so that callers do not all retry at the same moment.
     let jitter: @Sendable () -> Double
-    /// No pause begins that ends later than this after the first try.
+    /// The time limit for retries, counted from the first attempt.
     var limit: Duration = .seconds(30)
-    /// Whether a server that nobody answers for may only be restarting.
+    /// True if an unreachable server is retried, because it may only be restarting.
     var waitsForServer = true
-    /// While a command waits for the server to continue a run, time in which the server is down does not count.
+    /// Lets a resumed run wait for an API server that is down. The time of that outage does not count toward the retry
+    /// time limit `limit`.
     var transport: APITransport?
 
     private static let maxConflicts = 8
 
-    /// - Throws: the `ControlError` of the last try.
+    /// - Throws: the `ControlError` of the last attempt.
     func run<Value>(_ body: () async throws -> Value) async throws -> Value {
         var end = time.now + limit
         var pause = Duration.milliseconds(250)
@@ -36,7 +37,8 @@ struct RetryPolicy: Sendable {
                 }
                 guard failure.isRetryable, waitsForServer || !failure.isUnreachable else { throw failure.error }
                 let wait = max(pause * (0.5 + jitter() / 2), failure.retryAfter ?? .zero)
-                // Of a refusal the transport says itself when it is the last word.
+                // A temporary 401 or 403 is retried even after the time limit. `APITransport` decides when such a
+                // denial counts as permanent.
                 let shouldRetry = time.now + wait < end || failure.isTemporaryDenial && limit > .zero
                 guard shouldRetry else { throw failure.error }
                 DebugLog.retry("kubernetes", attempt: attempt, delay: wait, error: failure.error)

@@ -1,11 +1,11 @@
 import BackendAPI
 
-/// Asks, repeats what may be repeated, and reads the answer.
+/// Sends GET requests with retries, and parses their JSON responses.
 struct RetryingAPIReader: Sendable {
     let transport: APITransport
     let retryPolicy: RetryPolicy
 
-    /// - Parameter purpose: the verb and the resource, for messages.
+    /// - Parameter purpose: the RBAC verb and resource, for messages.
     func get<Value>(
         _ path: String,
         to purpose: String,
@@ -17,9 +17,9 @@ struct RetryingAPIReader: Sendable {
 }
 
 extension APITransport {
-    /// One exchange whose answer must be a success.
+    /// Sends one request, requires a success status, and parses the body.
     ///
-    /// - Throws: `Setback`.
+    /// - Throws: `RequestFailure`.
     func read<Value>(_ request: Request, _ body: (inout JSONCursor) throws -> Value) async throws -> Value {
         let answer = try await exchange(request)
         guard answer.isSuccess else { throw APIStatus(answer).failure(request, at: server) }

@@ -2,12 +2,12 @@ import ClusterModel
 import Foundation
 import HTTP
 
-/// A ConfigMap of ours in `kube-system`.
+/// A ConfigMap in `kube-system` in which Evenkeel stores data.
 struct StoredConfigMap {
     private static let collection = "/api/v1/namespaces/kube-system/configmaps"
 
     var name: String
-    /// Nil for one that is still to be created.
+    /// The `resourceVersion`. Nil if the ConfigMap does not exist yet.
     var version: String?
     var data: Labels
     var binaryData: [String: Data]
@@ -38,7 +38,7 @@ struct StoredConfigMap {
         APITransport.Request(path: "\(collection)/\(name)", purpose: "get configmaps in namespace kube-system")
     }
 
-    /// Creates it, or replaces it if nobody else has written since.
+    /// The request that creates the ConfigMap, or replaces it if it is unchanged since it was read.
     var writeRequest: APITransport.Request {
         let condition = version.map { ",\"resourceVersion\":\(quoted($0))" } ?? ""
         func object(_ entries: Labels) -> String {

@@ -2,25 +2,26 @@ import BackendAPI
 import ClusterModel
 import Synchronization
 
-/// What the server has let this client do, by which it tells a refusal that passes from one that lasts.
+/// Remembers which requests the API server has allowed, to distinguish a temporary 401 or 403 from a permanent one.
 ///
-/// An API server that starts knows no roles for some seconds, and answers 403 to all whose rights come from them. Its
-/// authentication may fail for a moment, too.
+/// A starting API server knows no RBAC roles for some seconds, and answers 403. Its authentication may also fail for a
+/// moment.
 final class TransientAuthErrorDetector: Sendable {
     private struct State {
-        /// The last word on each purpose; none where there was no answer yet. That on who asks stands under the empty one.
+        /// Whether the server last allowed or denied each kind of request, such as "list pods". The empty key is for
+        /// authentication.
         var verdicts: [String: Bool] = [:]
-        /// Since when there have been refusals without a last word.
+        /// For each kind of request, such as "list pods": the time of the first 401 or 403 that may still be temporary.
         var deniedSince: [String: Instant] = [:]
-        /// When the server was of no use last.
+        /// The last time when the server was unavailable.
         var lastUnavailable: Instant?
     }
 
     private let state = Mutex(State())
 
-    /// How long a server that has started may take until it knows all roles.
+    /// The maximum time that a restarted server needs to load all roles.
     private static let startupTime: Duration = .seconds(120)
-    /// How long a refusal is taken for one that passes.
+    /// How long a denial counts as temporary.
     private static let denialGracePeriod: Duration = .seconds(60)
 
     func recordUnavailable(at now: Instant) { state.withLock { $0.lastUnavailable = now } }
@@ -36,11 +37,12 @@ final class TransientAuthErrorDetector: Sendable {
 
     func hasVerdict(on purpose: String?) -> Bool { state.withLock { $0.verdicts[purpose ?? ""] != nil } }
 
-    /// A server that is ready has refused this.
+    /// Records that a ready server has denied this request.
     func recordDenied(_ purpose: String?) { state.withLock { $0.verdicts[purpose ?? ""] = false } }
 
-    /// - Parameter purpose: nil where the server does not know who asks, and so refuses everything.
-    /// - Returns: whether the same request may do better a little later.
+    /// Returns true if a denied request may succeed on a retry.
+    ///
+    /// - Parameter purpose: nil if the server does not authenticate the user, and so denies everything.
     func isDenialTemporary(_ purpose: String?, at now: Instant) -> Bool {
         state.withLock { record in
             let isRecent = record.lastUnavailable.map { now < $0 + Self.startupTime } ?? false
@@ -48,7 +50,8 @@ final class TransientAuthErrorDetector: Sendable {
             let began = record.deniedSince[key] ?? now
             if record.verdicts[key] ?? isRecent, now < began + Self.denialGracePeriod {
                 record.deniedSince[key] = began
-                // Behind a load balancer, this refusal can be the only sign that a server has restarted.
+                // This request was allowed earlier, so assume that a server has restarted. Behind a load balancer, the
+                // denial can be the only sign of the restart.
                 if record.verdicts[key] == true { record.lastUnavailable = now }
                 return true
             }
@@ -60,7 +63,7 @@ final class TransientAuthErrorDetector: Sendable {
 }
 
 extension APITransport.Response {
-    /// Whether who asks was let in, and may do this; nil where the answer does not tell.
+    /// True if the user was authenticated and authorized. Nil if the response does not show that.
     var isAllowed: Bool? {
         switch status {
         case 401: false
@@ -70,12 +73,12 @@ extension APITransport.Response {
         }
     }
 
-    /// The right that a refusal is about; nil if the server does not accept the user at all.
+    /// The permission that a denial is about. Nil if the server does not accept the user at all.
     func permission(for request: APITransport.Request) -> String? { status == 401 ? nil : request.purpose }
 
-    /// Takes the answer down.
+    /// Records whether the request was allowed.
     ///
-    /// - Throws: `Setback` for a refusal that may pass.
+    /// - Throws: `RequestFailure` if the denial may be temporary.
     func recordAccess(
         _ request: APITransport.Request,
         in record: TransientAuthErrorDetector,

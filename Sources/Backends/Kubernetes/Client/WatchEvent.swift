@@ -1,10 +1,11 @@
 import ClusterModel
 
-/// One line of a watch.
+/// One event of a Kubernetes watch stream.
 enum WatchEvent {
-    /// Nothing to tell where the object is of no consequence; the version counts all the same.
+    /// The changes of the cluster that the event reports. An event without changes still has a new `resourceVersion`,
+    /// from which the watch can resume.
     case changes([ClusterChange], resourceVersion: String)
-    /// The server ends the watch: with code 410 where it has forgotten what came next.
+    /// The server ends the watch. Code 410 means that the `resourceVersion` is too old.
     case ended(APIStatus)
 
     init(_ line: [UInt8], of kind: WatchedKind, _ eventMapper: WatchEventMapper) throws {

@@ -13,7 +13,7 @@ extension WatchEventMapper.KnownObjects {
             return []
         default: break
         }
-        // What has gone comes first: another pod may have its name by now.
+        // Report deletions first: a new pod may already have the name of a deleted pod.
         let deleted = deletions(of: type, unlike: listed)
         return deleted + listed.objects.flatMap { changes(by: $0, gone: false) }
             + changes(by: listed.serverPods)
@@ -52,7 +52,7 @@ extension WatchEventMapper.KnownObjects {
         }
     }
 
-    /// Objects that others lean on, which are known whole.
+    /// The known claims, volumes, storage classes or controllers that are missing from the new list.
     private func deletedObjects(of type: ObjectType, unlike listed: ObjectCollector) -> [ParsedKubernetesObject] {
         switch type.kind {
         case "PersistentVolumeClaim":
@@ -70,7 +70,7 @@ extension WatchEventMapper.KnownObjects {
 }
 
 extension ObjectCollector {
-    /// Those that mean something by themselves, or to one volume or pod.
+    /// The listed objects, for the kinds in which each object becomes a `ClusterChange` of its own.
     fileprivate var objects: [ParsedKubernetesObject] {
         let workloads = owners.controllers.values.map { ParsedKubernetesObject.controller($0) }
         let claims = storage.claims.values.map { ParsedKubernetesObject.claim($0) }

@@ -2,28 +2,31 @@ import BackendAPI
 import ClusterModel
 import Synchronization
 
-/// Works out what watched objects mean together: pods and their owners, claims and their volumes.
+/// Maps watch events to `ClusterChange` values. Joins related objects: pods with their owners, and claims with their
+/// volumes.
 final class WatchEventMapper: Sendable {
-    /// A pod as it was read, without what follows from its controller.
+    /// A pod as it was parsed, without the fields that are derived from its controller.
     typealias ParsedPod = (pod: Pod, make: PodSpecAtCreation)
 
     struct KnownObjects {
         var owners: ControllerIndex
-        /// See ``Owners/partsOfRollouts``.
+        /// The ReplicaSets of each Argo Rollout or similar controller. Evenkeel does not read such a controller, and
+        /// computes its workload from these ReplicaSets.
         var partsOfRollouts: [WorkloadID: [WorkloadID: Workload]]
         var storage: StorageObjects
         var devices: DRAObjectIndex
         let images: PullPolicyNeverImages
-        /// As they were told last.
+        /// The counts of DRA devices that were last emitted as a change.
         var deviceCounts: DeviceInventory
         var nodesWithVolumeLimits: Set<String>
         var leaders: [String: String]
-        /// By namespace and name.
+        /// The pods, by namespace and then by name.
         var pods: [String: [String: ParsedPod]]
         var nodes: Set<String>
         var budgets: Set<BudgetID>
         var namespaces: Set<String>
-        /// What API servers behave as, by node, as far as their pods tell by themselves.
+        /// The effective version of each API server, by node: the emulated version, or else the release. A server is
+        /// missing if its pod spec does not show the version.
         var servers: [String: Version]
     }
 
@@ -31,7 +34,7 @@ final class WatchEventMapper: Sendable {
     private let emitLock = Mutex(())
     private let fence: LeaseFence?
 
-    /// - Parameter fence: is told who has the cluster's lease.
+    /// - Parameter fence: is notified of each change of the Lease holder.
     init(_ collector: ObjectCollector, fence: LeaseFence? = nil) {
         self.fence = fence
         let owners = collector.ownersWithNodeFeatures
@@ -56,18 +59,21 @@ final class WatchEventMapper: Sendable {
         )
     }
 
-    /// Lets one watch at a time work out changes and tell them. The watch of a controller tells of its pods too, and must not
-    /// do so after the watch of pods has told something newer.
+    /// Lets only one watch at a time compute and emit changes.
+    ///
+    /// When a controller changes, its watch also emits changes for the controller's pods. Without the lock, such an
+    /// outdated pod could be emitted after a newer event from the pod watch.
     func serialized<Value: Sendable>(_ body: () throws -> Value) rethrows -> Value {
         try emitLock.withLock { _ in try body() }
     }
 
-    /// What a new list of one kind means: all that is there, and what has gone since it was looked at last.
+    /// Returns the changes after one kind was listed again: all listed objects, and the deletions since the last known
+    /// state.
     func changes(relisting type: ObjectType, _ listed: ObjectCollector) -> [ClusterChange] {
         known.withLock { $0.changes(relisting: type, listed) }
     }
 
-    /// What an object of a watch means; empty where it is nothing to us.
+    /// Returns the changes that one watched object causes. Empty if the object is irrelevant.
     func changes(of type: ObjectType, gone: Bool, _ cursor: inout JSONCursor) throws -> [ClusterChange] {
         let start = cursor
         let object = try ParsedKubernetesObject(type, &cursor, ParseCache())
@@ -79,9 +85,9 @@ final class WatchEventMapper: Sendable {
 }
 
 extension ParsedKubernetesObject {
-    /// The API server that a pod is, by its node.
+    /// If this object is an API server pod, returns it keyed by its node.
     ///
-    /// - Parameter start: where the object begins.
+    /// - Parameter start: a cursor at the start of the object's JSON.
     fileprivate func servers(from start: JSONCursor) -> [String: APIServerPod] {
         guard case .pod(let pod, _) = self, let node = pod.node, let server = APIServerPod(pod, json: start) else {
             return [:]
@@ -142,7 +148,8 @@ extension WatchEventMapper.KnownObjects {
         return pod
     }
 
-    /// A controller decides whose its pods are and what takes their place, so these change with it.
+    /// Returns the changes of a controller and of its pods. The pods are affected too, because a pod's workload and its
+    /// predicted replacement pod are derived from the controller.
     private mutating func changes(by controller: WorkloadController, gone: Bool) -> [ClusterChange] {
         let (id, workload) = (controller.workload.id, controller.workload(startingFirst: owners.startsFirst))
         let (earlier, present) = (owners.controllers[id], gone ? nil : controller)
@@ -158,17 +165,18 @@ extension WatchEventMapper.KnownObjects {
         return reported + zip(own.map(withOwnerInfo), before).filter { $0 != $1 }.map { .pod($0.0) }
     }
 
-    /// The pods that the controller makes itself or by another, in the order of their names.
+    /// The pods that the controller owns directly or through another controller, sorted by name.
     private func pods(under id: WorkloadID) -> [WatchEventMapper.ParsedPod] {
         pods[id.namespace, default: [:]].values.filter { read in
             guard let owner = read.pod.owner else { return false }
             let ownerID = WorkloadID(kind: owner.kind, namespace: id.namespace, name: owner.name)
-            // A ReplicaSet that has not been seen yet is taken for a Deployment's by its name.
+            // If a ReplicaSet is not known yet, its name prefix decides whether it belongs to this Deployment.
             return ownerID == id || owners.controllers[ownerID].map { $0.parent == id } ?? owner.name.hasPrefix(id.name)
         }.sorted { $0.pod.id.name < $1.pod.id.name }
     }
 
-    /// A Deployment says itself how many pods it wants.
+    /// Recomputes the workload of an Argo Rollout or a similar controller from its ReplicaSets. A Deployment is not
+    /// computed like this, because Evenkeel reads its replica count directly.
     private mutating func changes(of whole: WorkloadID, by part: Workload, gone: Bool) -> [ClusterChange] {
         guard whole.rollsOut else { return [] }
         var parts = partsOfRollouts[whole, default: [:]]
@@ -177,21 +185,22 @@ extension WatchEventMapper.KnownObjects {
         return [parts.isEmpty ? .workloadGone(whole) : .workload(Workload(id: whole, parts: parts.values))]
     }
 
-    /// Claims come and go with pods, and mostly say what is known of their pod already.
+    /// Counts the DRA devices again, and emits a change only if the counts differ. ResourceClaims change with every
+    /// pod, but the counts rarely do.
     mutating func recountDevices() -> [ClusterChange] {
         let counted = DeviceCounter.devices(devices)
         defer { self.deviceCounts = counted }
         return counted == self.deviceCounts ? [] : [.devices(counted)]
     }
 
-    /// An upgrade replaces API servers one by one.
+    /// Reports API servers whose version has changed. An upgrade replaces them one by one.
     mutating func changes(by pods: [String: APIServerPod]) -> [ClusterChange] {
         let reported = pods.compactMapValues { $0.effectiveVersion(nil) }.filter { servers[$0.key] != $0.value }
         servers.merge(reported) { $1 }
         return reported.sorted { $0.key < $1.key }.map { .effectiveServerVersion(node: $0.key, $0.value) }
     }
 
-    /// Elections are renewed every few seconds, and won by another node rarely.
+    /// Reports a leader election Lease only if the set of leader nodes changes. The Lease is renewed every few seconds.
     private mutating func changes(by lease: LeaderLease, gone: Bool) -> [ClusterChange] {
         guard lease.isElection else { return [] }
         var after = leaders

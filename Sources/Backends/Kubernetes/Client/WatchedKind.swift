@@ -2,14 +2,15 @@
 struct WatchedKind: Sendable, Hashable {
     var type: ObjectType
     var plural: String
-    /// Only the objects of this namespace, where it is not nil.
+    /// If set, only objects of this namespace are read.
     var namespace: String?
-    /// A plan can do without it: it is left out where a role or the server does not allow it.
+    /// True if planning works without this kind. The kind is skipped if RBAC forbids it or the server does not serve
+    /// it.
     var isOptional = false
-    /// Serves a finding of the plan, or tells of single pods behind one Service or of room for new volumes: it is listed with
-    /// all others and not watched.
+    /// True if the kind is listed but not watched. Such kinds are needed only for findings (for example, about single
+    /// pods behind a Service) and for storage capacity.
     var isListOnly = false
-    /// Only some clusters have this API.
+    /// True if only some clusters serve this API.
     var mayBeAbsent = false
 
     var isDeviceKind: Bool { type.apiVersion.hasPrefix("resource.k8s.io/") }
@@ -19,7 +20,7 @@ struct WatchedKind: Sendable, Hashable {
         return namespace.map { "\(root)/namespaces/\($0)/\(plural)" } ?? "\(root)/\(plural)"
     }
 
-    /// All but the kinds of devices, whose versions the server has to tell.
+    /// All kinds except those of Dynamic Resource Allocation, whose API versions must be discovered first.
     static func all(policyVersion: String) -> [WatchedKind] {
         func kind(_ kind: String, _ apiVersion: String, _ plural: String) -> WatchedKind {
             WatchedKind(type: ObjectType(kind: kind, apiVersion: apiVersion), plural: plural)
@@ -42,7 +43,8 @@ struct WatchedKind: Sendable, Hashable {
             ("Service", "v1", "services"),
             ("ValidatingWebhookConfiguration", "admissionregistration.k8s.io/v1", "validatingwebhookconfigurations"),
             ("MutatingWebhookConfiguration", "admissionregistration.k8s.io/v1", "mutatingwebhookconfigurations"),
-            // Drivers report often, but what a node has in all stays the same while pods move: one look is enough.
+            // These kinds are listed but not watched. CSI drivers update their free capacity often, but a node's total
+            // storage capacity stays the same while pods move.
             ("CSIDriver", "storage.k8s.io/v1", "csidrivers"),
             ("CSIStorageCapacity", "storage.k8s.io/v1", "csistoragecapacities"),
             ("HorizontalPodAutoscaler", "autoscaling/v2", "horizontalpodautoscalers"),
@@ -61,7 +63,7 @@ struct WatchedKind: Sendable, Hashable {
         mayBeAbsent: true
     )
 
-    /// Their status changes with every pod, and what they allow hardly ever: a look now and then costs less than a watch.
+    /// ResourceQuotas are polled, not watched: their status changes with every pod, but their limits rarely change.
     static let quotas = WatchedKind(
         type: ObjectType(kind: "ResourceQuota", apiVersion: "v1"),
         plural: "resourcequotas",
@@ -84,7 +86,7 @@ struct WatchedKind: Sendable, Hashable {
         }
     }
 
-    /// Kinds that tell from where volumes can be reached.
+    /// The kinds that determine from which nodes a volume can be used.
     static var storageKinds: [WatchedKind] {
         optional.filter { ["PersistentVolume", "StorageClass", "CSINode"].contains($0.type.kind) }
     }

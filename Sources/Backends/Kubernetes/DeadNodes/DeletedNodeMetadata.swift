@@ -2,11 +2,13 @@ import ClusterModel
 import Foundation
 import Support
 
-/// What people had given nodes that are deleted by now, so that their heirs, or they themselves, get it again: the
-/// ConfigMap `kube-system/evenkeel-nodes`.
+/// The custom labels, taints and annotations of deleted nodes, stored in the ConfigMap `kube-system/evenkeel-nodes`.
+///
+/// Evenkeel copies them to a replacement node, or to the same node when it joins again.
 struct DeletedNodeMetadata {
     static let name = "evenkeel-nodes"
-    /// The oldest go first: a ConfigMap holds no more than a mebibyte.
+    /// The maximum number of saved nodes, because a ConfigMap holds only 1 MiB. Beyond this number, the oldest entry is
+    /// dropped.
     private static let maxEntries = 300
 
     private struct Entry: Codable {

@@ -1,8 +1,8 @@
 import BackendAPI
 package import ClusterModel
 
-/// The taint `node.kubernetes.io/out-of-service` says that a node's machine is off. One that somebody else has put there
-/// is theirs to remove.
+/// Marks a powered-off node with the taint `node.kubernetes.io/out-of-service`. Evenkeel removes this taint only if it
+/// has set it.
 extension KubernetesClient: PoweredOffNodeAPI {
     private static let outOfService = OwnedTaint(
         key: Taint.outOfServiceKey,
@@ -10,7 +10,7 @@ extension KubernetesClient: PoweredOffNodeAPI {
         effect: .noExecute,
         annotation: "evenkeel.io/out-of-service-by"
     )
-    /// The first release whose controllers heed the taint without a feature gate.
+    /// The first Kubernetes release whose controllers honor the `out-of-service` taint without a feature gate.
     private static let firstOutOfServiceRelease = Version(major: 1, minor: 26)
 
     package func markingUnsupportedReason(in cluster: Cluster) -> String? {
@@ -33,12 +33,12 @@ extension KubernetesClient: PoweredOffNodeAPI {
         }
     }
 
-    /// Where attached volumes may not be read, none are counted.
+    /// The pods and attached volumes that are still on a node. Counts no volumes if VolumeAttachments may not be read.
     package func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int) {
         (try await podsLeft(on: node), try await attachedVolumes(of: node) ?? 0)
     }
 
-    /// The pods that are bound to a node, those of DaemonSets, mirrors and finished ones apart.
+    /// The pods that are bound to a node, except DaemonSet pods, mirror pods and finished pods.
     private func podsLeft(on node: String) async throws -> [Pod] {
         let shared = ParseCache()
         return try await requester.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)", to: "list pods") {
@@ -54,7 +54,7 @@ extension KubernetesClient: PoweredOffNodeAPI {
         }
     }
 
-    /// How many volumes the cluster still believes to be attached to a node; nil where that may not be read.
+    /// The number of VolumeAttachments of a node. Nil if the user may not list them.
     private func attachedVolumes(of node: String) async throws -> Int? {
         let path = "/apis/storage.k8s.io/v1/volumeattachments"
         let request = APITransport.Request(path: path, purpose: "list volumeattachments")

@@ -3,7 +3,7 @@ package import ClusterModel
 import HTTP
 import Support
 
-/// Handing over what people had given a node, and deleting its object.
+/// Copies a node's custom labels, taints and annotations to its replacement node, and deletes Node objects.
 extension KubernetesClient: NodeReplacementAPI {
     private static let notReadyKey = "node.kubernetes.io/not-ready"
 
@@ -13,7 +13,8 @@ extension KubernetesClient: NodeReplacementAPI {
             let seen = try await self.requireNode(replacementNode)
             let missing = traits.missing(on: seen.node, annotations: seen.annotations)
             if missing.isEmpty { return [] }
-            // Whoever takes the taint of a new node away writes the whole list as it was before.
+            // Wait for the node controller to remove the not-ready taint. The controller rewrites the whole list of
+            // taints, and would drop the taints that Evenkeel adds now.
             if seen.node.ready, seen.node.taints.contains(where: { $0.key == Self.notReadyKey }) {
                 let line = "\(replacementNode): has just become Ready, and its controller has not taken that in yet"
                 throw RequestFailure(error: .unreachable(line), isRetryable: true)
@@ -23,7 +24,7 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    /// What `inherit` would bring, without doing it.
+    /// Returns the metadata that would be copied to the replacement node. Changes nothing in the cluster.
     package func metadataToCopy(from node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         let traits = try await traits(of: node, for: replacementNode)
         let seen = try await writeRetryPolicy.run { try await self.requireNode(replacementNode) }
@@ -34,13 +35,13 @@ extension KubernetesClient: NodeReplacementAPI {
         try await deleteNode(name) { $0.unschedulable && $0.cordonOwner == owner }
     }
 
-    /// Deletes the Node object with this UID: the cluster forgets the machine, and removes what was left of its pods. What
-    /// people had given the node is kept.
+    /// Deletes the Node object with this UID; Kubernetes then removes its remaining pods. Saves the node's custom
+    /// metadata first.
     package func deleteNode(_ name: String, uid: String) async throws {
         _ = try await deleteNode(name) { $0.uid == uid }
     }
 
-    /// - Returns: false where another node has the name by now.
+    /// - Returns: false if a different node has this name now.
     private func deleteNode(_ name: String, where matches: (Node) -> Bool) async throws -> Bool {
         try await writeRetryPolicy.run {
             guard let seen = try await self.annotatedNode(name) else { return true }
@@ -70,7 +71,8 @@ extension KubernetesClient: NodeReplacementAPI {
         }
     }
 
-    /// What `heir` gets from the node, without the labels by which volumes find their node: the data would not follow them.
+    /// The metadata to copy to the replacement node. Omits labels that volumes use for node affinity, because the
+    /// volumes' data stays on the old node.
     private func traits(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         var collector = ObjectCollector()
         for kind in WatchedKind.storageKinds {
@@ -79,7 +81,8 @@ extension KubernetesClient: NodeReplacementAPI {
         return try await customMetadata(of: node, for: replacementNode).without(labels: collector.storage.nodeKeys)
     }
 
-    /// A node that comes back under its own name has nothing yet; what it had was kept.
+    /// Reads the metadata from the node, or from the saved copy if the node is deleted or has rejoined under the same
+    /// name.
     private func customMetadata(of node: String, for replacementNode: String) async throws -> CustomNodeMetadata {
         try await writeRetryPolicy.run {
             if node != replacementNode, let seen = try await self.annotatedNode(node) { return seen.traits }
@@ -103,7 +106,7 @@ extension KubernetesClient: NodeReplacementAPI {
     }
 }
 
-/// A node with all of its annotations, which the picture of a cluster does without.
+/// A node with all of its annotations, which a cluster snapshot omits.
 private struct NodeWithAllAnnotations {
     var node: Node
     var annotations: Labels
@@ -120,7 +123,8 @@ private struct NodeWithAllAnnotations {
         CustomNodeMetadata(labels: node.labels, taints: node.taints, annotations: annotations, of: node.names)
     }
 
-    /// As a JSON Patch: taints are one list for everybody, and those of others carry times of their own.
+    /// Returns the JSON Patch operations that add these labels, annotations and taints. The existing taints are not
+    /// rewritten, because other controllers have set them and their timestamps must stay.
     func changes(adding traits: CustomNodeMetadata) -> [String] {
         Self.additions(of: traits.labels, to: node.labels, at: "/metadata/labels")
             + Self.additions(of: traits.annotations, to: annotations, at: "/metadata/annotations")

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension Array where Element: Equatable {
-    /// Of objects of one name, keeps the last; answers the names of those that differed.
+    /// Keeps only the last object of each name. Returns the names of duplicates that differed.
     mutating func keepLatest<Name: Hashable>(by name: KeyPath<Element, Name>) -> [Name] {
         var positions: [Name: Int] = [:]
         var different: [Name] = []
@@ -22,18 +22,18 @@ extension Array where Element: Equatable {
 }
 
 extension [Pod] {
-    /// What a pod is sorted by, small enough to be moved about: the rank of its namespace, and how its name begins. The pods of
-    /// one workload differ from the twentieth byte on.
+    /// A small sort key for a pod: the position of its namespace in sorted order, and the first 32 bytes of its name.
+    /// That length is usually enough, because the pod names of one workload differ from about the twentieth byte.
     private struct PodSortKey {
         var namespace: UInt32
         var index: UInt32
         var name: (UInt64, UInt64, UInt64, UInt64)
     }
 
-    /// Sorts by namespace and name in place, so that a big cluster's pods are never there twice; of pods of one name,
-    /// keeps the last.
+    /// Sorts the pods in place by namespace and name, so that a large cluster is never copied. Keeps only the last pod
+    /// of each name.
     ///
-    /// - Returns: the names of those that differed.
+    /// - Returns: the IDs of duplicates that differed.
     mutating func orderByName() -> [PodID] {
         let ranks = ranksOfNamespaces
         var order = indices.map { index in
@@ -49,7 +49,7 @@ extension [Pod] {
         return dropEarlierOnes()
     }
 
-    /// By pod: the place of its namespace among all, in their order.
+    /// Indexed by pod: the position of its namespace in the sorted list of namespaces.
     private var ranksOfNamespaces: [UInt32] {
         let starts = indices.filter { $0 == 0 || !self[$0].sharesTemplate(with: self[$0 - 1]) }
         let names = Set(starts.map { self[$0].id.namespace }).sorted()
@@ -61,7 +61,7 @@ extension [Pod] {
         return ranks
     }
 
-    /// The first 32 bytes as numbers that compare as they do.
+    /// The first 32 bytes of the name, as integers that sort in the same order.
     private static func beginning(of name: String) -> (UInt64, UInt64, UInt64, UInt64) {
         var name = name
         return name.withUTF8 { bytes in
@@ -71,7 +71,8 @@ extension [Pod] {
         }
     }
 
-    /// Puts the pod at `sources[i]` into place i, moving along each cycle once; a pod is never copied.
+    /// Moves the pod at `sources[i]` to index i. Applies the permutation in place, cycle by cycle, so that no pod is
+    /// copied.
     private mutating func rearrange(_ sources: [UInt32]) {
         var sources = sources
         withUnsafeMutableBufferPointer { pods in

@@ -1,8 +1,10 @@
 import ClusterModel
 
-/// Why pods of a controller had better stay where they are, whatever room there is elsewhere.
+/// The reasons why an eviction is unsafe that come from the pod's controller. Free capacity on other nodes does not
+/// help in these cases.
 extension EvictionRisk {
-    /// A quota, an admission policy, or a template that the API server does not take any more.
+    /// The controller cannot create pods, because of a quota, an admission policy, or a template that is no longer
+    /// valid.
     static func failedCreation(_ kind: String, _ reason: String) -> EvictionRisk {
         .forbidden(
             why:
@@ -14,7 +16,8 @@ extension EvictionRisk {
 }
 
 extension PodTemplate {
-    /// A pod that is made with its node's name passes by the scheduler, and so by every cordon.
+    /// The eviction risk of a template with `spec.nodeName`. The replacement pod bypasses the scheduler, and returns to
+    /// the same node even if that node is cordoned.
     var evictionRisk: EvictionRisk? {
         guard hasNodeName else { return nil }
         return .forbidden(

@@ -1,4 +1,5 @@
-/// Names of fields, found by their length: every pod has twenty that nobody needs to read, and each is looked up.
+/// A set of JSON field names, indexed by length for speed. For each pod, the parser looks up about twenty fields in
+/// such a set before it skips them.
 struct FieldNameSet: Sendable {
     private let byLength: [[StaticString]]
 
@@ -17,9 +18,10 @@ struct FieldNameSet: Sendable {
     }
 }
 
-/// The fields of Kubernetes 1.37's pods that have no say in where a pod runs or how it is evicted.
+/// The pod fields of Kubernetes 1.37 that affect neither scheduling nor eviction.
 ///
-/// A field that is neither read nor named here may be a rule of a newer Kubernetes: no pod that uses it is called proven.
+/// A field that is neither parsed nor listed here may be a scheduling rule of a newer Kubernetes. If a pod has such a
+/// field, Evenkeel cannot be sure that the pod fits on another node.
 extension FieldNameSet {
     static let podSpec = FieldNameSet([
         "ephemeralContainers", "restartPolicy", "terminationGracePeriodSeconds", "activeDeadlineSeconds", "dnsPolicy",
@@ -35,7 +37,7 @@ extension FieldNameSet {
         "terminationMessagePolicy", "imagePullPolicy", "stdin", "stdinOnce", "tty",
     ])
 
-    /// Kinds of volumes that are mounted wherever the pod runs, or fail there only.
+    /// Volume types that do not restrict scheduling: they mount on any node, or fail only after scheduling.
     static let volume = FieldNameSet([
         "gcePersistentDisk", "awsElasticBlockStore", "gitRepo", "secret", "nfs", "iscsi", "glusterfs",
         "rbd", "flexVolume", "cinder", "cephfs", "flocker", "downwardAPI", "fc", "azureFile", "configMap",
@@ -43,21 +45,22 @@ extension FieldNameSet {
         "storageos", "csi", "image",
     ])
 
-    /// Wishes, which bind nobody.
+    /// The affinity fields that Evenkeel can skip: preferred rules never prevent scheduling.
     static let affinity = FieldNameSet(["preferredDuringSchedulingIgnoredDuringExecution"])
 
     static let nothing = FieldNameSet([])
 
     static let toleration = FieldNameSet(["tolerationSeconds"])
 
-    /// Names of devices that the pod's own `resourceClaims` hold.
+    /// The fields of `resources` that Evenkeel can skip. `claims` only refers to the pod's `resourceClaims`, which are
+    /// parsed separately.
     static let resources = FieldNameSet(["claims"])
 }
 
 extension JSONCursor {
-    /// Reads something with selectors in it; where one has an operator that nobody here knows, passes over the whole.
+    /// Parses a value that contains selectors. Skips the whole value if a selector has an unknown operator.
     ///
-    /// - Returns: the operator, if there is such a one.
+    /// - Returns: the unknown operator, if any.
     mutating func readOrSkip(_ read: (inout JSONCursor) throws -> Void) throws -> String? {
         let start = self
         do {
@@ -71,9 +74,9 @@ extension JSONCursor {
         }
     }
 
-    /// Passes over a field that is not read.
+    /// Skips a field that is not parsed.
     ///
-    /// - Returns: its name, where it is in use and nobody knows what it means.
+    /// - Returns: the field's name if it is unknown and not empty; otherwise nil.
     mutating func skip(_ name: JSONStringSlice, knowing known: FieldNameSet) throws -> String? {
         let isKnown = known.contains(name)
         let isUsed = try isKnown || !isBlank()
@@ -81,7 +84,7 @@ extension JSONCursor {
         return isKnown || !isUsed ? nil : name.text
     }
 
-    /// What comes next is null, or empty in its way.
+    /// True if the next value is null, or an empty string, object or array.
     private func isBlank() throws -> Bool {
         var ahead = self
         switch try ahead.peek() {

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension ObjectCollector {
-    /// What was gathered; of different objects of one name, the one that came last.
+    /// Builds the cluster from the collected objects. Among objects with the same name, the last one wins.
     consuming func cluster() -> Cluster {
         var all = consume self
         all.findMissingImages()
@@ -62,17 +62,18 @@ extension ObjectCollector {
         images = [:]
     }
 
-    /// The oldest version that any API server behaves as, where that is not its own.
+    /// The oldest version that any API server emulates. Nil if none emulates a version.
     var emulatedVersion: Version? {
         (serverPods.values.map { $0.emulated(server?.release) } + [server?.emulated]).compactMap(\.self).min()
     }
 
-    /// Extended resources that pods ask for; nobody needs them where there are no classes of devices.
+    /// The extended resources that pods request. Not needed, and so empty, if there are no DeviceClasses.
     private var requestedResources: Set<String> {
         devices.classes.isEmpty ? [] : pods.reduce(into: []) { $0.formUnion($1.requests.extended.keys) }
     }
 
-    /// The owners, told what the nodes can do.
+    /// The index of all controllers. Whether pods can be resized in place (`resizesPods`) is derived from the kubelet
+    /// versions.
     var ownersWithNodeFeatures: ControllerIndex {
         var owners = owners
         let versions = nodes.compactMap(\.kubeletVersion)
@@ -82,7 +83,8 @@ extension ObjectCollector {
 
     private mutating func resolvePodOwners(_ owners: ControllerIndex) {
         let changesNextPods = owners.changesReplacements
-        // The first of a row of twins, as it was read.
+        // Consecutive pods often have the same template. This is the first pod of the current sequence, unchanged since
+        // it was parsed; the next pods are compared with it.
         var first: Pod?
         for index in pods.indices {
             if let first, pods[index].sharesTemplate(with: first) {
@@ -99,7 +101,8 @@ extension ObjectCollector {
         podOrigins = []
     }
 
-    /// Those of which it is known what is behind them, if anything.
+    /// The admission webhooks whose Service is known to exist or known to be missing. Webhooks are omitted if the
+    /// collected objects do not show that.
     private var servedWebhooks: [AdmissionWebhook] {
         webhooks.compactMap { webhook in
             guard let service = webhook.service, knowsWhetherExists(of: service) else { return nil }
@@ -116,7 +119,8 @@ extension ObjectCollector {
         }
     }
 
-    /// A source without any services may still tell that the namespace of this one is gone.
+    /// True if the collected objects show whether this Service exists. Even if no Services were collected, a missing
+    /// namespace shows that the Service does not exist.
     private func knowsWhetherExists(of service: PodID) -> Bool {
         !services.isEmpty || !namespaces.isEmpty && namespaces[service.namespace] == nil
     }
@@ -136,8 +140,11 @@ extension ObjectCollector {
         }
     }
 
-    /// A list of several kinds does not say which were asked for. Who takes namespaces and controllers along has asked for
-    /// everything, as every cluster has both, and what is not there is not in the cluster.
+    /// True if the input seems to include all kinds of objects. If a kind is then absent, the cluster has no objects of
+    /// that kind.
+    ///
+    /// The output of `kubectl get` does not say which kinds were requested. An input with namespaces and controllers is
+    /// assumed to be complete.
     private var hasAllKinds: Bool {
         kinds.contains("Namespace") && !kinds.isDisjoint(with: ObjectType.controllers)
     }
@@ -149,7 +156,7 @@ extension ObjectCollector {
         if !kinds.contains("Namespace") { missing.insert(.namespaces) }
         let lacksVolumes = !kinds.contains("PersistentVolume") && storage.claims.values.contains(where: \.isBound)
         if lacksVolumes || !kinds.contains("PersistentVolumeClaim") { missing.insert(.volumes) }
-        // Many a cluster has no driver that attaches volumes.
+        // Report missing CSINode objects only if a CSI driver attaches volumes. Many clusters have no CSINode objects.
         if !kinds.contains("CSINode"), usesAttachedVolumes { missing.insert(.volumeLimits) }
         return missing
     }
@@ -161,9 +168,10 @@ extension ObjectCollector {
 }
 
 extension Pod {
-    /// Whether its controller makes the same pod again, as it does for its twin.
+    /// True if the controller would create the same replacement pod for this pod as for `twin`, a pod with the same
+    /// template.
     fileprivate func hasSameReplacement(_ twin: Pod) -> Bool {
-        // A StatefulSet brings new revisions in by the pods' numbers.
+        // A StatefulSet applies new revisions by pod ordinal, so its pods may get different replacements.
         !twin.hasDifferentReplacement && owner?.kind != "StatefulSet" && isFinished == twin.isFinished
             && terminating == twin.terminating
     }

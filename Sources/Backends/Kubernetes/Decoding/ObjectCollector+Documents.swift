@@ -1,34 +1,36 @@
 import ClusterModel
 
-/// The document is JSON, but holds no Kubernetes object.
+/// The document is valid JSON, but contains no Kubernetes object.
 enum NotKubernetesObjectError: Error {
     case unrecognized
-    /// What the API makes for people.
+    /// A `Table` response, which the API renders for display.
     case table
-    /// The API server's answer to who asked for objects.
+    /// A `Status` response: the API server refused the request for the objects.
     case errorStatus(String)
 }
 
 extension ObjectCollector {
-    /// What a document says of itself besides its objects.
+    /// The top-level fields of a JSON document.
     private struct DocumentHeader {
         var type = ObjectType()
         var hasItems = false
-        /// Items whose kind was not known yet.
+        /// The position of `items` in the JSON, for a second pass. Set only if the parser reached `items` before it
+        /// knew the kind of the items.
         var items: JSONCursor?
         var server: JSONCursor?
-        /// What a watch says has happened, and to what.
+        /// The `type` of a watch event. `changed` is the position of its object.
         var eventType = ""
         var changed: JSONCursor?
         var message = ""
-        /// A list goes on in another page.
+        /// True if the list has a `continue` token, so more pages exist.
         var hasMore = false
     }
 
     /// Reads one document: a list of any kind, or a single object.
     ///
-    /// kubectl writes a list's items before its kind, the API after it; items are read in the first pass wherever the
-    /// kind is known by then, or the items say their own.
+    /// kubectl writes a list's `items` before its `kind`; the API server writes `kind` first. Items are parsed at once
+    /// if the list's kind is already known, or if each item has its own `kind`. Otherwise they are parsed in a second
+    /// pass.
     mutating func readDocument(_ cursor: inout JSONCursor, _ shared: ParseCache, depth: Int = 0) throws {
         if depth > Self.maxDepth { throw cursor.error("lists within lists, deeper than \(Self.maxDepth)") }
         guard try cursor.peek() == .object else { return try readArray(&cursor, shared, depth) }
@@ -44,7 +46,7 @@ extension ObjectCollector {
             gaps.podLists += 1
             if header.hasMore { gaps.hasMorePods = true }
         }
-        // A taken snapshot says it beside its items.
+        // An Evenkeel snapshot has the server version next to its items.
         if type.kind == "List", var server = header.server { self.server = try APIServerVersion(json: &server) }
         if var items = header.items { return try readItems(&items, of: type.itemType, shared, depth) }
         if header.hasItems || type.isList { return }
@@ -73,7 +75,7 @@ extension ObjectCollector {
             }
             header.items = cursor
             try cursor.skip()
-        // What `kubectl version` and `/version` say is no object.
+        // These keys identify the output of `kubectl version` or `/version`, which is not a Kubernetes object.
         case "serverVersion", "gitVersion":
             header.server = key.is("gitVersion") ? start : cursor
             try cursor.skip()
@@ -92,13 +94,15 @@ extension ObjectCollector {
         }
     }
 
-    /// By node, as a taken snapshot says them in place of all images that nodes have.
+    /// Reads which images with `imagePullPolicy: Never` each node lacks. An Evenkeel snapshot stores only these names,
+    /// instead of each node's full image list.
     private mutating func readMissingImages(_ cursor: inout JSONCursor) throws {
         guard try cursor.peek() == .object else { return try cursor.skip() }
         try cursor.object { missingImages[$1.text] = Set(try $0.strings()) }
     }
 
-    /// By node, as a taken snapshot says them in place of the images of their pods.
+    /// Reads the version of a control plane component on each node. An Evenkeel snapshot stores the versions instead of
+    /// the images of control plane pods.
     private func readVersions(_ cursor: inout JSONCursor) throws -> [String: Version] {
         guard try cursor.peek() == .object else {
             try cursor.skip()
@@ -107,7 +111,8 @@ extension ObjectCollector {
         return try cursor.map().compactMapValues { Version($0) }
     }
 
-    /// What was found out besides the objects when the snapshot was taken.
+    /// Reads one of two lists in an Evenkeel snapshot: the deprecated APIs that are in use, or the kinds that could not
+    /// be listed.
     private mutating func readFindings(_ cursor: inout JSONCursor, areAPIs: Bool) throws {
         guard try cursor.peek() == .array else { return try cursor.skip() }
         for fields in try cursor.list({ try $0.map() }) {
@@ -119,7 +124,7 @@ extension ObjectCollector {
         }
     }
 
-    /// What does not say its kind: a version, the news of a watch, and objects as client libraries write them.
+    /// Reads a document without `kind`: a version, a watch event, or objects as client libraries write them.
     private mutating func readWithoutKind(
         _ header: DocumentHeader,
         from start: JSONCursor,
@@ -143,7 +148,7 @@ extension ObjectCollector {
         }
     }
 
-    /// A bare array, as `jq .items` prints it.
+    /// Reads a bare array, as `jq .items` prints it.
     private mutating func readArray(_ cursor: inout JSONCursor, _ shared: ParseCache, _ depth: Int) throws {
         guard try cursor.peek() == .array, try Self.holdsObjects(cursor) else {
             throw NotKubernetesObjectError.unrecognized
@@ -151,7 +156,7 @@ extension ObjectCollector {
         try readItems(&cursor, of: nil, shared, depth)
     }
 
-    /// Whether the first item of the array is an object of Kubernetes, where there is one.
+    /// True if the array is empty, or its first item is a Kubernetes object.
     private static func holdsObjects(_ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         guard try ahead.peek() == .array else { return false }
@@ -160,7 +165,7 @@ extension ObjectCollector {
         return try ObjectType(ofObjectAt: ahead) != nil || ObjectType(byFieldsOfObjectAt: ahead) != nil
     }
 
-    /// Whether the first item of the array says what it is.
+    /// True if the first item of the array has a `kind`.
     private static func itemsHaveKinds(_ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         guard try ahead.peek() == .array else { return false }

@@ -2,69 +2,71 @@ import ClusterModel
 import KubernetesReleases
 import Support
 
-/// Gathers Kubernetes objects, in whatever packing they come, and makes a cluster of them.
+/// Collects Kubernetes objects from lists, files or single documents, and builds a `Cluster` from them.
 struct ObjectCollector: Sendable {
     var nodes: [Node] = []
-    /// When one of them has reported last.
+    /// The most recent heartbeat of any node.
     var lastReport: Instant?
-    /// The names of all images that a node has, by node; no entry where that is not known.
+    /// The names of each node's images. A node has no entry if its images are unknown.
     var images: [String: Set<String>] = [:]
-    /// What a taken snapshot says in place of that.
+    /// The images with `imagePullPolicy: Never` that each node lacks. An Evenkeel snapshot stores only these names,
+    /// instead of the full lists in `images`.
     var missingImages: [String: Set<String>] = [:]
     var pods: [Pod] = []
-    /// By pod, until they are put in order.
+    /// The data with which each pod was created, in the same order as the collected pods. Invalid after the pods are
+    /// sorted.
     var podOrigins: [PodSpecAtCreation] = []
     var owners = ControllerIndex()
     var budgets: [DisruptionBudget] = []
     var storage = StorageObjects()
-    /// By node and driver.
+    /// The maximum number of attached volumes, by node and CSI driver.
     var volumeLimits: [String: [String: Int]] = [:]
     var devices = DRAObjectIndex()
     var namespaces: [String: Labels] = [:]
-    /// UIDs of the namespace kube-system, which every cluster has once.
+    /// The UIDs of the namespace `kube-system`. Each cluster has exactly one.
     var clusterIDs: Set<String> = []
-    /// Nodes that lead, by component.
+    /// The node of the elected leader, by component.
     var leaders: [String: String] = [:]
-    /// Addresses and names of machines that serve the API.
+    /// The addresses and host names of the API servers.
     var apiHosts: Set<String> = []
-    /// What the API server said of itself.
+    /// The version that the API server reported.
     var server: APIServerVersion?
-    /// By node.
+    /// The API server pods, by node.
     var serverPods: [String: APIServerPod] = [:]
-    /// What a taken snapshot says in place of their images.
+    /// The API server versions by node, which an Evenkeel snapshot stores instead of pod images.
     var snapshotServerVersions: [String: Version] = [:]
-    /// By node; see ``Cluster/memberVersions``.
+    /// The etcd version, by node.
     var etcdVersions: [String: Version] = [:]
     var webhooks: [FailClosedWebhook] = []
-    /// What services select.
+    /// The selector of each Service.
     var services: [PodID: Labels] = [:]
-    /// Those that can be reached from outside of the cluster.
+    /// The Services that are reachable from outside the cluster.
     var externalServices: Set<PodID> = []
-    /// See ``Cluster/dependents``.
+    /// The Services and PersistentVolumes that refer to a host, by host name or address.
     var dependents: [String: Set<String>] = [:]
-    /// See ``Cluster/autoscalers``.
+    /// The name of each workload's HorizontalPodAutoscaler.
     var autoscalers: [WorkloadID: String] = [:]
-    /// Those that limit something.
+    /// The ResourceQuotas that can reject pods.
     var quotas: [PodQuota] = []
-    /// Known kinds that were seen, even if their list was empty.
+    /// The supported kinds that were seen, even in an empty list.
     var kinds: Set<String> = []
     var notes: Set<SnapshotWarning> = []
-    /// Of a snapshot.
+    /// Signs that the snapshot file is incomplete.
     var gaps = SnapshotCompleteness()
-    /// Only a part of the cluster's pods is there.
+    /// True if the input contains only some of the cluster's pods.
     var hasPartialPods = false
     var evidence = PreUpgradeClusterFacts()
-    /// When a taken snapshot's names were replaced.
+    /// The time when the snapshot's names were anonymized.
     var namesReplacedAt: Instant?
-    /// What a snapshot is made of; nil where none is being taken.
+    /// The objects to write to a snapshot. Nil if no snapshot is being taken.
     var keptObjects: SnapshotObjects?
     private var recent: (type: ObjectType, isKnown: Bool, hasAuthor: Bool, hasAddresses: Bool) =
         (ObjectType(), false, false, false)
 
-    /// - Parameter keepsObjects: whether a snapshot is made of what is read.
+    /// - Parameter keepsObjects: true to keep the objects for a snapshot.
     init(keepsObjects: Bool = false) { keptObjects = keepsObjects ? SnapshotObjects() : nil }
 
-    /// Reads one object; what is of no use here is passed over.
+    /// Reads one object, and skips it if its kind is not needed.
     mutating func read(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: ParseCache) throws {
         if type != recent.type {
             let hasAddresses = PreUpgradeClusterFacts.kindsWithAddresses.contains(type.kind)
@@ -86,14 +88,16 @@ struct ObjectCollector: Sendable {
         try keptObjects?.add(type, writtenAs: version, pod, start)
     }
 
-    /// Controllers and kubelets make these, not people.
+    /// Controllers and kubelets create these kinds, so they have no manifest from a user.
     private static let kindsWithoutAuthors: Set<String> = [
         "Pod", "ReplicaSet", "Node", "Lease", "Endpoints", "EndpointSlice", "Event", "Job",
     ]
 
-    /// The API returns objects in a version of its own choice; which one their author uses, the last manifest tells.
+    /// Records the API version in the object's `last-applied-configuration` annotation, if a Kubernetes release removes
+    /// that version. The object's own `apiVersion` does not show what the user wrote, because the server converts
+    /// objects.
     ///
-    /// - Returns: that version; nil where nothing tells it.
+    /// - Returns: the API version of the user's manifest, or nil if it is unknown.
     private mutating func noteVersion(_ type: ObjectType, _ cursor: JSONCursor) -> String? {
         let manifest = "kubectl.kubernetes.io/last-applied-configuration"
         var ahead = cursor
@@ -105,7 +109,8 @@ struct ObjectCollector: Sendable {
                 case "metadata":
                     try head.read(&cursor, annotations: .one(manifest))
                     return false
-                // A taken snapshot has this in place of the manifest.
+                // An Evenkeel snapshot omits the `last-applied-configuration` annotation, and stores only the
+                // manifest's API version in this field.
                 case "writtenAs": written.apiVersion = try cursor.text()
                 default: try cursor.skip()
                 }

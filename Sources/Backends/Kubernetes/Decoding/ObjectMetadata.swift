@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The metadata that every object carries, as far as it matters here.
+/// The fields of an object's `metadata` that Evenkeel uses.
 struct ObjectMetadata {
     var name = ""
     var namespace = ""
@@ -8,23 +8,23 @@ struct ObjectMetadata {
     var resourceVersion = ""
     var generation = 0
     var labels: Labels = [:]
-    /// Those that were asked for.
+    /// Only the annotations that the caller requested.
     var annotations: Labels = [:]
     var isTerminating = false
-    /// When a terminating object's grace is over.
+    /// The `deletionTimestamp`: the end of a terminating object's grace period.
     var endsBy: Instant?
-    /// Of a terminating object.
+    /// The finalizers. Read only for a terminating object.
     var finalizers: [String] = []
-    /// Seconds that a terminating object is given (`deletionGracePeriodSeconds`).
+    /// The `deletionGracePeriodSeconds` of a terminating object.
     var deletionGrace: Int?
     var owner: OwnerReference?
 
-    /// An object that names no namespace is in `default`.
+    /// The object's namespace, or `default` if it has none.
     var namespaceOrDefault: String { namespace.isEmpty ? "default" : namespace }
 
     var id: PodID { PodID(namespace: namespaceOrDefault, name: name) }
 
-    /// Which annotations are kept: they can be long, and most are nobody's business here.
+    /// Selects the annotations to keep. Annotations can be long, and most are not needed.
     enum AnnotationFilter {
         case all
         case one(String)

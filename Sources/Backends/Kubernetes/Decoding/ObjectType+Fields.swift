@@ -1,5 +1,6 @@
 extension ObjectType {
-    /// Fields that only objects of one kind have; the first that is there tells.
+    /// Fields that occur in only one kind of object. The first of these fields that an object has determines the
+    /// object's kind.
     private static let identifyingFields = [
         ("spec.containers", "Pod"), ("status.nodeInfo", "Node"), ("status.allocatable", "Node"),
         ("status.disruptionsAllowed", "PodDisruptionBudget"), ("spec.minAvailable", "PodDisruptionBudget"),
@@ -10,7 +11,8 @@ extension ObjectType {
         ("spec.holderIdentity", "Lease"), ("spec.clusterIP", "Service"), ("spec.finalizers", "Namespace"),
     ]
 
-    /// What an object is that does not say its kind, as client libraries and support tools write them; nil for others.
+    /// Infers the kind of an object without `kind`, as client libraries and support tools write them. Nil if no field
+    /// identifies it.
     init?(byFieldsOfObjectAt cursor: JSONCursor) throws {
         var ahead = cursor
         guard try ahead.peek() == .object else { return nil }

@@ -1,10 +1,11 @@
-/// What an object says it is.
+/// The `kind` and `apiVersion` of a Kubernetes object.
 struct ObjectType: Hashable, Sendable {
     var kind = ""
-    /// Empty where nothing says it.
+    /// Empty if unknown.
     var apiVersion = ""
 
-    /// The API groups of the kinds that matter; other groups have kinds of the same names.
+    /// The API group of each supported kind. The group must be checked, because other groups have kinds with the same
+    /// names.
     private static let groups: [String: String] = [
         "DaemonSet": "apps", "Deployment": "apps", "ReplicaSet": "apps", "StatefulSet": "apps",
         "ReplicationController": "", "Job": "batch",
@@ -30,13 +31,13 @@ struct ObjectType: Hashable, Sendable {
 
     var isList: Bool { kind.hasSuffix("List") }
 
-    /// What the items of a list of this kind are, unless each says its own.
+    /// The type of the items of this list kind. Nil for `List`, whose items have their own kinds, and for non-lists.
     var itemType: ObjectType? {
         guard isList, kind != "List" else { return nil }
         return ObjectType(kind: String(kind.dropLast(4)), apiVersion: apiVersion)
     }
 
-    /// Reads on in an object only until both are known; nil where it does not say its kind.
+    /// Reads an object only until `kind` and `apiVersion` are found. Nil if it has no `kind`.
     init?(ofObjectAt cursor: JSONCursor) throws {
         var ahead = cursor
         guard try ahead.peek() == .object else { return nil }

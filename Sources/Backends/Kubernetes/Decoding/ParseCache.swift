@@ -1,26 +1,26 @@
 import ClusterModel
 
-/// What the objects of one buffer have in common, read once.
+/// Caches the values that the objects in one JSON buffer have in common, so that each is parsed once.
 ///
-/// Holds pointers into that buffer, and must not outlive it.
+/// The cache holds pointers into the buffer, and must not outlive it.
 final class ParseCache {
-    /// The pages that the bytes lie in, if they can be given back.
+    /// Releases the memory pages that were already parsed. Nil unless the buffer is a memory-mapped file.
     private let pages: MappedPageReleaser?
     private var texts = JSONValueCache<String?>()
     var labels = JSONValueCache<Labels>()
     var owners = JSONValueCache<OwnerReference?>()
     var containerResources = JSONValueCache<ContainerResources>()
     var ports = JSONValueCache<[ContainerPort]>()
-    /// What nodes have: those of one machine type have the same.
+    /// The cache of parsed node capacities. Nodes of one machine type have the same capacity.
     var amounts = JSONValueCache<Resources>()
     var tolerations = JSONValueCache<TolerationList>()
     var affinities = JSONValueCache<RequiredAffinity>()
     var spreads = JSONValueCache<[UnresolvedSpreadConstraint]>()
-    /// When one of the nodes has reported last.
+    /// The most recent heartbeat of any node.
     private(set) var lastReport: Instant?
-    /// One of them says whether it is Ready.
+    /// True if at least one node has a Ready condition.
     var hasNodeReadiness = false
-    /// Those of the pod before: pods of one workload mostly come one after another.
+    /// The containers of the previous pod. Pods of one workload are usually adjacent.
     private var previousContainers: SharedContainerSpecs?
 
     func containers(_ footprint: PodResourceSpec, areAsAdmitted: Bool) -> SharedContainerSpecs {
@@ -34,14 +34,15 @@ final class ParseCache {
         return containers
     }
 
-    /// The pod before.
+    /// The previous pod with its JSON bytes, for reuse if the next pod is nearly identical.
     private var previousPod: PodParseCache?
-    /// What is known so far of the pod that is being read.
+    /// The record of the pod that is being parsed, which becomes `previousPod` for the next pod.
     private var currentPod: PodParseCache?
 
     init(pages: MappedPageReleaser? = nil) { self.pages = pages }
 
-    /// Reads a pod of a list. If it has the same template as the pod before, only its name, node and times are read.
+    /// Parses a pod of a list. If it has the same template as the previous pod, only its name, node and times are
+    /// parsed.
     func pod(_ cursor: inout JSONCursor) throws -> (Pod, PodSpecAtCreation) {
         if let equivalent = try previousPod?.equivalentPod(at: &cursor, self) { return equivalent }
         currentPod = PodParseCache(cursor)
@@ -61,15 +62,17 @@ final class ParseCache {
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PodSpecAtCreation(pod, reading, self)
-        // The names of these volumes' claims are made of the pod's; of static pods the commands tell something, too.
-        // Only pods of one template surely mount their folders alike.
+        // Some parsed pods cannot be reused for the next pod. The claim names of ephemeral volumes depend on the pod's
+        // name. For static pods, the container commands must be read. Volume mounts are not compared, so a pod with
+        // `hostPath` or `emptyDir` volumes is reused only if a controller created it from a template.
         let areFoldersAlike = !hasFolders || pod.owner?.recreatesPods == true
         let isReusable = reading.ephemeralVolumes.isEmpty && !pod.isMirror && areFoldersAlike
         previousPod = isReusable ? currentPod?.finished(pod, make, at: cursor) : nil
         return (pod, make)
     }
 
-    /// Reads what another pod may have otherwise and yet be a twin of this one.
+    /// Reads a field that may differ between pods of the same template, such as the name. Records the field's byte
+    /// range for ``PodParseCache``.
     func variableField<Value>(
         _ part: PodParseCache.PerPodField,
         _ cursor: inout JSONCursor,
@@ -81,10 +84,11 @@ final class ParseCache {
         return value
     }
 
-    /// Passes over what decides nothing.
+    /// Skips a value that Evenkeel does not need. Records the value's byte range, so that the next pod may differ in
+    /// this range.
     func skip(_ cursor: inout JSONCursor) throws { try variableField(.ignored, &cursor) { try $0.skip() } }
 
-    /// Passes over a field that is not read; see ``JSONCursor/skip(_:knowing:)``.
+    /// Skips a field that is not parsed. Returns the field's name if it is unknown and not empty.
     func skip(_ cursor: inout JSONCursor, _ name: JSONStringSlice, knowing known: FieldNameSet) throws -> String? {
         if !known.contains(name) { return try cursor.skip(name, knowing: known) }
         try skip(&cursor)
@@ -97,9 +101,9 @@ final class ParseCache {
 
     func noteReadySince(_ moment: JSONStringSlice) { currentPod?.assignField(moment, .readySince) }
 
-    /// Says that most of what lies before the cursor is not needed any more.
+    /// Releases the memory pages before the cursor, which are mostly no longer needed.
     func releasePages(_ cursor: JSONCursor) { pages?.release(before: cursor.offset) }
 
-    /// A text that many objects hold, such as a namespace or a node's name.
+    /// Reads a string that many objects share, such as a namespace or a node name.
     func text(_ cursor: inout JSONCursor) throws -> String? { try texts.value(&cursor) { try $0.scalar() } }
 }

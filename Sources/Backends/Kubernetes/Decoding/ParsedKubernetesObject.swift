@@ -1,9 +1,9 @@
 import ClusterModel
 import Support
 
-/// An object of a kind that matters here.
+/// A parsed Kubernetes object of a kind that Evenkeel uses.
 enum ParsedKubernetesObject {
-    /// With the names of all its images, where they are known.
+    /// A node, with the names of all its images if they are known.
     case node(Node, images: Set<String>?)
     case pod(Pod, PodSpecAtCreation)
     case budget(DisruptionBudget)
@@ -26,9 +26,9 @@ enum ParsedKubernetesObject {
     case recommendation(VPARecommendation)
     case autoscaler(HorizontalPodAutoscaler)
 
-    /// Reads an object of a known type.
+    /// Parses an object of a known type.
     ///
-    /// - Throws: `JSONError` that names the object.
+    /// - Throws: a `JSONError` that names the object.
     init(_ type: ObjectType, _ cursor: inout JSONCursor, _ shared: ParseCache) throws {
         let start = cursor
         do {
@@ -136,7 +136,8 @@ enum ParsedKubernetesObject {
         }
     }
 
-    /// Who an object is that cannot be read, as far as it says so before it breaks.
+    /// Names an object that cannot be parsed, for the error message. Uses the metadata that is readable before the
+    /// error.
     private static func subject(_ type: ObjectType, _ start: JSONCursor) -> String {
         var ahead = start
         var head = ObjectMetadata()

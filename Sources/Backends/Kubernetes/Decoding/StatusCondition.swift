@@ -1,15 +1,14 @@
-/// One entry of a status's conditions.
+/// One entry of `status.conditions`.
 struct StatusCondition {
     private var type: JSONStringSlice?
     private(set) var isTrue = false
     private(set) var reason: JSONStringSlice?
     private(set) var message: JSONStringSlice?
-    /// When its status was another one last.
     private(set) var lastTransitionTime: JSONStringSlice?
-    /// When it was looked at last; nodes say so.
+    /// The time of the last report. Only node conditions have it.
     private(set) var lastHeartbeatTime: JSONStringSlice?
 
-    /// Its type.
+    /// The condition's `type`.
     var name: String { type?.text ?? "" }
 
     func `is`(_ name: StaticString) -> Bool { type?.is(name) ?? false }

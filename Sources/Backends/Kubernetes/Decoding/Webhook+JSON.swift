@@ -1,18 +1,19 @@
 import ClusterModel
 
-/// A webhook of a ValidatingWebhookConfiguration or MutatingWebhookConfiguration that must answer.
+/// A validating or mutating webhook with `failurePolicy: Fail`, as parsed from its configuration.
 struct FailClosedWebhook: Hashable, Sendable {
     var name = ""
-    /// See ``AdmissionWebhook/configuration``.
+    /// The kind and name of the webhook's configuration object.
     var configuration = ""
-    /// Nil where it is reached by an address.
+    /// The webhook's Service. Nil if the webhook is called by URL.
     var service: PodID?
     var scope = AdmissionWebhook.Scope()
     var hasConditions = false
     var namespaceSelector = LabelSelector()
     var objectSelector = LabelSelector()
 
-    /// The webhooks of a configuration that must answer; `Fail` is the default of `admissionregistration.k8s.io/v1`.
+    /// Parses the webhooks that have a Service and `failurePolicy: Fail`, the default in
+    /// `admissionregistration.k8s.io/v1`.
     static func required(by cursor: inout JSONCursor) throws -> [FailClosedWebhook] {
         var found: [FailClosedWebhook] = []
         try cursor.array { cursor in
@@ -52,7 +53,7 @@ struct FailClosedWebhook: Hashable, Sendable {
     private static func scope(_ cursor: inout JSONCursor) throws -> AdmissionWebhook.Scope {
         var scope = AdmissionWebhook.Scope()
         try cursor.array { cursor in
-            // Others have kinds of their own, whatever they are called.
+            // Only the core API group counts. A resource with the same name in another group is a different kind.
             var groups = [""]
             var operations: [String] = []
             var resources: [String] = []
@@ -81,13 +82,13 @@ struct FailClosedWebhook: Hashable, Sendable {
     }
 }
 
-/// What a service selects.
+/// The selector of a Service, and how the Service is exposed.
 struct ServiceSelector {
     var id: PodID
     var labels: Labels = [:]
-    /// It can be reached from outside of the cluster.
+    /// True for a LoadBalancer or NodePort Service.
     var isExternal = false
-    /// Addresses of machines at which people reach it (`externalIPs`).
+    /// The Service's `externalIPs`.
     var externalIPs: [String] = []
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {

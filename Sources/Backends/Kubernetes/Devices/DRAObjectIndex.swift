@@ -18,19 +18,20 @@ enum DRAObject {
     }
 }
 
-/// What drivers offer, what is claimed of it, and who uses which claim.
+/// All Dynamic Resource Allocation objects of a cluster, and the claims that each pod uses.
 struct DRAObjectIndex: Sendable {
     private(set) var claims: [ClaimID: DeviceClaim] = [:]
     private(set) var templates: [ClaimID: DeviceClaim] = [:]
     private(set) var classes: [String: DeviceClass] = [:]
     private(set) var slices: [String: DeviceSlice] = [:]
     private(set) var taintRules: [String: DeviceTaintRule] = [:]
-    /// Unfinished pods that claim devices.
+    /// The claims of each unfinished pod that uses devices.
     private(set) var users: [PodID: [ResourceClaimReference]] = [:]
 
     var isEmpty: Bool { classes.isEmpty && slices.isEmpty && users.isEmpty }
 
-    /// Without claims, what could not be read about devices changes no plan.
+    /// True if any ResourceClaim exists or any pod uses one. If not, a plan is correct even if the other DRA objects
+    /// cannot be read.
     var hasClaims: Bool { !users.isEmpty || !claims.isEmpty }
 
     mutating func put(_ object: DRAObject, gone: Bool) {
@@ -43,7 +44,7 @@ struct DRAObjectIndex: Sendable {
         }
     }
 
-    /// - Returns: whether the pod has, or had, a say in what is claimed.
+    /// - Returns: true if the pod's claims have changed.
     mutating func putUser(_ pod: Pod, _ uses: [ResourceClaimReference], gone: Bool = false) -> Bool {
         if uses.isEmpty, users.isEmpty { return false }
         let uses = gone || pod.isFinished || uses.isEmpty ? nil : uses
@@ -60,7 +61,7 @@ struct DRAObjectIndex: Sendable {
         users.merge(other.users) { $1 }
     }
 
-    /// Takes the objects of one kind as `listed` has them.
+    /// Replaces the objects of one kind with those in `listed`.
     mutating func replace(_ kind: String, by listed: DRAObjectIndex) {
         switch kind {
         case "ResourceClaim": claims = listed.claims

@@ -1,16 +1,16 @@
 import ClusterModel
 
-/// How much of something a selector wants a device to have: `device.capacity["DOMAIN"].NAME.compareTo(quantity("40Gi")) >= 0`.
+/// A device selector that compares a capacity: `device.capacity["DOMAIN"].NAME.compareTo(quantity("40Gi")) >= 0`.
 struct DeviceCapacitySelector: Hashable, Sendable {
     private let domain: String
     private let name: String
     private let comparison: String
-    /// In thousandths.
+    /// The quantity to compare with, in thousandths.
     private let amount: Int64
 
     private static let comparisons = [">=", "<=", "==", ">", "<"]
 
-    /// Nil for any other expression.
+    /// Parses a CEL capacity comparison. Nil for any other expression.
     init?(_ expression: Substring) {
         var text = CELScanner(expression)
         guard text.take("device.capacity["), let domain = text.takeQuoted(), text.take("]."),
@@ -21,7 +21,7 @@ struct DeviceCapacitySelector: Hashable, Sendable {
         (self.domain, self.name, self.comparison, self.amount) = (domain, name, order, amount)
     }
 
-    /// What a driver says without a domain is in its own.
+    /// True if the device meets the condition. A capacity name without a domain belongs to the driver's domain.
     func isMet(by device: DeviceSlice.Device, of driver: String) -> Bool {
         let own = domain == driver ? device.capacities[name] : nil
         guard let size = device.capacities["\(domain)/\(name)"] ?? own else { return false }
@@ -35,7 +35,7 @@ struct DeviceCapacitySelector: Hashable, Sendable {
     }
 }
 
-/// What is left of an expression, read from its beginning; white space means nothing.
+/// Reads a CEL expression from left to right, and skips white space before tokens.
 private struct CELScanner {
     private var text: Substring
 

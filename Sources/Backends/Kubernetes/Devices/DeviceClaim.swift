@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// A ResourceClaim, or the template of one.
+/// A ResourceClaim or a ResourceClaimTemplate.
 struct DeviceClaim: Hashable, Sendable {
     var id = ClaimID(namespace: "", name: "")
     private(set) var requests: [DeviceRequest] = []
-    /// Its devices must have, or must not have, something in common.
+    /// True if the claim requires its devices to share an attribute, or to differ in one.
     private(set) var hasConstraints = false
     private(set) var allocation: [AllocatedDevice] = []
 
@@ -48,18 +48,18 @@ struct DeviceClaim: Hashable, Sendable {
         }
     }
 
-    /// Why nobody here can count what it takes; nil where it can be counted.
+    /// The reason why Evenkeel cannot count the devices that this claim needs. Nil if it can.
     var obstacle: String? {
         if hasConstraints, requests.reduce(0, { $0 + $1.count }) > 1 { return "wants devices that match one another" }
         return requests.lazy.compactMap(\.obstacle).first
     }
 }
 
-/// A device that a claim holds.
+/// A device that is allocated to a ResourceClaim.
 struct AllocatedDevice: Hashable, Sendable {
     var request: String
     var device: DeviceID
-    /// Somebody looks at it, and takes it from nobody.
+    /// True for `adminAccess`: the claim monitors the device, and other claims can still allocate it.
     var hasAdminAccess: Bool
 
     init(_ fields: [String: String]) {
@@ -69,16 +69,16 @@ struct AllocatedDevice: Hashable, Sendable {
     }
 }
 
-/// So many devices of a class that some expressions hold for.
+/// One request of a ResourceClaim: a number of devices of a class that match some selectors.
 struct DeviceRequest: Hashable, Sendable {
     private(set) var name = ""
     private(set) var deviceClass = ""
-    /// In CEL.
+    /// CEL expressions that the devices must match.
     private(set) var selectors: [String] = []
     private(set) var count: Int64 = 1
     private(set) var obstacle: String?
 
-    /// Reads the form of every version of the API; `v1beta1` has the details beside the name.
+    /// Parses all API versions. In `v1beta1` the fields are next to the name, not under `exactly`.
     init(json cursor: inout JSONCursor) throws {
         try cursor.object { cursor, key in
             if key.is("name") { name = try cursor.text() } else { try read(key, &cursor) }

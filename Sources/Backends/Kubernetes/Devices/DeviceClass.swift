@@ -1,12 +1,12 @@
-/// A DeviceClass: what is common to the devices that claims ask for.
+/// A DeviceClass: the selectors that all requests for this class share.
 struct DeviceClass: Hashable, Sendable {
     private(set) var name = ""
-    /// In CEL; all must hold.
+    /// CEL expressions. A device must match all of them.
     private(set) var selectors: [String] = []
-    /// Pods get such a device by this extended resource too.
+    /// The extended resource by which pods can also request a device of this class.
     private(set) var extendedResource: String?
 
-    /// Before the name of a class, this is the extended resource that each class has.
+    /// This prefix plus the class name is the implicit extended resource of each class.
     static let resourcePrefix = "deviceclass.resource.kubernetes.io/"
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -37,20 +37,21 @@ struct DeviceClass: Hashable, Sendable {
     }
 }
 
-/// Which devices a request accepts.
+/// Decides which DRA devices a request accepts, without a CEL evaluator.
 ///
-/// Expressions are not evaluated. What asks for a driver or for an amount is understood; for anything else, a device will do
-/// that is like the one in use in everything that the expression mentions.
+/// Expressions that compare the driver or a capacity are evaluated directly. For any other expression, a device that is
+/// already allocated to the request serves as an example. Another device is accepted if it equals the example in every
+/// attribute that the expression mentions.
 struct DeviceFilter: Hashable, Sendable {
-    /// Nil accepts every driver.
+    /// The required driver. Nil accepts every driver.
     private var driver: String?
     private var capacitySelectors: [DeviceCapacitySelector] = []
     private var expressions: [String] = []
-    /// Nil where every device of the driver will do.
+    /// The attribute values that a device must have. Nil accepts every device of the driver.
     private var attributes: [String: String]?
 
-    /// - Parameter example: a device that the request has; nil where it has none.
-    /// - Returns: nil where nobody here can tell.
+    /// - Parameter example: a device that is allocated to the request, if any.
+    /// - Returns: nil if the accepted devices cannot be determined.
     init?(_ selectors: [String]?, example: (id: DeviceID, device: DeviceSlice.Device)?) {
         for part in (selectors ?? []).flatMap(Self.parts) {
             if let driver = Self.driver(in: part) {
@@ -73,7 +74,8 @@ struct DeviceFilter: Hashable, Sendable {
         return attributes.map { $0 == mentionedAttributes(device.attributes) } ?? true
     }
 
-    /// Those that the expressions name. Without expressions, or where one goes over all that a device has, all of them.
+    /// Returns the device attributes that the CEL expressions mention. Returns all attributes if there are no
+    /// expressions, or if an expression uses a CEL macro.
     private func mentionedAttributes(_ traits: [String: String]) -> [String: String] {
         let usesMacro = expressions.contains { text in Self.macros.contains { text.contains($0) } }
         if expressions.isEmpty || usesMacro { return traits }
@@ -85,7 +87,7 @@ struct DeviceFilter: Hashable, Sendable {
 
     private static let macros = [".exists(", ".exists_one(", ".all(", ".filter(", ".map(", "cel.bind("]
 
-    /// What must hold side by side; the whole expression where it is not made of such parts alone.
+    /// Splits a conjunction at `&&`. Returns the whole expression if it is not a plain conjunction.
     private static func parts(of expression: String) -> [Substring] {
         let parts = expression.split(separator: "&&")
         let isPlain = !expression.contains("||") && !expression.contains("?")

@@ -1,24 +1,26 @@
 import ClusterModel
 
-/// Counts devices by what requests accept.
+/// Counts the DRA devices that nodes offer and pods claim. Devices are grouped by the `DeviceFilter` that accepts them.
 ///
-/// Where two requests accept some of the same devices, each takes from what the other one counts: a driver hands out the
-/// first device that will do, not the one that others need least.
+/// If two filters accept some of the same devices, a claim is counted for both filters. The scheduler allocates the
+/// first matching device, which may be a device that both filters accept.
 struct DeviceCounter {
     private let objects: DRAObjectIndex
     private let requested: Set<String>
-    /// The devices of the newest generation of their pools.
+    /// The devices in the newest generation of each pool.
     private var devices: [DeviceID: DeviceSlice.Device] = [:]
     private var users: [ClaimID: Int] = [:]
     private var filterIndices: [DeviceFilter: Int] = [:]
     private var names: [String] = []
-    /// Further names of the same devices, by filter.
+    /// Additional extended resource names under which pods can request the same devices. Indexed by the position of the
+    /// `DeviceFilter` that accepts the devices.
     private var aliases: [Int: [String]] = [:]
-    /// By pod and filter.
+    /// The number of devices that each pod requests. The inner key is the position of the `DeviceFilter` that accepts
+    /// the devices.
     private var wanted: [PodID: [Int: Int64]] = [:]
     private var uncounted: [PodID: String] = [:]
 
-    /// - Parameter requested: the extended resources that pods ask for.
+    /// - Parameter requested: the extended resources that pods request.
     static func devices(_ objects: DRAObjectIndex, requested: Set<String> = []) -> DeviceInventory {
         if objects.isEmpty { return DeviceInventory() }
         var count = DeviceCounter(objects, requested)
@@ -47,7 +49,8 @@ struct DeviceCounter {
 
     private mutating func count() -> DeviceInventory {
         for (name, deviceClass) in objects.classes.sorted(by: { $0.key < $1.key }) {
-            // Every class has a resource of its own beside the one that it names (`ResourceDeviceClassPrefix`).
+            // Pods can request a device of a DeviceClass by two extended resource names. One is in the class's spec;
+            // the other is implicit: `ResourceDeviceClassPrefix` plus the class name.
             let own = DeviceClass.resourcePrefix + name
             let resources = [deviceClass.extendedResource, requested.contains(own) ? own : nil].compactMap(\.self)
             if resources.isEmpty { continue }
@@ -62,7 +65,9 @@ struct DeviceCounter {
         return result()
     }
 
-    /// - Returns: why it cannot be counted, if so.
+    /// Adds the devices of one ResourceClaim to the pod's counts in `wanted`.
+    ///
+    /// - Returns: the reason why the claim's devices cannot be counted, or nil on success.
     private mutating func count(_ use: ResourceClaimReference, of pod: PodID, _ wanted: inout [Int: Int64]) -> String? {
         let id = use.claim.map { ClaimID(namespace: pod.namespace, name: $0) }
         let template = use.template.map { ClaimID(namespace: pod.namespace, name: $0) }
@@ -101,7 +106,7 @@ struct DeviceCounter {
         return names.count - 1
     }
 
-    /// A device that a claim of this class holds.
+    /// Returns any device that is allocated to a claim of this class.
     private func example(of deviceClass: String) -> (id: DeviceID, device: DeviceSlice.Device)? {
         for claim in objects.claims.values.sorted(by: { $0.id < $1.id }) {
             guard let request = claim.requests.first(where: { $0.deviceClass == deviceClass }) else { continue }
@@ -140,7 +145,8 @@ extension DeviceCounter {
         )
     }
 
-    /// Devices of claims that are not counted with a pod.
+    /// The devices that are in use, but are not included in any pod's device count. These devices are allocated to
+    /// other ResourceClaims.
     private func takenByOthers() -> Set<DeviceID> {
         let counted = Set(
             wanted.keys.flatMap { pod in

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Where a device is found.
+/// Identifies a device by driver, pool and name.
 struct DeviceID: Hashable, Sendable {
     var driver: String
     var pool: String
@@ -12,21 +12,21 @@ struct DeviceSlice: Hashable, Sendable {
     private(set) var name = ""
     private(set) var driver = ""
     private(set) var pool = ""
-    /// Of a pool, only the slices of the newest generation count.
+    /// The generation of the device pool. Slices of older generations are outdated, and are ignored.
     private(set) var generation = 0
     private(set) var devices: [Device] = []
 
     struct Device: Hashable, Sendable {
         var name = ""
-        /// Nil where several nodes reach it.
+        /// The device's node. Nil if several nodes can use the device.
         var node: String?
-        /// What selectors may ask for, by name, as JSON.
+        /// The attributes and capacities that selectors can test, by name, as JSON text.
         var attributes: [String: String] = [:]
-        /// Its capacity by name, in thousandths.
+        /// The device's capacities by name, in thousandths.
         var capacities: [String: Int64] = [:]
-        /// It is whole, and goes to one claim at a time.
+        /// True if the device is not a partition, and only one claim at a time can use it.
         var isExclusive = true
-        /// Its driver, or somebody else, keeps new claims away.
+        /// True if a taint keeps new claims off the device.
         var isTainted = false
     }
 
@@ -67,7 +67,7 @@ extension DeviceSlice.Device {
 
     private mutating func read(_ key: JSONStringSlice, _ cursor: inout JSONCursor) throws {
         switch key {
-        // `v1beta1` has the details one level deeper.
+        // In `v1beta1` the fields are nested under `basic`.
         case "basic": try cursor.object { try read($1, &$0) }
         case "nodeName": node = try cursor.scalar()
         case "attributes": try cursor.object { attributes[$1.text] = try $0.json() }
@@ -94,7 +94,7 @@ extension DeviceSlice.Device {
 }
 
 extension JSONCursor {
-    /// The next value as it is written.
+    /// Returns the next value as raw JSON text.
     fileprivate mutating func json() throws -> String {
         skipSpace()
         let start = offset

@@ -1,7 +1,7 @@
 /// A DeviceTaintRule: an administrator keeps new claims away from some devices.
 struct DeviceTaintRule: Hashable, Sendable {
     private(set) var name = ""
-    /// Nil selects no device, and an empty one selects all.
+    /// The device selector. Nil selects no device, and an empty selector selects all.
     private var selector: [String: String]?
     private var effect = ""
 
@@ -26,7 +26,8 @@ struct DeviceTaintRule: Hashable, Sendable {
         }
     }
 
-    /// The alpha API could also select by class or expression. Such a rule counts for too many devices, which is the safe side.
+    /// True if the rule taints this device. The class and expression selectors of the alpha API are ignored. So too
+    /// many devices may count as tainted, which only makes a plan more cautious.
     func taints(_ device: DeviceID) -> Bool {
         guard let selector, effect != "None" else { return false }
         let fields = [("driver", device.driver), ("pool", device.pool), ("device", device.name)]

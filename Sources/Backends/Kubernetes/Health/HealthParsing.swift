@@ -2,14 +2,14 @@ import BackendAPI
 import ClusterModel
 
 extension HealthCheck {
-    /// Reads a line of a verbose answer, for example `[+]ping ok` or `[-]etcd failed: reason withheld`.
+    /// Parses a line of `/readyz?verbose`, for example `[+]ping ok` or `[-]etcd failed: reason withheld`.
     init?(line: some StringProtocol) {
         guard line.hasPrefix("[+]") || line.hasPrefix("[-]") else { return nil }
         self.init(name: String(line.dropFirst(3).prefix { $0 != " " }), isPassed: line.hasPrefix("[+]"))
     }
 }
 
-/// The size of etcd's database, by the name that the server's version has for it.
+/// Parses the size of etcd's database from API server metrics. The metric's name depends on the server's version.
 enum EtcdSizeMetric {
     private static let names = [
         "apiserver_storage_size_bytes{", "apiserver_storage_db_total_size_in_bytes{", "etcd_db_total_size_in_bytes{",

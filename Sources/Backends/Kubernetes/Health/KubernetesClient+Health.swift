@@ -3,7 +3,7 @@ package import ClusterModel
 import Foundation
 import Support
 
-/// Looking at a cluster's health. What may not be read is left out and named.
+/// Builds the cluster's health report. If RBAC forbids reading some of the data, the report names the missing parts.
 extension KubernetesClient: HealthSource {
     package func healthReport() async throws -> HealthReport {
         var report = HealthReport()
@@ -19,20 +19,20 @@ extension KubernetesClient: HealthSource {
         return report
     }
 
-    /// Nil where this client has no certificate of its own.
+    /// The expiry time of the client certificate. Nil if the kubeconfig has none.
     package func clientCertificateExpiry() async throws -> Instant? {
         try await transport.currentClient().config.certificate.flatMap { try KubeconfigTLS.expiry(of: $0) }
     }
 
-    /// The deprecated APIs that somebody has used since the server started.
+    /// The deprecated APIs that clients have used since the server started.
     ///
-    /// - Throws: `ControlError`; `refused` where the server's metrics may not be read.
+    /// - Throws: `ControlError`; `refused` if the user may not read the server's metrics.
     package func deprecatedAPIs() async throws -> [DeprecatedAPI] { try await metrics().0 }
 
-    /// kubeadm keeps its own configuration in ConfigMaps, and that of the kubelets and of kube-proxy. A cluster without kubeadm has
-    /// none of them.
+    /// Reads the ConfigMaps in which kubeadm stores its own configuration and that of the kubelets and kube-proxy. A
+    /// cluster without kubeadm has none.
     ///
-    /// If one of them cannot be read, the evidence says so, and has what the others show.
+    /// If a ConfigMap cannot be read, the result has that error and the other ConfigMaps.
     package func configuration() async throws -> PreUpgradeClusterFacts {
         let names = ["kubeadm-config", "kubelet-config", "kube-proxy"]
         return try await withThrowingTaskGroup(of: (String, PreUpgradeClusterFacts).self) { group in
@@ -61,9 +61,9 @@ extension KubernetesClient: HealthSource {
         return evidence
     }
 
-    /// Asks the API once whether it is ready. Whoever may not ask is answered, too.
+    /// Checks `/readyz` once. A 401 or 403 counts as ready.
     ///
-    /// - Throws: `ControlError` where it does not answer.
+    /// - Throws: `ControlError` if the server does not answer.
     package func isReady() async throws -> Bool {
         let request = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         do {
@@ -73,8 +73,11 @@ extension KubernetesClient: HealthSource {
         }
     }
 
-    /// An API server whose etcd is away keeps its watches open and silent, and answers `/readyz` with 500. Other checks can
-    /// fail while watches work, so a read decides: a list without a `resourceVersion` needs etcd (kubernetes.io, API concepts).
+    /// Checks that the API server can reach etcd. Without etcd, the server's watches stay open but send nothing, and
+    /// `/readyz` returns 500.
+    ///
+    /// `/readyz` can also fail for reasons that do not affect watches. So after a failed `/readyz`, a list request
+    /// without a `resourceVersion` decides. Such a request needs etcd (kubernetes.io, API concepts).
     package func confirmLiveState() async throws {
         let readiness = APITransport.Request(path: "/readyz", purpose: "get /readyz", isUrgent: true)
         let read = APITransport.Request(
@@ -100,14 +103,14 @@ extension KubernetesClient: HealthSource {
         do {
             try await body(&report)
         } catch ClusterAPIError.unreachable(let text) where report.checks.isEmpty {
-            // A server that has not even told its health is not worth further requests.
+            // If even the health checks are unreachable, send no further requests.
             throw ClusterAPIError.unreachable(text)
         } catch let error as ClusterAPIError {
             report.skippedChecks.append("\(section): \(error)")
         }
     }
 
-    /// A failed check makes the whole answer a 500, which says which.
+    /// Reads `/readyz` and `/livez`. If a check fails, the status is 500 and the body names the check.
     private func readChecks(_ report: inout HealthReport) async throws {
         for path in ["/readyz", "/livez"] {
             let request = APITransport.Request(path: "\(path)?verbose", purpose: "get \(path)")
@@ -131,7 +134,7 @@ extension KubernetesClient: HealthSource {
         }
     }
 
-    /// Reads an HTTP date, as `Wed, 25 Nov 2026 10:00:00 GMT`.
+    /// Parses an HTTP date, such as `Wed, 25 Nov 2026 10:00:00 GMT`.
     static func instant(httpDate text: String) -> Instant? {
         let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
         let fields = text.split(separator: " ")
@@ -148,11 +151,12 @@ extension KubernetesClient: HealthSource {
             let errorResponse = try await self.transport.stream(request, opened: {}) { line in
                 let text = String(decoding: line, as: UTF8.self)
                 if let api = DeprecatedAPI(metric: text) { found.insert(api) }
-                // One for each of etcd's endpoints.
+                // The metric has one value for each etcd endpoint. Take the largest.
                 if let size = EtcdSizeMetric.bytes(metric: text) { bytes = max(bytes ?? 0, size) }
                 return true
             }
-            // A server that has no metrics at all is not reported, like any other API that it does not have.
+            // Ignore a 404 from the metrics endpoint. The health report does not mention APIs that the server does not
+            // serve.
             if let errorResponse, errorResponse.status != 404 {
                 throw APIStatus(errorResponse).failure(request, at: self.transport.server)
             }
@@ -176,7 +180,7 @@ extension KubernetesClient: HealthSource {
         }
     }
 
-    /// What `read` finds in each object of a list, which may change between its pages.
+    /// Applies `read` to each object of a paged list, and joins the results. The list may change between pages.
     private func pages<Found>(
         of path: String,
         _ purpose: String,

@@ -4,7 +4,10 @@ import Foundation
 import HTTP
 import Support
 
-/// Pods that a server refuses to make do not come back once they have left, and their controllers may not say so.
+/// Tests the pod templates of workloads by creating a pod in a server-side dry run.
+///
+/// If the API server rejects a template, an evicted pod gets no replacement. The workload's controller may not report
+/// this problem.
 extension KubernetesClient {
     private static let templateKinds = [
         ("Deployment", "deployments"), ("StatefulSet", "statefulsets"), ("DaemonSet", "daemonsets"),
@@ -23,7 +26,7 @@ extension KubernetesClient {
         return trial
     }
 
-    /// A pod of each workload of a kind, as JSON.
+    /// Returns one pod manifest in JSON for each workload of a kind.
     private func pods(of kind: String, _ plural: String) async throws -> [(WorkloadID, String)] {
         let request = APITransport.Request(path: "/apis/apps/v1/\(plural)", purpose: "list \(plural)")
         let bytes = try await retryPolicy.run {
@@ -41,7 +44,7 @@ extension KubernetesClient {
         guard let name = metadata?["name"] as? String, let namespace = metadata?["namespace"] as? String,
             let template = spec?["template"] as? [String: Any], var pod = template["spec"] as? [String: Any]
         else { return nil }
-        // A StatefulSet puts the claims that it makes among the volumes.
+        // A StatefulSet adds the claims from `volumeClaimTemplates` to the pod's volumes.
         let claims = (spec?["volumeClaimTemplates"] as? [[String: Any]] ?? [])
             .compactMap { ($0["metadata"] as? [String: Any])?["name"] as? String }
         pod["volumes"] =
@@ -56,9 +59,9 @@ extension KubernetesClient {
         return (WorkloadID(kind: kind, namespace: namespace, name: name), String(decoding: data, as: UTF8.self))
     }
 
-    /// Why the server would not make the pod; nil where it would.
+    /// The reason why the server would reject the pod. Nil if it would create the pod.
     ///
-    /// - Throws: `ControlError.refused` where nobody here may make pods.
+    /// - Throws: `ControlError.refused` if the user may not create pods.
     private func rejectionReason(of pod: String, in namespace: String) async throws -> String? {
         let request = APITransport.Request(
             method: .POST,
@@ -74,7 +77,7 @@ extension KubernetesClient {
             if isForbidden || status.code == 401 || status.code >= 429 && !status.isDenial {
                 throw status.failure(request, at: self.transport.server)
             }
-            // The pod that leaves makes room for it.
+            // Ignore an exceeded quota: the evicted pod frees its share for the replacement pod.
             return status.message.contains("exceeded quota") ? nil : status.message
         }
     }

@@ -1,6 +1,6 @@
 import BackendAPI
 
-/// A node or a pod as far as its health goes.
+/// The status fields of a node or a pod that the health report needs.
 struct ObjectHealthStatus {
     struct Condition {
         var type: String
@@ -11,7 +11,7 @@ struct ObjectHealthStatus {
     var head = ObjectMetadata()
     var conditions: [Condition] = []
     private var phase = ""
-    /// A container that waits, and for what.
+    /// The first container in the waiting state, with its reason.
     private var waiting: (name: String, reason: String, message: String)?
     private var restarts = 0
 
@@ -66,7 +66,7 @@ struct ObjectHealthStatus {
         restarts = count
     }
 
-    /// What is wrong with the pod; nil where nothing is.
+    /// The pod's problem. Nil if it has none.
     var problem: PodProblem? {
         if head.isTerminating { return nil }
         if let waiting, waiting.reason == "CrashLoopBackOff" {

@@ -1,14 +1,14 @@
 import Foundation
 
-/// Searches that look at eight bytes at a time, as one word.
+/// Fast byte searches that process eight bytes at a time, as one 64-bit word.
 extension UnsafeBufferPointer<UInt8> {
     private static var wordSize: Int { 8 }
-    /// What the C library compares at once; a difference in it is then searched word by word.
+    /// The number of bytes per `memcmp` call. A block that differs is then searched word by word.
     private static var blockSize: Int { 128 }
     private static var lowBits: UInt64 { 0x0101_0101_0101_0101 }
     private static var highBits: UInt64 { 0x8080_8080_8080_8080 }
 
-    /// Where the string that begins at `start` has its closing quotation mark; nil where it has none.
+    /// Finds the closing quotation mark of the string that begins at `start`. `end` is nil if there is none.
     @inline(__always)
     func endOfString(from start: Int) -> (end: Int?, hasEscapes: Bool) {
         var index = start
@@ -42,7 +42,7 @@ extension UnsafeBufferPointer<UInt8> {
         return nil
     }
 
-    /// The first byte from `start` on that is no white space.
+    /// The index of the first byte at or after `start` that is not white space.
     func endOfSpace(from start: Int) -> Int {
         var index = start
         while index <= count - Self.wordSize {
@@ -55,7 +55,7 @@ extension UnsafeBufferPointer<UInt8> {
         return index
     }
 
-    /// How many bytes from `one` on are the same as those from `other` on, up to `limit`.
+    /// The length of the common prefix of the bytes at two offsets, at most `limit`.
     func commonPrefixLength(_ one: Int, _ other: Int, upTo limit: Int) -> Int {
         guard let baseAddress else { return 0 }
         let limit = Swift.min(limit, count - Swift.max(one, other))
@@ -87,21 +87,22 @@ extension UnsafeBufferPointer<UInt8> {
         return all & Self.highBits == 0
     }
 
-    /// Little-endian: the first byte is the lowest.
+    /// Loads eight bytes as a little-endian word: the first byte is the lowest.
     @inline(__always)
     private func word(at index: Int) -> UInt64 {
         guard let baseAddress else { return 0 }
         return UInt64(littleEndian: UnsafeRawPointer(baseAddress).loadUnaligned(fromByteOffset: index, as: UInt64.self))
     }
 
-    /// Sets the high bit of the first byte that is `byte`; bits above it may be wrong.
+    /// Returns a mask in which the high bit marks the first byte that equals `byte`. Only the lowest set bit is
+    /// reliable: later bytes may be marked by mistake.
     @inline(__always)
     private static func matchMask(of byte: UInt8, in word: UInt64) -> UInt64 {
         let difference = word ^ (UInt64(byte) &* lowBits)
         return (difference &- lowBits) & ~difference & highBits
     }
 
-    /// Good enough to tell stretches apart; whoever uses it compares the bytes as well.
+    /// A fast hash that may collide. Callers must also compare the bytes.
     var quickHash: UInt64 {
         var hash = UInt64(truncatingIfNeeded: count) &* 0x9E37_79B9_7F4A_7C15
         var index = 0

@@ -5,7 +5,7 @@ extension JSONCursor {
         offset = bytes.endOfSpace(from: offset)
     }
 
-    /// Takes the character if it comes next.
+    /// Consumes the character if it comes next.
     @inline(__always)
     mutating func takeIf(_ character: Unicode.Scalar) -> Bool {
         skipSpace()
@@ -27,7 +27,7 @@ extension JSONCursor {
         return true
     }
 
-    /// A number or one of the words `true`, `false`, `null`.
+    /// Reads a number, or one of the literals `true`, `false` and `null`.
     mutating func literal() throws(JSONError) -> UnsafeBufferPointer<UInt8> {
         let start = offset
         while offset < bytes.count, !Self.endsLiteral(bytes[offset]) { offset += 1 }
@@ -41,7 +41,7 @@ extension JSONCursor {
         throw error("\(String(decoding: word, as: UTF8.self)) is no value")
     }
 
-    /// Passes over one value of any kind.
+    /// Skips one value of any kind.
     mutating func skip() throws(JSONError) {
         switch try peek() {
         case .string: _ = try span()
@@ -86,7 +86,7 @@ extension JSONCursor {
 // MARK: Strings
 
 extension JSONCursor {
-    /// What stands between the quotation marks of a string.
+    /// Reads a string, and returns the bytes between its quotation marks.
     @inline(__always)
     mutating func span() throws(JSONError) -> JSONStringSlice {
         try take("\"")
@@ -105,7 +105,7 @@ extension JSONCursor {
     mutating func string() throws(JSONError) -> String {
         let span = try span()
         if span.hasEscapes { return try unescape(span.raw) }
-        // Nearly all of them are, and need no look at each character.
+        // Nearly all strings are ASCII, and need no UTF-8 validation.
         if span.raw.isASCII { return String(decoding: span.raw, as: UTF8.self) }
         guard let text = String(validating: span.raw, as: UTF8.self) else { throw error("a text that is not UTF-8") }
         return text

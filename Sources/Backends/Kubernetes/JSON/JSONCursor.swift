@@ -1,6 +1,6 @@
-/// Walks over JSON bytes, reads what is asked for and skips the rest; builds no tree.
+/// A streaming JSON parser: reads the requested values, skips the rest, and builds no tree.
 ///
-/// What is skipped is held only to closed strings and to as many closing brackets as opening ones.
+/// Skipped values are checked only for closed strings and for balanced bracket counts.
 struct JSONCursor {
     let bytes: UnsafeBufferPointer<UInt8>
     var offset = 0
@@ -13,7 +13,7 @@ struct JSONCursor {
         case object, array, string, number, boolean, null
     }
 
-    /// What comes next, without taking it.
+    /// Returns the kind of the next value without consuming it.
     mutating func peek() throws(JSONError) -> Kind {
         skipSpace()
         guard offset < bytes.count else { throw error(.truncated) }
@@ -28,7 +28,7 @@ struct JSONCursor {
         }
     }
 
-    /// Only white space is left.
+    /// True if only white space is left.
     mutating func isAtEnd() -> Bool {
         skipSpace()
         return offset >= bytes.count
@@ -47,7 +47,7 @@ struct JSONCursor {
 // MARK: Objects and arrays
 
 extension JSONCursor {
-    /// Reads an object; `body` is called with each key and must take or skip the value. A null counts as empty.
+    /// Reads an object. `body` is called with each key, and must read or skip the value. A null counts as empty.
     mutating func object(_ body: (inout JSONCursor, JSONStringSlice) throws -> Void) throws {
         try members { cursor, key in
             try body(&cursor, key)
@@ -55,7 +55,7 @@ extension JSONCursor {
         }
     }
 
-    /// Reads an object's members until `body` answers false; the cursor then stands inside the object.
+    /// Reads an object's members until `body` returns false. The cursor then stays inside the object.
     mutating func members(_ body: (inout JSONCursor, JSONStringSlice) throws -> Bool) throws {
         if try takeNull() { return }
         try take("{")
@@ -75,7 +75,7 @@ extension JSONCursor {
         }
     }
 
-    /// Reads an array; `body` must take or skip each element. A null counts as empty.
+    /// Reads an array. `body` must read or skip each element. A null counts as empty.
     mutating func array(_ body: (inout JSONCursor) throws -> Void) throws {
         if try takeNull() { return }
         try take("[")
@@ -84,7 +84,7 @@ extension JSONCursor {
         try take("]")
     }
 
-    /// Reads an array, each element by `read`.
+    /// Reads an array, and parses each element with `read`.
     mutating func list<Element>(_ read: (inout JSONCursor) throws -> Element) throws -> [Element] {
         var elements: [Element] = []
         try array { cursor in elements.append(try read(&cursor)) }
@@ -95,7 +95,7 @@ extension JSONCursor {
 // MARK: Values
 
 extension JSONCursor {
-    /// A string, a number or a boolean as text; nil for null.
+    /// Reads a string, a number or a boolean as text. Nil for null.
     mutating func scalar() throws -> String? {
         switch try peek() {
         case .string: return try string()
@@ -107,7 +107,7 @@ extension JSONCursor {
         }
     }
 
-    /// A string, a number or a boolean as text; empty for null.
+    /// Reads a string, a number or a boolean as text. Empty for null.
     mutating func text() throws -> String { try scalar() ?? "" }
 
     mutating func integer() throws -> Int? {
@@ -116,14 +116,14 @@ extension JSONCursor {
         return value
     }
 
-    /// A whole number within bounds; nil for null.
+    /// Reads an integer, and throws if it is outside `bounds`. Nil for null.
     mutating func integer(in bounds: ClosedRange<Int>) throws -> Int? {
         guard let value = try integer() else { return nil }
         if bounds.contains(value) { return value }
         throw error("\(value) is not between \(bounds.lowerBound) and \(bounds.upperBound)")
     }
 
-    /// A text where it stands; nil for anything else, which is skipped.
+    /// Reads a string without copying it. Skips any other value and returns nil.
     mutating func spanIfText() throws -> JSONStringSlice? {
         if try peek() == .string { return try span() }
         try skip()
@@ -134,7 +134,7 @@ extension JSONCursor {
 
     mutating func strings() throws -> [String] { try list { try $0.text() } }
 
-    /// An object's simple values; what is nested is left out.
+    /// Reads an object's scalar values as text, and skips nested objects and arrays.
     mutating func map() throws -> [String: String] {
         var entries: [(String, String)] = []
         try object { cursor, key in

@@ -1,20 +1,20 @@
-/// Where JSON text is broken, and how.
+/// An error in JSON text, with its position.
 struct JSONError: Error, Hashable, CustomStringConvertible {
     enum Kind: Hashable {
-        /// The bytes end before the value does.
+        /// The input ends in the middle of a value.
         case truncated
         case unexpected(String)
-        /// A selector with an operator of a newer Kubernetes.
+        /// A selector uses an unknown operator, probably from a newer Kubernetes.
         case unknownOperator(String)
     }
 
     var kind: Kind
-    /// In bytes, from 0.
+    /// The byte offset, counted from 0.
     var offset: Int
-    /// From 1; the column counts bytes.
+    /// The line and the column count from 1. The column counts bytes.
     var line: Int
     var column: Int
-    /// The object that it is in: `Pod shop/web-1`.
+    /// The Kubernetes object that contains the error, for example `Pod shop/web-1`.
     var subject: String?
 
     var description: String {

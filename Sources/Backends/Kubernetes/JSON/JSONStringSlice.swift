@@ -1,9 +1,9 @@
 import ClusterModel
 import Support
 
-/// A member's name or a short text, compared where it stands and made a String only on demand.
+/// A JSON key or string in the input buffer. Compared in place, and converted to a `String` only on demand.
 struct JSONStringSlice {
-    /// Between the quotation marks, as written; its escapes, if any, are sound.
+    /// The bytes between the quotation marks. Escapes are not decoded, but are known to be valid.
     let raw: UnsafeBufferPointer<UInt8>
     let hasEscapes: Bool
 
@@ -23,7 +23,7 @@ struct JSONStringSlice {
         return true
     }
 
-    /// A moment as the API writes most of them, `2026-12-17T06:41:04Z`; nil for anything else.
+    /// Parses the API's usual timestamp format, `2026-12-17T06:41:04Z`. Nil for any other text.
     var instant: Instant? {
         guard raw.count == 20, raw[19] == UInt8(ascii: "Z") else { return nil }
         func number(_ range: Range<Int>) -> Int64 {

@@ -1,7 +1,7 @@
-/// A name as a part of a JSON Pointer (RFC 6901).
+/// Escapes a name for use in a JSON Pointer (RFC 6901).
 func jsonPointerEscaped(_ name: String) -> String { name.replacing("~", with: "~0").replacing("/", with: "~1") }
 
-/// A text as a JSON string, with its quotation marks.
+/// Encodes text as a JSON string, with quotation marks.
 func quoted(_ text: String) -> String {
     var json = "\""
     for scalar in text.unicodeScalars {

@@ -1,6 +1,6 @@
-/// Remembers what stretches of JSON were read as: the pods of a workload have most of theirs in common.
+/// Caches parsed values by their JSON bytes, because the pods of a workload share most of their JSON.
 ///
-/// Holds pointers into the bytes it was shown, and must not outlive them.
+/// The cache holds pointers into the input buffer, and must not outlive it.
 struct JSONValueCache<Value> {
     private struct Entry {
         var span: UnsafeBufferPointer<UInt8>
@@ -9,12 +9,12 @@ struct JSONValueCache<Value> {
     }
 
     private var entries: [Entry] = []
-    /// Indices into `entries` by hash, open addressing; -1 for a free place.
+    /// A hash table with open addressing: indices into `entries`, or -1 for a free slot.
     private var slots: [Int32] = []
-    /// Stretches that no two objects share must not fill the memory.
+    /// The maximum number of cached values. Without a limit, values that occur only once would fill the memory.
     private static var maxEntries: Int { 1 << 15 }
 
-    /// Reads the value at the cursor, or remembers what the same bytes were read as.
+    /// Parses the value at the cursor, or returns the cached result for the same bytes.
     mutating func value(_ cursor: inout JSONCursor, _ read: (inout JSONCursor) throws -> Value) throws -> Value {
         var ahead = cursor
         ahead.skipSpace()

@@ -4,25 +4,25 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// A program that a kubeconfig names to get a token or a client certificate from (`client.authentication.k8s.io`).
+/// A kubeconfig's `exec` plugin: a program that returns a token or a client certificate
+/// (`client.authentication.k8s.io`).
 package struct CredentialPlugin: Sendable, Hashable {
     package var command: String
     package var arguments: [String]
-    /// Added to our own environment.
+    /// Variables that are added to this process's environment.
     package var environment: [String: String]
     package var apiVersion: String
-    /// What a site says to whoever does not have the program.
+    /// The kubeconfig's `installHint`, shown if the program is missing.
     package var installHint: String?
-    /// What the program is told of the cluster, as JSON; nil where it does not ask for that.
+    /// The cluster information for the plugin, as JSON. Nil unless `provideClusterInfo` is set.
     package var clusterInfo: String?
-    /// The kubeconfig, for messages.
+    /// The path of the kubeconfig, for messages.
     package var source: String
-    /// How long it may take.
     package var timeout: Duration = .seconds(60)
 
-    /// Runs the program. It gets no terminal, as nobody may be there to answer: one that asks for a login is ended.
+    /// Runs the plugin without a terminal, because no user may be present. A plugin that asks for a login is killed.
     ///
-    /// - Throws: `Setback`, its error one line.
+    /// - Throws: `RequestFailure`, with a one-line message.
     func run() async throws -> PluginCredential {
         let path = try executable()
         let answer = try await withThrowingTaskGroup(of: ProcessResult?.self) { group in
@@ -51,7 +51,7 @@ package struct CredentialPlugin: Sendable, Hashable {
         var lastErrorLine: String
         var asksForLogin: Bool
 
-        /// How it ended; nil where all went well.
+        /// Describes how the process failed. Nil if it succeeded.
         var failure: String? {
             if status.isSuccess { return nil }
             let words = lastErrorLine.isEmpty ? "" : ": \(lastErrorLine)"
@@ -64,7 +64,8 @@ package struct CredentialPlugin: Sendable, Hashable {
 
     private func runProcess(of path: String) async throws -> ProcessResult {
         var options = PlatformOptions()
-        // Without a terminal, and with all that it starts.
+        // Start the plugin in a new POSIX session (`setsid`). The plugin then has no terminal, and can be killed
+        // together with its child processes.
         options.createSession = true
         options.teardownSequence = [
             .send(signal: .terminate, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
@@ -113,7 +114,7 @@ extension CredentialPlugin {
         return own.reduce(Environment.inherit) { $0.updating([.init(stringLiteral: $1.key): $1.value]) }
     }
 
-    /// A bare name is looked up as a shell does; anything else is a file.
+    /// Searches `PATH` for a command without a slash. Any other command is a file path.
     private func executable() throws -> String {
         let folders = (ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin").split(separator: ":")
         let candidates = command.contains("/") ? [command] : folders.map { "\($0)/\(command)" }
@@ -128,7 +129,7 @@ extension CredentialPlugin {
 // MARK: What it says
 
 extension CredentialPlugin {
-    /// A login in a browser, or with a code on another device.
+    /// True if the line asks for a login in a browser or with a device code.
     private static func asksForLogin(_ line: String) -> Bool {
         let text = line.lowercased()
         if ["devicelogin", "device code", "enter the code"].contains(where: text.contains) { return true }

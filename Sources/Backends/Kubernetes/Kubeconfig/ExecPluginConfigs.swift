@@ -2,11 +2,12 @@ import Foundation
 import Support
 import Yams
 
-/// What a kubeconfig says to credential plugins about each cluster: the extension `client.authentication.k8s.io/exec`.
+/// Reads each cluster's configuration for credential plugins: the kubeconfig extension
+/// `client.authentication.k8s.io/exec`.
 enum ExecPluginConfigs {
     private static let name = "client.authentication.k8s.io/exec"
 
-    /// - Returns: by cluster, as JSON.
+    /// - Returns: the extension as JSON, by cluster name.
     static func read(_ root: Node) -> [String: String] {
         var configs: [String: String] = [:]
         for entry in root["clusters"]?.array() ?? [] {
@@ -25,7 +26,7 @@ enum ExecPluginConfigs {
         return configs
     }
 
-    /// What JSON has no words for becomes text.
+    /// Converts YAML values that JSON cannot represent to strings.
     private static func jsonCompatible(_ value: Any) -> Any {
         switch value {
         case let object as [AnyHashable: Any]:

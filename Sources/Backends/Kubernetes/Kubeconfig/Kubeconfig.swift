@@ -2,40 +2,40 @@ import Foundation
 import Support
 import Yams
 
-/// Where a cluster's API is and how to prove who asks, from a kubeconfig.
+/// The API server's address and the user's credentials, from one context of a kubeconfig.
 package struct Kubeconfig: Sendable, Hashable {
     package var context: String
     /// An http or https URL.
     package var server: String
     package var certificateAuthority: PEMData?
     package var skipsVerification: Bool
-    /// The name that the server's certificate is made out to, where it is not the URL's.
+    /// The name in the server's certificate (`tls-server-name`), if it differs from the URL's host.
     package var serverName: String?
     package var certificate: PEMData?
     package var key: PEMData?
     package var token: String?
-    /// A file whose token is read anew for each request: whoever writes it may replace it.
+    /// A token file. Read again for each request, because the token may be rotated.
     package var tokenFile: String?
-    /// A program that gives tokens or client certificates.
+    /// The `exec` plugin that supplies tokens or client certificates.
     package var plugin: CredentialPlugin?
-    /// It has credentials that are not sent, because the server is not reached by TLS.
+    /// True if the kubeconfig has credentials that are not sent, because the server's URL is not https.
     private(set) var withholdsCredentials = false
-    /// What the cluster's entry says to credential plugins, as JSON.
+    /// The cluster entry's extension for credential plugins, as JSON.
     var pluginConfig: String?
-    /// The URL of an http or SOCKS5 proxy, through which the server is reached.
+    /// The URL of an HTTP or SOCKS5 proxy to the server.
     package var proxy: String?
 
-    /// PEM, and where it came from.
+    /// A certificate or key in PEM format, and its origin for messages.
     package struct PEMData: Sendable, Hashable {
         package var pem: String
         package var source: String
     }
 
-    /// Reads a kubeconfig.
+    /// Loads a kubeconfig.
     ///
     /// - Parameters:
-    ///   - path: a file, or several with colons between them as `$KUBECONFIG` may have; the first to name something
-    ///     wins, and files that do not exist are passed over as long as one does.
+    ///   - path: one file, or several separated by colons as in `$KUBECONFIG`. The first file that defines a name wins.
+    ///     Missing files are skipped if one file exists.
     ///   - context: nil for the current-context.
     package static func load(path: String, context: String? = nil) throws(KubeconfigError) -> Kubeconfig {
         let paths = path.split(separator: ":").map(String.init)
@@ -48,10 +48,10 @@ package struct Kubeconfig: Sendable, Hashable {
         return try KubeconfigResolver(files: files).resolve(context: context)
     }
 
-    /// Reads a kubeconfig that lies on another machine: nothing that it names besides its own text is followed.
+    /// Parses a kubeconfig from another machine. The kubeconfig must not refer to files, programs or proxies.
     ///
     /// - Parameters:
-    ///   - place: where it lies, for messages.
+    ///   - location: the kubeconfig's location, for messages.
     ///   - context: nil for the current-context.
     package static func read(
         text: String,
@@ -62,9 +62,9 @@ package struct Kubeconfig: Sendable, Hashable {
         return try KubeconfigResolver(files: [(location, file)], isRemote: true).resolve(context: context)
     }
 
-    /// The service account of the pod that this program runs in; nil outside of a cluster.
+    /// Uses the service account of the pod in which this program runs. Nil outside a cluster.
     ///
-    /// - Parameter folder: where the kubelet puts the account's token and the cluster's authority.
+    /// - Parameter folder: the folder in which the kubelet mounts the token and the cluster's CA certificate.
     package static func inCluster(
         environment: [String: String],
         folder: String = "/var/run/secrets/kubernetes.io/serviceaccount"
@@ -107,14 +107,15 @@ package struct Kubeconfig: Sendable, Hashable {
 }
 
 extension Kubeconfig {
-    /// As kubectl does: over plain HTTP everybody on the way could read what proves who asks.
+    /// Drops the credentials unless the server uses https, as kubectl does. Plain HTTP would expose them to the
+    /// network.
     mutating func withholdCredentialsWithoutTLS() {
         guard !server.lowercased().hasPrefix("https:") else { return }
         withholdsCredentials = token != nil || tokenFile != nil || plugin != nil || certificate != nil
         (token, tokenFile, plugin, certificate, key) = (nil, nil, nil, nil, nil)
     }
 
-    /// A URL as people may see it: a login that stands in it is left out.
+    /// Removes the user name and password from a URL, for display.
     static func redacted(_ url: String) -> String {
         guard let slashes = url.range(of: "://") else { return url }
         let rest = url[slashes.upperBound...]
@@ -123,7 +124,7 @@ extension Kubeconfig {
         return String(url[..<slashes.upperBound] + rest[rest.index(after: at)...])
     }
 
-    /// What a credential plugin is told of the cluster (`spec.cluster` of an ExecCredential), as JSON.
+    /// The cluster information for a credential plugin (`spec.cluster` of an ExecCredential), as JSON.
     var clusterInfo: String {
         var fields = ["\"server\":\(quoted(server))", "\"insecure-skip-tls-verify\":\(skipsVerification)"]
         if let serverName { fields.append("\"tls-server-name\":\(quoted(serverName))") }

@@ -1,20 +1,20 @@
 import Yams
 
-/// Why a kubeconfig is of no use.
+/// The reason why a kubeconfig cannot be used.
 package enum KubeconfigError: Error, Hashable, Sendable {
     case missing(String)
     case invalid(String, why: String)
     case noCurrentContext(String, known: [String])
     case unknown(String, kind: String, name: String, known: [String])
-    /// `instead` is what can be used.
+    /// `instead` names a supported alternative.
     case unsupported(String, what: String, instead: String = "a client certificate or a token")
     case unreadable(String, file: String)
-    /// A kubeconfig on another machine that leans on more than its own text.
+    /// A kubeconfig from another machine refers to a file, a program or a proxy.
     case notSelfContained(String, what: String)
 
     static func summary(of error: any Error) -> String {
         if case DecodingError.keyNotFound(let key, _) = error { return "\(key.stringValue) is missing" }
-        // The text of the line may be a token or a key.
+        // Do not quote the invalid line in the error message: the line may contain a token or a key.
         if case DecodingError.dataCorrupted(let context) = error, let cause = context.underlyingError as? YamlError {
             let yamlError = YAMLSyntaxError(cause)
             return yamlError.line.map { "line \($0): \(yamlError.problem)" } ?? yamlError.problem

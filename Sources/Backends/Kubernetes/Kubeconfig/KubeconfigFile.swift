@@ -1,10 +1,10 @@
-/// The file's own shape.
+/// The YAML structure of a kubeconfig file.
 struct KubeconfigFile: Decodable {
     var currentContext: String?
     var clusters: [NamedCluster]?
     var contexts: [NamedContext]?
     var users: [NamedUser]?
-    /// By cluster; see ``PluginConfigs``.
+    /// The kubeconfig extension for credential plugins, by cluster name; see ``ExecPluginConfigs``.
     var pluginConfigs: [String: String] = [:]
 
     enum CodingKeys: String, CodingKey {
@@ -12,7 +12,8 @@ struct KubeconfigFile: Decodable {
         case clusters, contexts, users
     }
 
-    /// As kubectl does, only the entries that the context names are looked at: others may be empty or broken.
+    /// Defers the decoding error of a kubeconfig entry until the entry is used. As in kubectl, entries that the
+    /// selected context does not use may be empty or invalid.
     struct LazilyValidatedEntry<Value: Decodable>: Decodable {
         private let content: Result<Value, any Error>
 
@@ -82,7 +83,7 @@ struct KubeconfigFile: Decodable {
 
         struct AuthProviderConfig: Decodable {}
 
-        /// What this program does not know how to do, where the entry asks for it.
+        /// Names the authentication method of this entry that Evenkeel does not support. Nil if all are supported.
         var unsupported: String? {
             if let exec, exec.interactiveMode == "Always" {
                 return "the plugin \(exec.command), which asks for a login each time (interactiveMode: Always),"

@@ -1,9 +1,9 @@
 import Foundation
 
-/// Follows the names from context to cluster and user, and reads what they point at.
+/// Resolves a context to its cluster and user, and reads the files that they refer to.
 struct KubeconfigResolver {
     let files: [(path: String, file: KubeconfigFile)]
-    /// Whether it lies on another machine: the files and programs that it names are there, not here.
+    /// True if the kubeconfig is from another machine, so the files and programs that it names are not available here.
     var isRemote = false
 
     private var allPaths: String { files.map(\.path).joined(separator: ", ") }
@@ -45,7 +45,7 @@ struct KubeconfigResolver {
 
     private func addUser(_ name: String, to config: inout Kubeconfig) throws(KubeconfigError) {
         let (named, configPath) = try find(name, "user", \.users, \.name)
-        // One without a value has no credentials.
+        // A user entry without a value has no credentials.
         let user = try read(named.user, of: configPath) ?? KubeconfigFile.UserEntry()
         if let unsupported = user.unsupported { throw KubeconfigError.unsupported(configPath, what: unsupported) }
         if isRemote, user.exec != nil {
@@ -58,7 +58,7 @@ struct KubeconfigResolver {
             throw KubeconfigError.invalid(configPath, why: "user \u{201C}\(name)\u{201D} has no \(missing)")
         }
         if let file = user.tokenFile, !file.isEmpty {
-            // Whoever writes the file may replace the token in it, so it counts more than a fixed one.
+            // A token file takes precedence over a fixed token, because the token in the file may be rotated.
             _ = try text(file, configPath)
             config.tokenFile = absolute(file, configPath)
         } else if let token = user.token, !token.isEmpty {
@@ -73,7 +73,7 @@ struct KubeconfigResolver {
     }
 
     private func plugin(_ exec: KubeconfigFile.ExecConfig, _ configPath: String) -> CredentialPlugin {
-        // A bare name is looked up as a shell does; anything else is a file.
+        // A command without a slash is searched in `PATH` later. Any other command is a file path.
         let command = exec.command.contains("/") ? absolute(exec.command, configPath) : exec.command
         return CredentialPlugin(
             command: command,
@@ -107,7 +107,7 @@ struct KubeconfigResolver {
         }
     }
 
-    /// A password may stand in it, so it is not repeated.
+    /// Validates a proxy URL. Error messages do not quote it, because it may contain a password.
     private func check(proxy text: String, _ configPath: String) throws(KubeconfigError) {
         let url = URL(string: text)
         guard let scheme = url?.scheme, ["http", "socks5", "socks5h"].contains(scheme), url?.host() != nil else {
@@ -143,7 +143,7 @@ struct KubeconfigResolver {
         throw KubeconfigError.unknown(allPaths, kind: kind, name: name, known: known)
     }
 
-    /// PEM that stands in the kubeconfig itself, or in a file that it names.
+    /// Reads PEM data from the kubeconfig itself, or from a file that it names.
     private func pemData(
         _ data: String?,
         _ file: String?,
@@ -172,7 +172,7 @@ struct KubeconfigResolver {
         return String(decoding: data, as: UTF8.self)
     }
 
-    /// Files are named relative to the kubeconfig that names them.
+    /// Resolves a file path relative to the kubeconfig that names it.
     private func absolute(_ file: String, _ configPath: String) -> String {
         URL(fileURLWithPath: file, relativeTo: URL(fileURLWithPath: configPath).deletingLastPathComponent()).path
     }

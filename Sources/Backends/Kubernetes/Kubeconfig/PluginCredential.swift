@@ -2,14 +2,14 @@ import ClusterModel
 import HTTP
 import Support
 
-/// What a credential plugin gives: a token, a client certificate with its key, or both.
+/// The result of a credential plugin: a token, a client certificate with its key, or both.
 struct PluginCredential: Sendable {
     private(set) var token: String?
-    /// PEM, as is the key.
+    /// The client certificate. Both certificate and key are in PEM format.
     private(set) var certificate: String?
     private var key: String?
     private var expires: Instant?
-    /// Certificate and key together; nil without them.
+    /// The certificate and key for TLS. Nil if the plugin returned none.
     private(set) var identity: HTTPOptions.ClientCertificate?
 
     /// - Parameter fields: the `status` of an ExecCredential.
@@ -21,10 +21,10 @@ struct PluginCredential: Sendable {
         expires = text("expirationTimestamp").flatMap { Instant(text: $0) }
     }
 
-    /// A minute before its end it is not worth a request any more.
+    /// True if the credential is valid for more than one more minute.
     func isFresh(at now: Instant) -> Bool { expires.map { now + .seconds(60) < $0 } ?? true }
 
-    /// - Throws: `ControlError` where the certificate or its key cannot be read.
+    /// - Throws: `ControlError` if the certificate or its key cannot be read.
     mutating func loadIdentity(from source: String) throws {
         guard let certificate else { return }
         let own = Kubeconfig.PEMData(pem: certificate, source: source)
@@ -34,7 +34,7 @@ struct PluginCredential: Sendable {
     }
 }
 
-/// Keeps what a plugin gave until it ends or is refused.
+/// Caches a plugin's credential until it expires or the server rejects it.
 actor PluginCredentialCache {
     private let plugin: CredentialPlugin
     private let time: any WallClock
@@ -46,7 +46,7 @@ actor PluginCredentialCache {
         self.time = time
     }
 
-    /// The program runs once however many requests wait for it.
+    /// Returns the cached credential, or runs the plugin. Concurrent requests share one execution.
     func credential() async throws -> PluginCredential {
         if let cached, cached.isFresh(at: time.now) { return cached }
         let task = pendingFetch ?? Task { [plugin] in try await Self.fetch(plugin) }
@@ -66,7 +66,7 @@ actor PluginCredentialCache {
         return credential
     }
 
-    /// The server does not take it any more.
+    /// Drops a credential that the server has rejected.
     func invalidate(_ credential: PluginCredential) {
         if cached?.token == credential.token, cached?.certificate == credential.certificate { cached = nil }
     }

@@ -1,19 +1,20 @@
 import ClusterModel
 
-/// What a snapshot as people take it does not say. The API always says it.
+/// Signs that a snapshot file lacks data which the API always returns.
 struct SnapshotCompleteness: Hashable, Sendable {
-    /// The list of pods goes on in another page.
+    /// True if the pod list has a `continue` token, so more pages exist.
     var hasMorePods = false
-    /// `kubectl cluster-info dump` has written it, with a list of pods for each namespace.
+    /// True for the output of `kubectl cluster-info dump`, which has one pod list for each namespace.
     var isDump = false
     var podLists = 0
-    /// A node says whether it is Ready.
+    /// True if at least one node has a Ready condition.
     var hasNodeReadiness = false
 
-    /// A cluster has at least four namespaces of its own.
+    /// Every cluster has at least four built-in namespaces. So a dump with fewer pod lists does not cover all
+    /// namespaces.
     private static let minNamespaces = 4
 
-    /// Whether there are other pods in the cluster, for which nobody has asked.
+    /// True if the cluster seems to have pods that are not in the snapshot.
     func isMissingPods(of collector: ObjectCollector) -> Bool {
         if hasMorePods || isDump && podLists < Self.minNamespaces { return true }
         let seen = Set(collector.pods.map(\.id.namespace))
@@ -23,7 +24,7 @@ struct SnapshotCompleteness: Hashable, Sendable {
 }
 
 extension ObjectCollector {
-    /// Takes what is not said for what is usual, and notes it: silence is no bad news.
+    /// If the snapshot has no status for nodes or pods, assumes that they are Ready, and adds a warning.
     mutating func assumeMissingStatus() {
         hasPartialPods = gaps.isMissingPods(of: self)
         var withoutStatus: [LocalizableMessage] = []

@@ -1,31 +1,32 @@
-/// Why a snapshot cannot be read.
+/// The reason why a snapshot cannot be read.
 package enum SnapshotError: Error, Hashable, Sendable {
     case missing(file: String)
     case emptyFolder(String)
     case empty(file: String)
     case unreadable(file: String, why: String)
-    /// `why` says where in the file.
+    /// The file is malformed. `why` includes the position of the error.
     case malformed(file: String, why: String)
     case notObjects(file: String)
     case format(UnsupportedFormat, file: String)
     case missingKind(kind: String, file: String)
-    /// Pods of one would be planned onto nodes of another.
+    /// The files contain objects from several clusters. A plan from these files would move pods to nodes of another
+    /// cluster.
     case severalClusters(file: String)
-    /// The API server refused what was asked of it.
+    /// The file contains an error response of the API server instead of objects.
     case errorResponse(String, file: String)
 
-    /// What a file is that holds no objects, or is packed in a way that is not read.
+    /// A file format that contains no objects, or a compression that is not supported.
     package enum UnsupportedFormat: Hashable, Sendable {
         case zstandard
         case zip
         case table
-        /// What `kubectl describe` prints.
+        /// The output of `kubectl describe`.
         case describeOutput
-        /// A web page.
+        /// An HTML page.
         case webPage
     }
 
-    /// It is none, where others of a folder may be.
+    /// True if the file is not a snapshot at all. In a folder, such a file is skipped.
     var isNotSnapshot: Bool {
         switch self {
         case .notObjects, .format, .empty, .errorResponse: true

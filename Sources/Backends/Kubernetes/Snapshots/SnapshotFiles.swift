@@ -1,10 +1,10 @@
 import Foundation
 
-/// Which files hold a snapshot, in folders and archives as people and support tools leave them.
+/// Finds the files of a snapshot in folders and archives, such as support bundles.
 enum SnapshotFiles {
     private static let extensions = [".json", ".yaml", ".yml"].flatMap { [$0, $0 + ".gz"] }
 
-    /// The file itself, or all below a folder that may hold objects.
+    /// Returns the file itself, or all files below a folder that may contain objects.
     static func files(at path: String) throws(SnapshotError) -> [String] {
         if path == "-" { return [path] }
         var isFolder: ObjCBool = false
@@ -24,7 +24,7 @@ enum SnapshotFiles {
         return files
     }
 
-    /// Hidden files are those of other programs.
+    /// True for JSON and YAML files, also compressed. Hidden files belong to other programs, and are skipped.
     static func mayHoldObjects(_ name: String) -> Bool {
         let parts = name.split(separator: "/").drop { $0 == "." }
         return !parts.contains { $0.hasPrefix(".") } && extensions.contains(where: name.lowercased().hasSuffix)

@@ -1,11 +1,11 @@
 import Foundation
 
-/// What the bytes of a file are, told by how they begin.
+/// The format of a snapshot file, detected from its first bytes.
 enum SnapshotFormat: Hashable {
-    /// Objects or lists; what stands before them is what a terminal has shown.
+    /// JSON that starts at this offset. Any text before it is terminal output.
     case json(at: Int)
     case yaml(at: Int)
-    /// As some shells write what a program prints.
+    /// UTF-16 text, as some shells write redirected output.
     case utf16(String.Encoding)
     case gzip
     case tar
@@ -29,9 +29,9 @@ enum SnapshotFormat: Hashable {
         return .utf16(bytes[1] == 0 ? .utf16LittleEndian : .utf16BigEndian)
     }
 
-    /// Some editors and shells begin UTF-8 with it.
+    /// Some editors and shells start UTF-8 files with this mark.
     private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-    /// How many lines may stand before the objects.
+    /// The maximum number of lines of other text, such as terminal output, before the JSON or YAML begins.
     private static let maxLeadingLines = 50
 
     private static func textFormat(_ bytes: UnsafeBufferPointer<UInt8>) -> SnapshotFormat {
@@ -50,9 +50,10 @@ enum SnapshotFormat: Hashable {
         return .unknown
     }
 
-    /// - Parameter words: how a line begins that is not empty.
+    /// - Parameter prefix: the start of a line that is not empty.
     private static func format(of prefix: String, from offset: Int, line: Int, isFirst: Bool) -> SnapshotFormat? {
-        // A line of a log may begin with a bracket too.
+        // A `[` does not always start a JSON array: a log line may also begin with one. So after the first line, check
+        // the next character too.
         let isArray =
             prefix.hasPrefix("[") && (isFirst || prefix.dropFirst().first.map { $0 == "{" || $0.isWhitespace } ?? true)
         if prefix.hasPrefix("{") || isArray { return .json(at: offset) }

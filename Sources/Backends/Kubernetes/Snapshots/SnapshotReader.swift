@@ -2,14 +2,16 @@ package import ClusterModel
 package import Foundation
 import Support
 
-/// Reads a cluster from what `kubectl get … -o json` or `-o yaml` wrote, and from what people and support tools make of it.
+/// Reads a cluster from the output of `kubectl get … -o json` or `-o yaml`, and from archives and support bundles that
+/// contain it.
 package enum SnapshotReader {
     /// Reads a cluster from files, folders or standard input (`-`).
     ///
-    /// A file may hold lists of any kind, single objects, or several of them one after another; it may be packed. What lies
-    /// in a folder or an archive and holds no Kubernetes objects is passed over, and noted.
+    /// A file may be compressed, and may contain lists, single objects, or several documents. In a folder or archive, a
+    /// file without Kubernetes objects is skipped with a note.
     ///
-    /// - Parameter startsFirst: as for a client.
+    /// - Parameter startsFirst: true if a Deployment with a single pod starts the replacement pod before the old pod
+    ///   stops, where that is safe.
     package static func read(
         paths: [String],
         startsFirst: Bool = false,
@@ -17,11 +19,11 @@ package enum SnapshotReader {
     ) throws(SnapshotError) -> Cluster {
         var all = try collect(paths, standardInput)
         all.owners.startsFirst = startsFirst
-        // A second owner would have every pod copied when it is changed.
+        // Consume the collector: with a second reference, changing the pods would copy all of them.
         return (consume all).cluster()
     }
 
-    /// Makes a small snapshot of another one, with nothing in it that no plan needs.
+    /// Reduces a snapshot to the fields that planning needs.
     package static func take(
         from paths: [String],
         standardInput: FileHandle = .standardInput
@@ -53,10 +55,10 @@ package enum SnapshotReader {
         return collector
     }
 
-    /// In bytes, of what has no end that is known beforehand.
+    /// The maximum size of a stream of unknown length, in bytes.
     private static let maxBytes = 4 << 30
 
-    /// Ends early where the first lines hold no objects: some programs never stop to write.
+    /// Reads a stream. Stops early if its first lines contain no objects, because some programs never stop writing.
     private static func content(of input: FileHandle, _ file: String) throws -> Data {
         var data = Data()
         while let part = try input.read(upToCount: 1 << 20), !part.isEmpty {
@@ -89,7 +91,7 @@ package enum SnapshotReader {
         }
     }
 
-    /// Says of an error in which file it came up.
+    /// Runs `body`, and converts its errors to a `SnapshotError` that names the file.
     private static func mappingErrors(_ file: String, _ body: () throws -> Void) throws(SnapshotError) {
         do {
             try body()
@@ -108,7 +110,7 @@ package enum SnapshotReader {
         }
     }
 
-    /// - Parameter layer: how many times what is read was packed.
+    /// - Parameter layer: the number of archives or encodings that were already unpacked.
     static func read(
         _ bytes: UnsafeRawBufferPointer,
         _ file: String,
@@ -212,8 +214,7 @@ package enum SnapshotReader {
 }
 
 extension JSONCursor {
-    /// Behind the objects a terminal may have shown more: a prompt, what kubectl was refused, or, in a dump, what containers
-    /// have written.
+    /// Skips terminal output after the objects: a prompt, kubectl's Forbidden errors, or the container logs in a dump.
     fileprivate mutating func skipTerminalOutput(into collector: inout ObjectCollector) {
         while !isAtEnd(), isAtPlainText {
             if bytes[offset...].starts(with: "==== START logs".utf8) {
@@ -228,7 +229,8 @@ extension JSONCursor {
         }
     }
 
-    /// A line of words: what is left of broken JSON begins with a sign.
+    /// True if the cursor is at a line of plain text, such as a shell prompt. Leftover parts of malformed JSON are not
+    /// plain text: they start with JSON punctuation.
     private var isAtPlainText: Bool {
         switch bytes[offset] {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "$"),

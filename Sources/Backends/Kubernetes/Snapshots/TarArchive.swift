@@ -1,11 +1,11 @@
-/// A tar archive: POSIX `ustar`, with the long names that GNU tar and pax give.
+/// Reads tar archives: POSIX `ustar`, with the long names of GNU tar and pax.
 enum TarArchive {
-    /// It ends within a file, or is none.
+    /// The archive is truncated, or is not a tar archive.
     struct MalformedArchiveError: Error {}
 
     private static let block = 512
 
-    /// Calls `body` with the name and the bytes of each file for which `isWanted` holds.
+    /// Calls `body` with the name and the bytes of each file for which `isWanted` is true.
     static func forEachFile(
         in bytes: UnsafeRawBufferPointer,
         where isWanted: (String) -> Bool,
@@ -39,18 +39,18 @@ enum TarArchive {
         return folder.isEmpty ? name : folder + "/" + name
     }
 
-    /// Up to the first zero.
+    /// Reads a NUL-terminated string.
     private static func text(_ field: Slice<UnsafeRawBufferPointer>) -> String {
         String(decoding: field.prefix { $0 != 0 }, as: UTF8.self)
     }
 
-    /// Octal digits, which end with a space or a zero.
+    /// Reads an octal number that ends with a space or a NUL.
     private static func number(_ field: Slice<UnsafeRawBufferPointer>) -> Int? {
         let digits = field.drop { $0 == UInt8(ascii: " ") }.prefix { $0 > UInt8(ascii: " ") }
         return Int(String(decoding: digits, as: UTF8.self), radix: 8).flatMap { $0 < 0 ? nil : $0 }
     }
 
-    /// Of records as `27 path=a/long/name.json`.
+    /// Reads the path from pax records such as `27 path=a/long/name.json`.
     private static func path(in records: UnsafeRawBufferPointer) -> String? {
         let lines = String(decoding: records, as: UTF8.self).split(separator: "\n")
         return lines.lazy.compactMap { line in

@@ -1,14 +1,14 @@
 import Yams
 
-/// Turns Kubernetes objects from YAML into JSON, so that one reader serves both.
+/// Converts Kubernetes objects from YAML to JSON, so that one parser handles both formats.
 struct YAMLToJSONConverter {
     private(set) var json: [UInt8] = []
-    /// An anchor that is used again and again can make a small file grow without end.
+    /// The maximum size of the output. Repeated use of YAML anchors can expand a small file without limit.
     private let maxBytes: Int
 
-    /// A document of JSON for each that is not empty.
+    /// Writes one JSON document for each YAML document that is not empty.
     ///
-    /// - Throws: `YAMLFault`.
+    /// - Throws: `YAMLSyntaxError`.
     init(_ text: String) throws {
         maxBytes = 1 << 20 + 50 * text.utf8.count
         do {
@@ -64,7 +64,7 @@ struct YAMLToJSONConverter {
         }
     }
 
-    /// Numbers too: they are read as text all the same.
+    /// Writes a JSON string. Numbers become strings too, because the parser reads all scalars as text.
     private mutating func quote(_ text: String) {
         json.append(UInt8(ascii: "\""))
         for byte in text.utf8 {
@@ -78,10 +78,10 @@ struct YAMLToJSONConverter {
     }
 }
 
-/// Why a text is no sound YAML, in one line.
+/// A one-line description of invalid YAML.
 struct YAMLSyntaxError: Error {
     var problem: String
-    /// From 1; nil where it has none.
+    /// The line number, counted from 1. Nil if unknown.
     var line: Int?
 
     init(problem: String) { self.problem = problem }

@@ -1,16 +1,16 @@
 import CZlib
 import Support
 
-/// A zip archive (PKWARE's APPNOTE.TXT), as Windows, browsers and support portals make them.
+/// Reads zip archives (PKWARE's APPNOTE.TXT), as Windows, browsers and support portals create them.
 enum ZipArchive {
     enum ReadError: Error {
-        /// It ends too early, or its parts do not fit together.
+        /// The archive is truncated or inconsistent.
         case damaged
-        /// It has a password, or a file in it is packed otherwise than with deflate.
+        /// The archive has a password, uses ZIP64, or uses a compression method other than deflate.
         case unsupported
     }
 
-    /// Calls `body` with the name and the bytes of each file for which `isWanted` holds.
+    /// Calls `body` with the name and the bytes of each file for which `isWanted` is true.
     static func forEachFile(
         in bytes: UnsafeRawBufferPointer,
         where isWanted: (String) -> Bool,
@@ -25,7 +25,8 @@ enum ZipArchive {
         }
     }
 
-    /// How many entries there are, and where they begin: a record at the end says it, perhaps before a comment.
+    /// Reads the number of entries and the offset of the central directory from the archive's end record. The record is
+    /// not always at the very end, because a comment may follow it.
     private static func directory(of bytes: UnsafeRawBufferPointer) throws -> (count: Int, offset: Int) {
         let first = max(0, bytes.count - 22 - 65_535)
         for position in stride(from: bytes.count - 22, through: first, by: -1)
@@ -33,17 +34,17 @@ enum ZipArchive {
             guard let count = bytes.number(at: position + 10, bytes: 2),
                 let start = bytes.number(at: position + 16, bytes: 4)
             else { break }
-            // Larger ones have their figures elsewhere.
+            // These values mean ZIP64, which is not supported.
             if count == 0xFFFF || start == 0xFFFF_FFFF { throw ReadError.unsupported }
             return (count, start)
         }
         throw ReadError.damaged
     }
 
-    /// What the directory says of a file.
+    /// A file's entry in the central directory.
     private struct DirectoryEntry {
         var name: String
-        /// Where the next entry begins.
+        /// The offset of the next entry.
         var end: Int
         private var isEncrypted: Bool
         private var method: Int
@@ -82,7 +83,7 @@ enum ZipArchive {
 }
 
 extension UnsafeRawBufferPointer {
-    /// The lowest byte comes first; nil beyond the end.
+    /// Reads a little-endian integer. Nil if it is beyond the end of the buffer.
     fileprivate func number(at offset: Int, bytes size: Int) -> Int? {
         guard offset >= 0, offset + size <= count else { return nil }
         return (0..<size).reduce(0) { $0 | Int(self[offset + $1]) << (8 * $1) }

@@ -2,27 +2,28 @@ import BackendAPI
 import Foundation
 import HTTP
 
-/// The engines of the hosts themselves, for what no manager can do.
+/// Access to the Docker engine of each host, for operations that a manager cannot do.
 protocol HostContainerStopper: Sendable {
-    /// Stops a container as its service says, and returns when it has ended.
+    /// Stops a container with its service's stop settings, and returns when it has exited.
     ///
-    /// - Parameter address: where the swarm knows the host.
+    /// - Parameter address: the host's address in the swarm.
     /// - Throws: `ControlError`.
     func stop(_ container: String, on host: String, address: String?) async throws
 }
 
-/// Leads to the engine of a host.
+/// Returns a route to the Docker engine of a host.
 ///
 /// - Parameters:
-///   - host: its name in the swarm.
-///   - address: where the swarm knows it.
+///   - host: the host's name in the swarm.
+///   - address: the host's address in the swarm.
 package typealias HostRouteProvider = @Sendable (_ host: String, _ address: String?) async throws -> any DockerRoute
 
-/// Engines that are reached only when there is something to do on them.
+/// Connects to a host's Docker engine only when an operation needs it.
 struct LazyConnectingContainerStopper: HostContainerStopper {
     let route: HostRouteProvider
 
-    /// Longer than any sensible grace period: the engine answers when the container has ended.
+    /// The timeout for stopping a container. It is longer than any sensible grace period, because the Docker engine
+    /// responds only after the container has exited.
     private static let stopTimeout: Duration = .seconds(300)
 
     func stop(_ container: String, on host: String, address: String?) async throws {
@@ -32,7 +33,7 @@ struct LazyConnectingContainerStopper: HostContainerStopper {
             let answer = try await client.exchange(.POST, "/containers/\(container)/stop")
             await client.close()
             await route.close()
-            // 304: it has ended by itself. 404: it is gone.
+            // 304 means that the container has already stopped, and 404 that it is gone.
             guard answer.isSuccess || [304, 404].contains(answer.status) else {
                 throw ClusterAPIError.unexpected("\(host): \(answer.message)")
             }

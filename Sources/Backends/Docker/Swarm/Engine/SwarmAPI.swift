@@ -1,10 +1,10 @@
 import Foundation
 import HTTP
 
-/// The API of a swarm, whichever of its managers answers.
+/// The API of a swarm, served by any of its managers.
 protocol SwarmAPI: Sendable {
-    /// - Parameter patience: how long all managers may be silent.
-    /// - Throws: `ControlError`, with what came of each.
+    /// - Parameter timeout: how long to retry while no manager answers.
+    /// - Throws: `ControlError`, with the error of each manager.
     func response(
         to method: HTTPRequest.Method,
         _ path: String,

@@ -4,29 +4,30 @@ import Foundation
 import HTTP
 import Support
 
-/// The swarm's API behind whichever manager answers. Any will do: writes are forwarded to the leader.
+/// Sends Swarm API requests to any manager that answers. Every manager forwards writes to the leader.
 actor SwarmManagerClient: SwarmAPI {
-    /// So long all managers may be silent: an election takes 10 to 17 s, in which none answers, and a manager that boots
-    /// needs its time too.
+    /// How long requests are retried while no manager answers. A leader election takes 10 to 17 s, and a booting
+    /// manager needs time too.
     static let defaultTimeout: Duration = .seconds(60)
 
     private let routes: [any DockerRoute]
     private let time: any WallClock
     private let onFailover: @Sendable (String) -> Void
     private var clients: [Int: Task<DockerClient, any Error>] = [:]
-    /// The manager that answered last.
+    /// The index of the manager that answered last.
     private var currentIndex = 0
 
-    /// - Parameter passedOver: told why a manager was left for another one.
+    /// - Parameter onFailover: called with the reason when a manager is abandoned for another one.
     init(_ routes: [any DockerRoute], time: any WallClock, onFailover: @escaping @Sendable (String) -> Void) {
         self.routes = routes
         self.time = time
         self.onFailover = onFailover
     }
 
-    /// Asks one manager after another until one answers for the swarm.
+    /// Sends the request to each manager in turn, until one can serve it. A manager that is locked or has no leader is
+    /// skipped.
     ///
-    /// - Throws: `ControlError`, with what came of each.
+    /// - Throws: `ControlError`, with the error of each manager.
     func response(
         to method: HTTPRequest.Method,
         _ path: String,
@@ -78,7 +79,7 @@ actor SwarmManagerClient: SwarmAPI {
         }
     }
 
-    /// One way to each manager, however many ask at once.
+    /// Opens only one connection to each manager, even for concurrent requests.
     private func client(_ index: Int) async throws -> DockerClient {
         if let opening = clients[index] { return try await opening.value }
         let route = routes[index]

@@ -1,7 +1,8 @@
 extension DockerResponse {
-    /// What a refusal says of the manager that was asked; nil where another one would answer alike.
+    /// The problem of the responding manager, if this error is caused by the manager and not by the request. Nil if
+    /// every manager would respond in the same way.
     ///
-    /// The codes are too coarse to tell, so the engine's words do (Docker 20.10 to 29).
+    /// The HTTP status codes do not tell these problems apart, so the message text is matched (Docker 20.10 to 29).
     var managerProblem: SwarmManagerProblem? {
         guard status >= 500 else { return nil }
         let text = message
@@ -13,15 +14,15 @@ extension DockerResponse {
         return temporaryErrors.contains(where: text.contains) ? .noLeader : nil
     }
 
-    /// Somebody wrote in between: the engine says so with a status of 500.
+    /// True if the object changed since it was read. The engine reports this with status 500.
     var isConflict: Bool { status >= 400 && message.contains("update out of sequence") }
 }
 
 enum SwarmManagerProblem: Hashable, Sendable {
     case notManager
-    /// Waits for the key of a swarm whose managers lock themselves.
+    /// The manager waits for the unlock key of a swarm with autolock.
     case locked
-    /// An election, or no majority.
+    /// A leader election is in progress, or the managers have no quorum.
     case noLeader
 
     func message(_ manager: String) -> String {
@@ -33,5 +34,5 @@ enum SwarmManagerProblem: Hashable, Sendable {
     }
 }
 
-/// Somebody wrote in between: read again, then write again.
+/// Another client changed the object. The caller must read it again before the next write.
 struct SwarmUpdateConflictError: Error {}

@@ -1,15 +1,16 @@
 import BackendAPI
 import ClusterModel
 
-/// What is wrong with a swarm, or would go wrong when its hosts are serviced.
+/// Finds the problems that a swarm has now, or would have during maintenance of its hosts.
 struct SwarmHealthChecks {
     private(set) var problems: [HealthProblem] = []
     private let state: SwarmState
     private let placement: SwarmPlacementRules
 
     /// - Parameters:
-    ///   - nodes: the hosts, as the picture of the swarm has them.
-    ///   - isTaken: a run has the swarm at this moment; what it has lent is in good hands.
+    ///   - nodes: the hosts, from the swarm's snapshot.
+    ///   - isRunActive: true if a run holds the cluster lock now. The temporary changes that a run makes to hosts and
+    ///     services are then not reported as problems.
     init(_ state: SwarmState, nodes: [Node], isRunActive: Bool) {
         self.state = state
         placement = SwarmPlacementRules(nodes, state)
@@ -126,7 +127,7 @@ struct SwarmHealthChecks {
         let running = tasks.count { $0.state == .running }
         if running >= replicas { return }
         let errorText = tasks.first { !$0.errorMessage.isEmpty }.map { ": \($0.errorMessage)" } ?? ""
-        // Nobody makes a task that its restart policy has given up.
+        // A missing task is not replaced if the service's restart policy has reached its limit, or allows no restart.
         let isGivenUp = tasks.count < replicas && !service.replacesStopped
         add(
             "missing-tasks",
@@ -139,7 +140,7 @@ struct SwarmHealthChecks {
         )
     }
 
-    /// What a run that never came to its end has left.
+    /// Reports the temporary changes to hosts and services that an unfinished run has not reverted.
     private mutating func checkLeftoverChanges() {
         let advice = "continue with `evenkeel resume`, or undo with `evenkeel abort`"
         var fixes: [(subject: String, fix: String)] = []

@@ -1,13 +1,13 @@
-/// How the tasks of a service leave a host.
+/// How the tasks of a service are moved off a host.
 enum TaskMoveStrategy: String, CaseIterable, Hashable, Sendable {
-    /// The new task runs, and is healthy, before the old one is told to stop.
+    /// The new task is running and healthy before the old task is stopped.
     case startFirst = "start-first"
-    /// The old one stops first, as two of them must not write to the same data.
+    /// The old task stops first, because two tasks must not write to the same data.
     case stopFirst = "stop-first"
-    /// It stops with its host and comes back with it, as its data lies there.
+    /// The task stops with its host and restarts there, because its data is on that host.
     case stay
 
-    /// A label on the service, by which people say how.
+    /// The service label with which users choose the strategy.
     static let label = "evenkeel.move"
 
     init(of service: SwarmService) {
@@ -24,7 +24,7 @@ enum TaskMoveStrategy: String, CaseIterable, Hashable, Sendable {
     }
 }
 
-/// What a task mounts.
+/// A mount of a service's tasks.
 struct SwarmMount: Hashable, Sendable {
     var json: JSONValue
 
@@ -32,19 +32,21 @@ struct SwarmMount: Hashable, Sendable {
     private var type: String { json["Type"].text }
     private var isWritable: Bool { !json["ReadOnly"].isTrue }
 
-    /// A named volume of the host's own: on another host, a new and empty one has its name.
+    /// True for a writable named local volume. On another host, the task would get a new, empty volume of that name.
     var isLocalData: Bool { type == "volume" && isWritable && !source.isEmpty && !isRemote }
 
-    /// Its data ends with the task.
+    /// True for an anonymous volume, whose data is lost with the task.
     var isScratch: Bool { type == "volume" && source.isEmpty }
 
-    /// A folder of the host's own, or one that other hosts reach: only its people know.
+    /// True for a writable bind mount. Evenkeel cannot tell whether the folder is local to the host or on a shared file
+    /// system.
     var isBindMount: Bool { type == "bind" && isShared }
 
-    /// On another host a task may begin without what lies there.
+    /// True if the mount's data may exist only on this host, so that a task on another host would start without the
+    /// data.
     var mayLeaveDataBehind: Bool { isLocalData || isBindMount }
 
-    /// Something outside the task that others may write to, too.
+    /// True for writable storage that other tasks may also write to.
     var isShared: Bool {
         switch type {
         case "volume": isWritable && isRemote
@@ -54,13 +56,13 @@ struct SwarmMount: Hashable, Sendable {
         }
     }
 
-    /// The plugin that a volume needs; nil where the engine itself will do.
+    /// The volume plugin that the mount needs. Nil for the built-in `local` driver.
     var driver: String? {
         let name = json["VolumeOptions"]["DriverConfig"]["Name"].text
         return type == "volume" && !["", "local"].contains(name) ? name : nil
     }
 
-    /// A driver of its own, or `local` with a file system that lies elsewhere.
+    /// True for a volume plugin, or for the `local` driver with a network file system.
     private var isRemote: Bool {
         let driver = json["VolumeOptions"]["DriverConfig"]
         if !["", "local"].contains(driver["Name"].text) { return true }
@@ -68,7 +70,7 @@ struct SwarmMount: Hashable, Sendable {
         return !["", "none", "bind", "tmpfs", "ext4", "xfs", "btrfs"].contains(fileSystem)
     }
 
-    /// Sockets and settings of the host, such as `/var/run/docker.sock`, are there on each.
+    /// Folders with sockets and settings, such as `/var/run/docker.sock`, that every host has.
     private static let systemFolders = ["/var/run", "/run", "/proc", "/sys", "/dev", "/etc", "/lib/modules"]
 }
 

@@ -1,29 +1,31 @@
 import Foundation
 
-/// What a run changes on a service so that its tasks leave a host, and how it takes that back.
+/// Applies and reverts the temporary changes to a service that move its tasks off a host.
 ///
-/// All of it is noted in the labels of the service, which restart nothing: a run that was killed finds it there. What is
-/// lent for one host is lent apart from what is lent for another.
+/// Each change is recorded in a service label, so that it can be found and reverted after a run is killed. Changing a
+/// service label restarts no task. The changes for different hosts are independent of each other.
 enum TemporaryServiceChange {
-    /// Before the id of a host that the tasks are to leave; the value is the run, or the drain by hand.
+    /// The prefix of the service label that marks a host that the service's tasks must leave. The host's ID follows the
+    /// prefix. The label's value names the run or the manual drain that set it.
     static let excludeLabel = "evenkeel.away-from."
-    /// Before the id of a host that the task is to come back to.
+    /// The prefix of the service label that marks the host on which the service's task must restart after the
+    /// maintenance. The host's ID follows the prefix.
     static let pinLabel = "evenkeel.returns-to."
-    /// The service's own way of updates, as it is to be again.
+    /// The label that saves the service's original `UpdateConfig`.
     static let updateLabel = "evenkeel.update-config"
 
     static func isApplied(on spec: JSONValue) -> Bool {
         spec["Labels"].members.keys.contains { $0.hasPrefix(excludeLabel) || $0.hasPrefix(pinLabel) }
     }
 
-    /// The hosts that are noted under a label, each with the run that did it.
+    /// The host IDs in the labels with this prefix, each with the run that set the label.
     static func hosts(_ label: String, on spec: JSONValue) -> [String: String] {
         spec["Labels"].labels.reduce(into: [:]) { hosts, entry in
             if entry.key.hasPrefix(label) { hosts[String(entry.key.dropFirst(label.count))] = entry.value }
         }
     }
 
-    /// Sends the tasks away from a host: only those there count as outdated.
+    /// Adds a constraint that excludes a host. The swarm then replaces only the tasks on that host.
     static func excluding(
         _ spec: JSONValue,
         host: String,
@@ -31,7 +33,8 @@ enum TemporaryServiceChange {
         by strategy: TaskMoveStrategy,
         parallelism: Int
     ) throws -> JSONValue {
-        // A drain that has died may have lent the same.
+        // An earlier drain that was killed may have left its constraint for this host. Remove that constraint first, so
+        // that it is not added twice.
         var spec = try recording(try reverting(spec, excludeLabel, host) ?? spec, excludeLabel + host, owner)
         constrain(&spec) { $0 + ["node.id!=\(host)"] }
         spec["UpdateConfig"] = .object([
@@ -41,16 +44,16 @@ enum TemporaryServiceChange {
         return spec
     }
 
-    /// Keeps the task from starting on another host while its own is out.
+    /// Pins the task to its host, so that it does not start elsewhere during the maintenance.
     static func pinning(_ spec: JSONValue, on host: String, for owner: String) throws -> JSONValue {
         var spec = try recording(spec, pinLabel + host, owner)
         constrain(&spec) { $0 + ["node.id==\(host)"] }
         return spec
     }
 
-    /// The service as it was, but for what is lent for other hosts.
+    /// Reverts the change for one host, and keeps the changes for other hosts.
     ///
-    /// - Returns: nil where nothing is noted under the label for this host.
+    /// - Returns: nil if the service has no such label for this host.
     static func reverting(_ spec: JSONValue, _ label: String, _ host: String) throws -> JSONValue? {
         guard spec["Labels"][label + host] != .null else { return nil }
         var spec = spec
@@ -58,7 +61,8 @@ enum TemporaryServiceChange {
         let entry = "node.id\(label == excludeLabel ? "!=" : "==")\(host)"
         constrain(&spec) { constraints in
             var constraints = constraints
-            // The last is ours, where people have the same.
+            // Remove only the last matching constraint. The user may have set an identical one, and Evenkeel appends
+            // its own at the end.
             if let index = constraints.lastIndex(of: entry) { constraints.remove(at: index) }
             return constraints
         }

@@ -1,21 +1,23 @@
-/// What an engine may have besides itself: a driver of volumes, of networks or of logs.
+/// A volume, network or log plugin of a Docker engine.
 struct DockerPlugin: Hashable, Sendable {
     /// `Volume`, `Network` or `Log`.
     var type: String
-    /// Perhaps with a tag, as in `rexray/ebs:latest`.
+    /// The plugin's name, optionally with a tag, as in `rexray/ebs:latest`.
     var name: String
 
-    /// Whether the engine of a host has it, by the rule of swarmkit's scheduler (`PluginFilter`).
+    /// True if the host's engine has the plugin, by the rule of SwarmKit's scheduler (`PluginFilter`).
     func isInstalled(on host: SwarmNode) -> Bool {
         let names = host.json["Description"]["Engine"]["Plugins"].elements.filter { $0["Type"].text == type }
             .map { $0["Name"].text }
-        // Old engines do not tell what they can log with.
+        // Old Docker engines do not list their log plugins. So if the host lists none, assume that it has the log
+        // plugin.
         return names.contains(name) || names.contains("\(name):latest") || type == "Log" && names.isEmpty
     }
 }
 
 extension SwarmService {
-    /// The drivers of its volumes and of its logs. Those of its networks stand in its tasks.
+    /// The volume and log plugins that the service needs. Network plugins are not included, because the API lists them
+    /// in the service's tasks.
     var plugins: Set<DockerPlugin> {
         var plugins = Set(mounts.compactMap(\.driver).map { DockerPlugin(type: "Volume", name: $0) })
         let log = template["LogDriver"]["Name"].text
@@ -25,7 +27,7 @@ extension SwarmService {
 }
 
 extension SwarmTask {
-    /// The drivers of its networks.
+    /// The task's network plugins.
     var plugins: Set<DockerPlugin> {
         let drivers = json["NetworksAttachments"].elements.map { $0["Network"]["DriverState"]["Name"].text }
         return Set(drivers.filter { !$0.isEmpty }.map { DockerPlugin(type: "Network", name: $0) })

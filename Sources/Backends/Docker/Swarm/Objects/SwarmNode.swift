@@ -1,12 +1,12 @@
-/// A host of the swarm, as `GET /nodes` tells it.
+/// A host of the swarm, from `GET /nodes`.
 struct SwarmNode: Hashable, Sendable {
     var json: JSONValue
 
     enum Availability: String {
         case active
-        /// Takes no new tasks, and keeps those it has.
+        /// The host gets no new tasks, and keeps its current ones.
         case pause
-        /// Takes none, and stops all it has in the same moment.
+        /// The host gets no new tasks, and all its tasks stop at once.
         case drain
     }
 
@@ -20,16 +20,16 @@ struct SwarmNode: Hashable, Sendable {
     var isLeader: Bool { json["ManagerStatus"]["Leader"].isTrue }
     var engineVersion: String { json["Description"]["Engine"]["EngineVersion"].text }
 
-    /// A manager that is back has to be reachable for the others, too.
+    /// True if the host is ready. A manager must also be reachable for the other managers.
     var isReady: Bool {
         json["Status"]["State"].text == "ready"
             && (!isManager || json["ManagerStatus"]["Reachability"].text == "reachable")
     }
 
-    /// The managers hear nothing of it, and have started its tasks elsewhere.
+    /// True if the managers get no heartbeat from the host, and have rescheduled its tasks.
     var isDown: Bool { json["Status"]["State"].text == "down" }
 
-    /// A leader may call its own address 0.0.0.0.
+    /// The host's address. Falls back to the manager address, because a leader may report 0.0.0.0.
     var address: String? {
         let manager = json["ManagerStatus"]["Addr"].text
         let host = manager.lastIndex(of: ":").map { String(manager[..<$0]) } ?? ""
@@ -38,19 +38,23 @@ struct SwarmNode: Hashable, Sendable {
 }
 
 extension SwarmNode {
-    /// The run that keeps the host from service.
+    /// The label that names the run which has cordoned the host.
     static let ownerLabel = "evenkeel.cordoned-by"
-    /// From when on tasks may move to a host that has been serviced.
+    /// The host label that stores a time. After the host's maintenance, tasks may be moved to the host only from that
+    /// time on.
     static let opensAtLabel = "evenkeel.opens-at"
 
-    /// Its service is over, and it takes tasks again in a moment.
+    /// True if the maintenance is over, and the host will soon accept tasks again.
     var isAboutToReopen: Bool { availability != .active && labels[Self.opensAtLabel] != nil }
-    /// It takes the tasks that have waited for it, and those that move come a moment later.
+    /// True if the host is active again after its maintenance, but only for the tasks that were pending without it.
+    /// Evenkeel moves tasks from other hosts to this host only after the time in `opensAtLabel`.
     var isJustReopened: Bool { availability == .active && labels[Self.opensAtLabel] != nil }
 }
 
-/// What hosts are called: by their host names. Where several have the same, as one that has joined anew, the newest has it,
-/// and the others have a part of their id behind it.
+/// Maps host IDs to unique names. Normally the name is the host name.
+///
+/// Several hosts can have the same host name, for example after a host has rejoined the swarm. The newest host then
+/// keeps the name, and the others get part of their ID as a suffix.
 struct SwarmHostNames: Sendable {
     private var names: [String: String] = [:]
     private var ids: [String: String] = [:]

@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// A service, as `GET /services` tells it.
+/// A Swarm service, from `GET /services`.
 struct SwarmService: Hashable, Sendable {
     var json: JSONValue
 
     enum Mode: Hashable {
         case replicated(Int)
         case global
-        /// Runs to its end; every update, of a label alone too, runs it again.
+        /// A job runs to completion. Every update, even of a label, runs it again.
         case job
     }
 
@@ -19,7 +19,7 @@ struct SwarmService: Hashable, Sendable {
     var template: JSONValue { spec["TaskTemplate"] }
     var updateState: String { json["UpdateStatus"]["State"].text }
 
-    /// Its tasks belong to their hosts: each has one, which starts and ends there.
+    /// True for a global service or a global job, which has one task on each host.
     var runsOnEachHost: Bool { spec["Mode"]["Global"] != .null || spec["Mode"]["GlobalJob"] != .null }
 
     var mode: Mode {
@@ -30,26 +30,29 @@ struct SwarmService: Hashable, Sendable {
         return mode["Global"] == nil ? .job : .global
     }
 
-    /// A task that has stopped gets a successor without anybody's doing.
+    /// True if the restart policy replaces a stopped task without limit.
     var replacesStopped: Bool {
         let policy = template["RestartPolicy"]
         return policy["Condition"].text != "none" && policy["MaxAttempts"].intValue == 0
     }
 
-    /// `docker service rollback` would change something.
+    /// True if `docker service rollback` would change the service.
     var hasEarlierVersion: Bool { json["PreviousSpec"] != .null && json["PreviousSpec"] != spec }
 
-    /// Somebody's own rollout is under way, or has stopped half-way: another update would go on with it.
+    /// True if a service update that Evenkeel did not start is in progress or paused. Any change of the service by
+    /// Evenkeel would continue that update.
     var hasExternalUpdate: Bool {
         ["updating", "paused", "rollback_started", "rollback_paused"].contains(updateState)
             && !TemporaryServiceChange.isApplied(on: spec)
     }
 
-    /// That rollout in words, and what ends it; nil where there is none.
+    /// Describes an unfinished service update that Evenkeel did not start, and tells the user how to end it. Nil if
+    /// there is none.
     var blockingUpdate: (words: String, fix: String)? {
         guard hasExternalUpdate else { return nil }
         let isPaused = updateState.hasSuffix("paused")
-        // Docker keeps one earlier version, which a rollback has brought back already.
+        // If the unfinished update is itself a rollback, do not suggest `docker service rollback`. Docker keeps only
+        // one earlier version of a service.
         let isRollback = updateState.hasPrefix("rollback")
         let end =
             isPaused ? "repair what stopped it, then run `docker service update \(name)`" : "wait until it is over"
@@ -59,7 +62,7 @@ struct SwarmService: Hashable, Sendable {
         )
     }
 
-    /// Ports of the host that a task binds.
+    /// The host ports that a task binds.
     var hostPorts: [HostPort] {
         spec["EndpointSpec"]["Ports"].elements.filter {
             $0["PublishMode"].text == "host" && $0["PublishedPort"].intValue > 0
@@ -69,7 +72,7 @@ struct SwarmService: Hashable, Sendable {
 }
 
 extension SwarmService {
-    /// `STACK/SERVICE`, or `default/SERVICE` for one that belongs to no stack.
+    /// `STACK/SERVICE`, or `default/SERVICE` for a service without a stack.
     var qualifiedName: PodID {
         let stack = labels["com.docker.stack.namespace"] ?? ""
         guard !stack.isEmpty, stack != "default", name.hasPrefix("\(stack)_"), name.count > stack.count + 1 else {

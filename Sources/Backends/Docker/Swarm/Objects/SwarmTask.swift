@@ -1,8 +1,8 @@
-/// One instance of a service, as `GET /tasks` tells it.
+/// One instance of a service, from `GET /tasks`.
 struct SwarmTask: Hashable, Sendable {
     var json: JSONValue
 
-    /// In the order in which a task passes through them.
+    /// The states, in the order in which a task passes through them.
     enum State: String, CaseIterable, Comparable {
         case new, pending, assigned, accepted, preparing, ready, starting, running
         case complete, shutdown, failed, rejected, remove, orphaned
@@ -14,20 +14,22 @@ struct SwarmTask: Hashable, Sendable {
 
     var id: String { json["ID"].text }
     var service: String { json["ServiceID"].text }
-    /// Zero for a task of a global service.
+    /// The number of the replica that this task runs. Zero for a task of a global service.
     var slot: Int64 { json["Slot"].intValue }
-    /// Nil while it has no place. A task that runs on each host names its own before it may start there.
+    /// The ID of the task's host. Nil until the task is scheduled. The state is checked too, because the task of a
+    /// global service has a `NodeID` even before it is scheduled.
     var node: String? { json["NodeID"].text.isEmpty || state <= .pending ? nil : json["NodeID"].text }
-    /// With a health check, `running` means that it has passed.
+    /// The task's state. With a health check, `running` means that the check has passed.
     var state: State { State(rawValue: json["Status"]["State"].text) ?? .new }
     var desiredState: State { State(rawValue: json["DesiredState"].text) ?? .running }
-    /// Why it waits, or has failed.
+    /// The reason why the task is pending or has failed.
     var errorMessage: String { json["Status"]["Err"].text }
 
-    /// Its container runs, or may still come to run.
+    /// True if the task's container is running or may still start.
     var isLive: Bool { state <= .running }
-    /// It was told to stop, and counts as `running` until it has. A job's task is wanted as `complete` from its start on.
+    /// True if Swarm wants the task to stop. The task's `state` stays `running` until it has stopped. The desired state
+    /// `complete` does not mean this, because a job's task has that desired state from the start.
     var isStopping: Bool { desiredState > .complete }
-    /// Empty until it has one.
+    /// The container's ID. Empty until the task has a container.
     var container: String { json["Status"]["ContainerStatus"]["ContainerID"].text }
 }

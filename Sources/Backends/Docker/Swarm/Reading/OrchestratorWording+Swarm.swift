@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension OrchestratorWording {
-    /// As on Docker Swarm.
+    /// The wording of messages for Docker Swarm.
     static let swarm: OrchestratorWording = {
         var terms = OrchestratorWording()
         terms.pod = "task"

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Why a service cannot be moved as it stands, each with what its people can do.
+/// The reasons why a service's tasks cannot be moved now, each with advice on how the user can solve it.
 struct ServiceMoveRisks {
     private(set) var risks: [EvictionRisk] = []
 
@@ -12,7 +12,8 @@ struct ServiceMoveRisks {
             )
         }
         guard case .replicated(let replicas) = service.mode else { return }
-        // With a waiver too: the engine would stop tasks that serve, for new ones that may never do.
+        // The user cannot override this risk with a waiver. Moving the tasks would continue the unfinished update.
+        // Docker would then replace working tasks with new ones that may never become healthy.
         if let update = service.blockingUpdate {
             let why: LocalizableMessage = "\(update.words), and any change of the service would go on with it"
             risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))

@@ -2,28 +2,29 @@ import ClusterModel
 import Foundation
 import Support
 
-/// Where the tasks of a service may run, as node affinity over what the hosts are.
+/// Translates a service's placement constraints into node affinity.
 ///
-/// The rules are those of swarmkit's scheduler (`manager/constraint`, `manager/scheduler/filter.go`).
+/// The rules are those of SwarmKit's scheduler (`manager/constraint`, `manager/scheduler/filter.go`).
 struct SwarmPlacementRules {
     private let nodes: [Node]
     private let hosts: [SwarmNode]
-    /// The plugins that the networks of each service need, by its id.
+    /// The network plugins that each service needs, by service ID.
     private let networks: [String: Set<DockerPlugin>]
 
-    /// - Parameter nodes: the hosts, each with the facts that constraints name as its labels.
+    /// - Parameter nodes: the hosts. Their labels must include the attributes that constraints can use, such as
+    ///   `node.role`.
     init(_ nodes: [Node], _ state: SwarmState) {
         (self.nodes, hosts) = (nodes, state.nodes)
         networks = Dictionary(state.tasks.map { ($0.service, $0.plugins) }, uniquingKeysWith: { $0.union($1) })
     }
 
-    /// Whether a service may run on more than one host.
+    /// True if the service may run on more than one host.
     func allowsSeveralHosts(_ service: SwarmService) -> Bool {
         let affinity = affinity(of: service)
         return nodes.count { node in affinity.isEmpty || affinity.contains { $0.matches(node) } } > 1
     }
 
-    /// Empty where every host will do.
+    /// The service's constraints as node affinity. Empty if every host is allowed.
     func affinity(of service: SwarmService) -> [NodeSelectorTerm] {
         let placement = service.template["Placement"]
         var term = NodeSelectorTerm()
@@ -53,7 +54,7 @@ struct SwarmPlacementRules {
             )
             return
         }
-        // Case does not matter in values, and no host has what an unknown key asks for.
+        // Swarm ignores upper and lower case when it compares values. No host matches a constraint with an unknown key.
         let present = Set(nodes.compactMap { $0.labels[key] }.filter { $0.lowercased() == value.lowercased() })
         let isKnown = HostConstraintLabels.isKnown(key)
         term.matchExpressions.append(
@@ -73,7 +74,7 @@ struct SwarmPlacementRules {
         term.matchFields.append(LabelSelector.Requirement(key: "metadata.name", operator: .in, values: names))
     }
 
-    /// The names of labels keep their case, all else has none.
+    /// Normalizes a constraint's key. Label names are case-sensitive; everything else is not.
     private static func key(_ text: String) -> String {
         for prefix in HostConstraintLabels.prefixes where text.lowercased().hasPrefix(prefix) {
             return prefix + text.dropFirst(prefix.count)
@@ -99,11 +100,11 @@ struct SwarmPlacementRules {
         return requirements
     }
 
-    /// Images and machines call them by different names.
+    /// Images and hosts use different names for the same architecture.
     private static let architectureAliases = [["amd64", "x86_64"], ["arm64", "aarch64"]]
 }
 
-/// What constraints may ask of a host, by their own names; people select hosts by the same.
+/// The host attributes that constraints can use, such as `node.role`. Users select hosts by the same names.
 enum HostConstraintLabels {
     static let operatingSystem = "node.platform.os"
     static let architecture = "node.platform.arch"

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What all tasks of a service have in common.
+/// Maps a Swarm service to a workload, and its tasks to pods.
 struct SwarmServiceMapper {
     private let service: SwarmService
     private let qualifiedName: PodID
@@ -33,10 +33,11 @@ struct SwarmServiceMapper {
         return workload
     }
 
-    /// How many tasks may be away at once, by a label on the service.
+    /// The service label with the number of tasks that may be unavailable at once.
     static let budgetLabel = "evenkeel.max-unavailable"
 
-    /// Of a service that starts first none is ever away, so its budget is kept by itself.
+    /// The disruption budget from the service label `evenkeel.max-unavailable`. A `start-first` service needs no
+    /// budget, because each new task is healthy before the old task stops.
     var budget: DisruptionBudget? {
         guard case .replicated = service.mode, moveStrategy != .startFirst,
             let limit = service.labels[Self.budgetLabel].flatMap({ CountOrPercent($0) })
@@ -48,13 +49,15 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// As the engine labels the containers of a service.
+    /// The label that the engine puts on a service's containers.
     private static let nameLabel = "com.docker.swarm.service.name"
 
-    /// The host's own volumes and folders that a task there uses; each host has one of the name.
+    /// The local volumes and bind-mounted folders that a task uses on a host. Each host gets separate `Volume` values,
+    /// because volumes with the same name on two hosts hold different data.
     func volumes(on node: String) -> [Volume] {
         guard moveStrategy == .stay else { return [] }
-        // A job is started anew wherever there is a place.
+        // For a job, ignore bind mounts: they do not keep its task on this host, and the task restarts on any host that
+        // fits.
         let mounts = service.mounts.filter { service.isReplicated ? $0.mayLeaveDataBehind : $0.isLocalData }
         return mounts.map { mount in
             Volume(
@@ -75,7 +78,9 @@ struct SwarmServiceMapper {
         )
     }
 
-    /// A service that is to stay does so without any data, too; and a job that runs on each host has no use for another one.
+    /// Returns the node affinity of a task. Two kinds of task are pinned to their current host. One is the task of a
+    /// global job. The other belongs to a service with the move strategy `stay` that has no local volume to keep it
+    /// there.
     private func affinity(on node: String?) -> [NodeSelectorTerm] {
         guard let node, moveStrategy == .stay else { return affinity }
         if service.mode == .job { return service.runsOnEachHost ? [Self.pinned(node)] : affinity }
@@ -84,7 +89,8 @@ struct SwarmServiceMapper {
     }
 
     func pod(_ task: SwarmTask, on node: String?, claims: [String]) -> Pod {
-        // As `docker ps` names it, but shorter; two tasks may share a slot for a while.
+        // Name the pod as `docker ps` names the container, but shorter. The task ID is needed, because an old and a new
+        // task may briefly have the same slot (replica number).
         let number = task.slot > 0 ? "\(task.slot)" : node ?? "0"
         var pod = Pod(
             id: PodID(namespace: qualifiedName.namespace, name: "\(qualifiedName.name).\(number).\(task.id.prefix(8))"),

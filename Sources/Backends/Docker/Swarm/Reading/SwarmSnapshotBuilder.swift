@@ -1,7 +1,7 @@
 import ClusterModel
 
-/// Turns what a manager knows into the picture that planner and runs have of a cluster: hosts as nodes, services as workloads,
-/// tasks as pods.
+/// Converts a swarm's state into a `Cluster` snapshot: hosts become nodes, services become workloads, and tasks become
+/// pods.
 struct SwarmSnapshotBuilder {
     private let state: SwarmState
     private let hosts: SwarmHostNames
@@ -38,7 +38,7 @@ struct SwarmSnapshotBuilder {
             leaders: Set(state.nodes.filter(\.isLeader).compactMap { hosts.name(of: $0.id) }),
             notes: SwarmWarnings(state, placement).notes
         )
-        // The managers keep the swarm's state among them, and need a majority.
+        // Treat the managers as the control plane: they store the swarm's state, and need a quorum.
         cluster.apiHosts = Set(state.nodes.filter(\.isManager).compactMap { hosts.name(of: $0.id) })
         cluster.datastore = "the managers' quorum"
         cluster.wording = .swarm
@@ -55,7 +55,7 @@ struct SwarmSnapshotBuilder {
         )
         for service in limited { allocatable.extended[service.replicasResource] = service.maxReplicas }
         var labels = HostConstraintLabels.labels(of: host)
-        // Where failures are shared: the label that people give for it.
+        // The host label `zone` names the failure domain.
         if let zone = host.labels["zone"] { labels["topology.kubernetes.io/zone"] = zone }
         var node = Node(
             name: state.hosts.name(of: host.id) ?? host.id,
@@ -72,11 +72,11 @@ struct SwarmSnapshotBuilder {
         return node
     }
 
-    /// A swarm sets no limit; this only has to be more than any host can bear.
+    /// Swarm has no limit on tasks per host. This value only needs to exceed what any host can run.
     private static let maxTasks: Int64 = 10_000
 }
 
-/// Resources that a site has made up, such as GPUs: as a number, or each by its name.
+/// Parses Swarm's generic resources, such as GPUs. They are given as a number, or one by one with names.
 enum GenericResourceParser {
     static func read(_ list: JSONValue) -> [String: Int64] {
         list.elements.reduce(into: [:]) { amounts, entry in
@@ -88,8 +88,9 @@ enum GenericResourceParser {
 }
 
 extension SwarmService {
-    /// How many of its tasks one host may have; 0 for any number.
+    /// The maximum number of the service's tasks on one host. 0 for no limit.
     var maxReplicas: Int64 { template["Placement"]["MaxReplicas"].intValue }
-    /// A host has as many of these as it may have tasks of the service.
+    /// The name of an extended resource that models `maxReplicas`: each host offers that many, and each task requests
+    /// one.
     var replicasResource: String { "tasks of \(name)" }
 }

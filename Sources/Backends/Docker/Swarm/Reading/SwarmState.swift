@@ -1,12 +1,12 @@
-/// What a manager knows of the swarm, as it answered.
+/// The nodes, services and tasks of a swarm, as a manager reported them.
 struct SwarmState: Hashable, Sendable {
     var nodes: [SwarmNode]
     var services: [SwarmService]
-    /// All that live; of the others perhaps some.
+    /// All live tasks, and possibly some finished ones.
     var tasks: [SwarmTask]
-    /// `GET /swarm`.
+    /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
-    /// Whether an image has a health check, as far as the manager that was asked has the image.
+    /// Whether each image has a health check. Contains only the images that the queried manager has.
     var imageChecks: [String: Bool] = [:]
 
     var hosts: SwarmHostNames { SwarmHostNames(nodes) }
@@ -19,17 +19,19 @@ struct SwarmState: Hashable, Sendable {
 
     func service(_ id: String) -> SwarmService? { services.first { $0.id == id } }
 
-    /// Whether the task has been given up with its host, which cannot say any more that it has ended.
+    /// True if Swarm wants the task to stop, but the task's host is down. The host then cannot report that the task has
+    /// stopped.
     func isLost(_ task: SwarmTask) -> Bool {
         task.isStopping && nodes.contains { $0.id == task.node && $0.isDown }
     }
 
-    /// Whether any task has no place at present. Those of removed jobs stay for ever.
+    /// True if any task waits for a host. Ignores the tasks of removed jobs, because Swarm keeps those tasks forever.
     var hasUnscheduledTask: Bool {
         tasks.contains { $0.node == nil && $0.isLive && !$0.isStopping && service($0.service) != nil }
     }
 
-    /// Whether the host has been given back, but is not yet as it was before.
+    /// True if the host was uncordoned, but is not fully back in service. Either the host is not active yet, or a
+    /// service still has Evenkeel's temporary constraint for this host.
     func isReturning(_ node: SwarmNode) -> Bool {
         node.isAboutToReopen
             || node.availability == .active

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What people should know of a swarm before its hosts are serviced.
+/// Warnings about a swarm that users should read before the maintenance of its hosts.
 struct SwarmWarnings {
     private(set) var notes: [SnapshotWarning] = []
 
@@ -26,14 +26,15 @@ struct SwarmWarnings {
         }
     }
 
-    /// `web`, or `web and 2 other services`.
+    /// Formats services for a message: `web`, or `web and 2 other services`.
     private static func list(_ services: [SwarmService]) -> String? {
         let names = services.map(\.name).sorted()
         guard let first = names.first else { return nil }
         return names.count == 1 ? first : "\(first) and \((names.count - 1).counted("other service"))"
     }
 
-    /// The old task of such a service stops as soon as the new one has started, whether that serves yet or not.
+    /// Warns about services without a health check. Swarm stops the old task of such a service as soon as the new task
+    /// starts, even if the new task cannot serve yet.
     private mutating func warnAboutHealthChecks(of services: [SwarmService], _ state: SwarmState) {
         let unchecked = services.filter { !($0.hasHealthCheck ?? state.imageChecks[$0.image] ?? false) }
         guard let names = Self.list(unchecked) else { return }
@@ -48,7 +49,8 @@ struct SwarmWarnings {
         )
     }
 
-    /// Docker remembers one earlier version, and each move is an update.
+    /// Warns that `docker service rollback` will no longer restore the user's previous version. Docker keeps only one
+    /// earlier version of a service, and Evenkeel moves tasks by updating the service.
     private mutating func warnAboutRollbacks(of services: [SwarmService]) {
         let services = services.filter(\.hasEarlierVersion)
         guard let names = Self.list(services) else { return }
@@ -64,7 +66,7 @@ struct SwarmWarnings {
         )
     }
 
-    /// Labels with a value that nobody understands change nothing.
+    /// Warns about Evenkeel labels with an invalid value, which have no effect.
     private mutating func warnAboutLabels(of service: SwarmService) {
         let moves = TaskMoveStrategy.allCases.map(\.rawValue).joined(separator: ", ")
         if let value = service.labels[TaskMoveStrategy.label], TaskMoveStrategy(rawValue: value) == nil {
@@ -90,7 +92,8 @@ struct SwarmWarnings {
         )
     }
 
-    /// Whoever has said how the service leaves knows where its data lies.
+    /// Warns that the data in a bind mount stays on the old host if the task moves. No warning is needed if the user
+    /// has chosen a move strategy with the label `evenkeel.move`.
     private mutating func warnAboutBindMount(of service: SwarmService) {
         guard service.isReplicated,
             service.labels[TaskMoveStrategy.label].flatMap(TaskMoveStrategy.init(rawValue:)) == nil,
@@ -111,10 +114,11 @@ struct SwarmWarnings {
 extension SwarmService {
     var image: String { template["ContainerSpec"]["Image"].text }
 
-    /// Nil where it leaves that to its image.
+    /// True if the service defines a health check, and false if the service disables health checks. Nil if the service
+    /// says nothing, so that the image's health check applies.
     var hasHealthCheck: Bool? { Self.isHealthCheckEnabled(template["ContainerSpec"]["Healthcheck"]) }
 
-    /// - Parameter check: as services and images describe theirs.
+    /// - Parameter check: the `Healthcheck` object of a service or an image.
     static func isHealthCheckEnabled(_ check: JSONValue) -> Bool? {
         let test = check["Test"].strings
         return test.isEmpty ? nil : test != ["NONE"]

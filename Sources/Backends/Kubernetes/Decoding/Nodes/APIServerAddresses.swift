@@ -1,6 +1,6 @@
-/// The addresses of the API's own service, `default/kubernetes`: those of the machines that serve it.
+/// The addresses of the API servers, from the Endpoints or EndpointSlice of the Service `default/kubernetes`.
 ///
-/// Read from its Endpoints or EndpointSlice; empty for any other service.
+/// Empty for any other Service.
 struct APIServerAddresses: Hashable {
     var name = ""
     private(set) var hosts: Set<String> = []

@@ -1,16 +1,16 @@
 import ClusterModel
 import Foundation
 
-/// What the pod of an API server says of its version. `/version` is the answer of one server, and tells nothing of the others.
+/// The version of one API server, from its pod spec. `/version` describes only the server that answers.
 struct APIServerPod: Hashable, Sendable {
-    /// By the tag of its image; nil where that is no version.
+    /// The version in the image tag. Nil if the tag is not a version.
     private var release: Version?
-    /// By its flag `--emulated-version`.
+    /// The value of `--emulated-version`.
     private var emulatedVersionFlag: Version?
-    /// The machines that keep the cluster's state, by its flag `--etcd-servers`; empty where they are its own.
+    /// The external etcd hosts in `--etcd-servers`. Loopback addresses are omitted.
     private(set) var etcdHosts: Set<String> = []
 
-    /// - Returns: nil where the pod is no API server of the cluster.
+    /// - Returns: nil if the pod is not an API server of this cluster.
     init?(_ pod: Pod, json cursor: JSONCursor) {
         guard pod.node != nil, pod.components?.contains(.apiServer) == true else { return nil }
         let containers = ContainerCommand.all(ofPodAt: cursor)
@@ -35,22 +35,23 @@ struct APIServerPod: Hashable, Sendable {
 
     private static let etcdServersFlag = "--etcd-servers="
 
-    /// Reads `--emulated-version=1.35`, `--emulated-version=kube=1.35`, and the value as a word of its own.
+    /// Parses `--emulated-version=1.35`, `--emulated-version=kube=1.35`, and the form with the value as a separate
+    /// argument.
     private static func parseEmulatedVersion(in arguments: [String]) -> Version? {
         let parts = arguments.flatMap { $0.split(separator: "=") }
         guard let index = parts.lastIndex(of: "--emulated-version") else { return nil }
         return parts[(index + 1)...].prefix(2).first { $0 != "kube" }.flatMap { Version($0) }
     }
 
-    /// The older version that it behaves as; nil where it behaves as its own.
+    /// The older version that the server emulates. Nil if the server emulates no version.
     ///
-    /// - Parameter stated: what some API server says of its release, for an image that does not.
+    /// - Parameter stated: the release that `/version` reports, used if the image tag is not a version.
     func emulated(_ stated: Version?) -> Version? {
         guard let emulatedVersionFlag, let release = release ?? stated, release.hasLaterMinor(than: emulatedVersionFlag)
         else { return nil }
         return emulatedVersionFlag
     }
 
-    /// What it behaves as.
+    /// The version that the server behaves as: the emulated version, or else its release.
     func effectiveVersion(_ stated: Version?) -> Version? { emulated(stated) ?? release }
 }

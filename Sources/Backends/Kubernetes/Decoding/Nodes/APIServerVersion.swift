@@ -1,12 +1,12 @@
 import ClusterModel
 
-/// What an API server says of its version: its release, and the older version that it may behave as.
+/// The version that an API server reports: its release, and the older version that it may emulate.
 struct APIServerVersion: Hashable, Sendable {
     var release: Version?
-    /// Nil where it behaves as its own.
+    /// Nil if the server emulates no older version.
     var emulated: Version?
 
-    /// Reads what `/version` answers.
+    /// Parses the response of `/version`.
     init(json cursor: inout JSONCursor) throws {
         let fields = try cursor.map()
         release = fields["gitVersion"].flatMap { Version($0) }

@@ -1,18 +1,19 @@
 import ClusterModel
 
-/// Whose cordon a node has, by the API server's record of who wrote which field last (`metadata.managedFields`).
+/// Determines from `metadata.managedFields` whether Evenkeel or another client has cordoned a node.
 ///
-/// Our cordon and the annotation with its owner are written by one request, so one entry has both fields. `kubectl uncordon`
-/// leaves the annotation, and the next `kubectl cordon` has an entry of its own.
+/// Evenkeel sets `spec.unschedulable` and its owner annotation in one request, so one `managedFields` entry has both
+/// fields. The annotation alone is not reliable, because `kubectl uncordon` does not remove it. A later `kubectl
+/// cordon` gets a separate entry.
 struct CordonFieldManagers {
     private var isKnown = false
     private var isOurs = false
 
-    /// The annotation is left over from an earlier cordon. False where nobody says who wrote the present one: the record is
-    /// left out of snapshots, and of what `kubectl get` shows.
+    /// True if another client has cordoned the node, so Evenkeel's owner annotation is outdated. False if the node has
+    /// no `managedFields`, as in snapshots and in the output of `kubectl get`.
     var isExternalCordon: Bool { isKnown && !isOurs }
 
-    /// - Parameter metadata: stands at a node's metadata.
+    /// - Parameter cursor: a cursor at the node's `metadata`.
     init(metadata cursor: JSONCursor) throws {
         var cursor = cursor
         try cursor.object(at: "managedFields") { try $0.array { try readEntry(&$0) } }
@@ -39,7 +40,7 @@ struct CordonFieldManagers {
 }
 
 extension JSONCursor {
-    /// Passes over an object and says whether it has this key.
+    /// Skips an object, and returns true if it has this key.
     fileprivate mutating func hasKey(_ name: String) throws -> Bool {
         var isFound = false
         try object { cursor, key in

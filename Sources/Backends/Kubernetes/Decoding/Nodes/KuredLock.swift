@@ -1,10 +1,10 @@
 import Support
 
-/// The lock of kured, which reboots nodes: an annotation of its DaemonSet says whose turn it is.
+/// Parses the lock of kured, the reboot daemon. An annotation on its DaemonSet names the nodes that may reboot now.
 enum KuredLock {
     static let annotation = "weave.works/kured-node-lock"
 
-    /// `{"nodeID": …}` for one node, or several of them under `locks`; nothing where it reads otherwise.
+    /// Parses `{"nodeID": …}` for one node, or a list of these under `locks`. Returns no nodes for any other text.
     static func nodes(in text: String) -> [String] {
         var nodes: [String] = []
         tryOrLog {

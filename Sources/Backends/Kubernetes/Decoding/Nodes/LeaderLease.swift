@@ -1,18 +1,18 @@
 import ClusterModel
 
-/// A component's election: who leads holds the Lease of the component's name in `kube-system`.
+/// A Lease in `kube-system`. For leader election, the leader of a component holds the Lease with the component's name.
 struct LeaderLease: Hashable {
     var id: PodID
-    /// The node of the holder, whose identity is `NODE_UUID`.
+    /// The node of the Lease holder. Taken from the `holderIdentity`, which has the form `NODE_UUID`.
     var node: String?
-    /// Empty for nobody.
+    /// The `holderIdentity`. Empty if the Lease is not held.
     var holder: String
-    /// The host of the API server whose identity this lease is; each has one since Kubernetes 1.26.
+    /// The host name, if this is the identity Lease of an API server. Each API server has one since Kubernetes 1.26.
     var apiHost: String?
 
     static let components: Set<String> = ["kube-controller-manager", "kube-scheduler"]
 
-    /// The lease that runs of this program take.
+    /// True for the Lease that Evenkeel's runs use as the cluster lock.
     var isOurs: Bool { id == PodID(namespace: "kube-system", name: "evenkeel") }
 
     var isElection: Bool { id.namespace == "kube-system" && Self.components.contains(id.name) }

@@ -6,7 +6,7 @@ extension Node {
         try self.init(json: &cursor, ParseCache(), &images)
     }
 
-    /// - Parameter images: the names of all that it has; nil where nobody says it.
+    /// - Parameter images: receives the names of the node's images, or nil if its status has no list.
     init(json cursor: inout JSONCursor, _ shared: ParseCache, _ images: inout Set<String>?) throws {
         var head = ObjectMetadata()
         self.init(name: "", ready: false, allocatable: .zero)
@@ -17,7 +17,8 @@ extension Node {
             case "metadata":
                 let start = cursor
                 try head.read(&cursor, shared)
-                // Most nodes have no such annotation, and a long record of writers.
+                // Parse `managedFields` only if the node has Evenkeel's cordon owner annotation. The field is long, and
+                // most nodes do not have that annotation.
                 if head.annotations[Node.cordonOwnerAnnotation] != nil {
                     isExternalCordon = try CordonFieldManagers(metadata: start).isExternalCordon
                 }
@@ -41,7 +42,8 @@ extension Node {
         let hold = head.annotations[MaintenanceHold.annotation].map {
             MaintenanceHold.parse($0, marker: MaintenanceHold.annotation)
         }
-        // That an autoscaler may delete the node some day does not end the wish to keep it.
+        // Confirmed maintenance by another tool takes precedence. Next comes the hold annotation (`evenkeel.io/hold`),
+        // and last a mere sign that an autoscaler may delete the node.
         externalMaintenance = sign?.isCertain == true ? sign : hold ?? sign ?? clusterAPIMaintenance(head.annotations)
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = ExternalMaintenance(
@@ -54,7 +56,8 @@ extension Node {
 
     static let machineAnnotation = "cluster.x-k8s.io/machine"
 
-    /// Who may have cordoned the node: Cluster API does so before it replaces a machine, and leaves no other sign.
+    /// Assumes that Cluster API has set a cordon, if Cluster API manages the node and the cordon has no known owner.
+    /// Cluster API cordons a node before it replaces the machine, and leaves no other sign.
     private func clusterAPIMaintenance(_ annotations: Labels) -> ExternalMaintenance? {
         let key = Self.machineAnnotation
         guard unschedulable, cordonOwner == nil, let machine = annotations[key] else { return nil }
@@ -104,7 +107,7 @@ extension Node {
             default: try cursor.skip()
             }
         }
-        // The API's default where the kubelet states nothing.
+        // The API defaults `allocatable` to `capacity`.
         allocatable = stated ?? capacity
     }
 

@@ -2,9 +2,9 @@ import ClusterModel
 import KubernetesReleases
 import Support
 
-/// What objects show that matters only when the cluster's version changes.
+/// Collects the facts from Kubernetes objects that matter only for an upgrade.
 extension PreUpgradeClusterFacts {
-    /// Annotations by which kubeadm marks a node, and k3s and RKE2 say how they were started.
+    /// The node annotations that identify a distribution: kubeadm's marker, and the command lines of k3s and RKE2.
     private static let distributionAnnotations = [
         "kubeadm.alpha.kubernetes.io/cri-socket", "k3s.io/node-args", "rke2.io/node-args",
     ]
@@ -29,7 +29,8 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    /// Reads nothing else of the node, of which there may be thousands.
+    /// Reads only the `distributionAnnotations` of a node. The other annotations are skipped for speed, because there
+    /// may be thousands of nodes.
     private static func readDistributionAnnotations(ofNodeAt cursor: JSONCursor) -> [String: String] {
         var (cursor, found) = (cursor, [String: String]())
         tryOrLog {
@@ -53,7 +54,8 @@ extension PreUpgradeClusterFacts {
         return found
     }
 
-    /// `--kubelet-arg=v=2` is the argument `--v=2` of the kubelet; all others are the distribution's own.
+    /// Splits the command line of k3s or RKE2 by component. For example, `--kubelet-arg=v=2` becomes the kubelet's
+    /// argument `--v=2`. Other arguments belong to the distribution itself.
     private static func componentArguments(
         _ commandLine: [String],
         of distribution: String,
@@ -66,7 +68,7 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    /// The programs of the control plane mostly run in static pods, whose manifests say how they were started.
+    /// Reads the arguments of control plane components from a static pod.
     mutating func readStaticPod(_ pod: Pod, json cursor: JSONCursor) {
         for program in ContainerCommand.all(ofPodAt: cursor) {
             guard let component = program.component else { continue }
@@ -83,7 +85,8 @@ extension PreUpgradeClusterFacts {
 
     private static let seccomp = "seccomp.security.alpha.kubernetes.io/"
 
-    /// A kubelet reads no objects of the API for a static pod.
+    /// True if the pod's volumes refer to API objects, such as a ConfigMap or a Secret. A kubelet does not read such
+    /// objects for a static pod.
     private static func refersToAPIObjects(podAt cursor: JSONCursor) -> Bool {
         let volumes: Set<String> = ["configMap", "secret", "persistentVolumeClaim", "csi", "ephemeral"]
         var (cursor, found) = (cursor, false)
@@ -103,7 +106,7 @@ extension PreUpgradeClusterFacts {
         return found
     }
 
-    /// Which add-on the containers of a workload are, and how programs of Kubernetes were started that every node has.
+    /// Reads a workload's pod template: the add-ons that it runs, and the arguments of components such as kube-proxy.
     mutating func readTemplate(of id: WorkloadID, json cursor: JSONCursor) {
         guard ["DaemonSet", "Deployment", "StatefulSet"].contains(id.kind) else { return }
         var cursor = cursor
@@ -134,7 +137,7 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    /// ConfigMaps of the cluster's own components hold configuration files.
+    /// Reads the configuration files in a ConfigMap of a system namespace.
     mutating func readConfiguration(_ cursor: JSONCursor) {
         var (cursor, head) = (cursor, ObjectMetadata())
         var texts: [String] = []
@@ -151,12 +154,13 @@ extension PreUpgradeClusterFacts {
         if head.name == "kubeadm-config" { isKubeadm = true }
         for text in texts where text.contains("apiVersion") {
             let found = ComponentConfigParser.arguments(in: text, source: "ConfigMap \(head.namespace)/\(head.name)")
-            // Each upgrade writes kubeadm's own configuration in its newest version.
+            // Ignore the `apiVersion` in `kubeadm-config`: each upgrade rewrites it in the newest version.
             arguments += head.name == "kubeadm-config" ? found.filter { $0.name != "apiVersion" } : found
         }
     }
 
-    /// Kubernetes does not take addresses like `010.0.0.5` any more, which some read as octal numbers.
+    /// Finds IP addresses with leading zeros, such as `010.0.0.5`. Newer Kubernetes rejects them, because some programs
+    /// read them as octal.
     mutating func readAddresses(of type: ObjectType, json start: JSONCursor, to end: Int) {
         guard Self.holdsPaddedAddress(start.bytes[start.offset..<end]) else { return }
         var (cursor, head) = (start, ObjectMetadata())
@@ -165,7 +169,7 @@ extension PreUpgradeClusterFacts {
     }
 
     static let kindsWithAddresses: Set<String> = ["Ingress", "NetworkPolicy", "Service"]
-    /// As the table of releases calls it.
+    /// The name under which the table of Kubernetes release changes lists IP addresses with leading zeros.
     private static let paddedAddress = "an address with leading zeros"
 
     private static func holdsPaddedAddress(_ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {

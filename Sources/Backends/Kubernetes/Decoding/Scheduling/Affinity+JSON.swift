@@ -1,11 +1,11 @@
 import ClusterModel
 
-/// The required parts of a pod's `affinity`.
+/// The `requiredDuringScheduling…` rules of a pod's `affinity`. Preferred rules are not included.
 struct RequiredAffinity: Hashable {
     var nodes: [NodeSelectorTerm] = []
     var pods: [UnresolvedAffinityTerm] = []
     var antiPods: [UnresolvedAffinityTerm] = []
-    /// Fields that are in use and that nobody here knows.
+    /// The names of fields that are set but unknown to Evenkeel.
     var unknown: [String] = []
 
     init() {}
@@ -42,13 +42,14 @@ struct RequiredAffinity: Hashable {
     }
 }
 
-/// A term on pods, before it is known whose it is.
+/// A pod affinity term as written in the pod spec. The pod's own namespace and labels (for `matchLabelKeys`) are not
+/// filled in yet.
 struct UnresolvedAffinityTerm: Hashable {
     private var term = PodAffinityTerm(selector: nil, namespaces: [], topologyKey: "")
     private var matchKeys: [String] = []
     private var mismatchKeys: [String] = []
 
-    /// - Parameter unknown: takes the names of fields that nobody here knows.
+    /// - Parameter unknown: collects the names of unknown fields.
     init(json cursor: inout JSONCursor, _ unknown: inout [String]) throws {
         try cursor.object { cursor, key in
             switch key {
@@ -64,7 +65,8 @@ struct UnresolvedAffinityTerm: Hashable {
         }
     }
 
-    /// A term that names no namespaces in any way means the pod's own.
+    /// Resolves the term for a pod. Without `namespaces` and `namespaceSelector`, the term applies to the pod's own
+    /// namespace.
     func term(of pod: PodID, _ labels: Labels) -> PodAffinityTerm {
         var term = term
         term.selector?.addLabelKeys(matchKeys, .in, with: labels)
@@ -75,7 +77,8 @@ struct UnresolvedAffinityTerm: Hashable {
 }
 
 extension LabelSelector {
-    /// Adds what the API server writes into the selector of a pod when it admits it: a template does not have that.
+    /// Adds the selector requirements that follow from `matchLabelKeys` or `mismatchLabelKeys`. The API server adds
+    /// these requirements to a pod, but not to a pod template.
     fileprivate mutating func addLabelKeys(_ keys: [String], _ comparison: Requirement.Operator, with labels: Labels) {
         for key in keys {
             let isWritten = matchExpressions.contains { $0.key == key && $0.operator == comparison }

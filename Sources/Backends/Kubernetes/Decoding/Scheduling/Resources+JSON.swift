@@ -1,13 +1,13 @@
 import ClusterModel
 
 extension Resources {
-    /// More than any machine has, and little enough that what a whole cluster has can be added up. Larger amounts
-    /// (`100E` is a legal quantity) count as this.
+    /// The cap for quantities: larger than any machine, but small enough to sum over a cluster without overflow. `100E`
+    /// is a legal quantity.
     static let maxAmount: Int64 = 1 << 50
 
-    /// Reads a resource list (`requests`, `allocatable`).
+    /// Parses a resource list, such as `requests` or `allocatable`.
     ///
-    /// - Throws: `JSONError` for what is no quantity, or a negative one.
+    /// - Throws: `JSONError` for an invalid or negative quantity.
     init(json cursor: inout JSONCursor) throws {
         self.init()
         try cursor.object { cursor, key in
@@ -33,10 +33,10 @@ extension Resources {
 
 /// A container's `resources`.
 struct ContainerResources: Hashable {
-    /// What is limited but not requested is requested up to its limit, as the API server completes it.
+    /// The requests. A resource with a limit but no request defaults to its limit, as in the API server.
     var requests = Resources.zero
     var limits = Resources.zero
-    /// Fields that are in use and that nobody here knows.
+    /// The names of fields that are set but unknown to Evenkeel.
     var unknown: [String] = []
 
     init() {}

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension Toleration {
-    /// - Parameter unknown: takes the names of fields, and operators, that nobody here knows.
+    /// - Parameter unknown: collects the names of unknown fields and operators.
     init(json cursor: inout JSONCursor, _ unknown: inout [String]) throws {
         var fields: [String: String] = [:]
         try cursor.object { cursor, key in
@@ -28,7 +28,7 @@ extension Toleration {
 }
 
 extension NodeSelectorTerm {
-    /// Reads a node selector: its terms are alternatives.
+    /// Parses a node selector. A node must match at least one of its terms.
     static func list(_ cursor: inout JSONCursor) throws -> [NodeSelectorTerm] {
         var terms: [NodeSelectorTerm] = []
         try cursor.object(at: "nodeSelectorTerms") { terms = try $0.list { try NodeSelectorTerm(json: &$0) } }
@@ -48,7 +48,7 @@ extension NodeSelectorTerm {
 }
 
 extension NodeSelectorTerm {
-    /// Reads a `TopologySelectorTerm`, whose labels must each have one of the values.
+    /// Parses a `TopologySelectorTerm`: each label must have one of the listed values.
     init(topology cursor: inout JSONCursor) throws {
         self.init()
         try cursor.object(at: "matchLabelExpressions") {
@@ -81,7 +81,7 @@ extension LabelSelector.Requirement {
 }
 
 extension LabelSelector {
-    /// Nil where the object has a null in its place.
+    /// Parses a selector. Nil if the JSON value is null.
     init?(ifPresent cursor: inout JSONCursor) throws {
         if try cursor.takeNull() { return nil }
         try self.init(json: &cursor)

@@ -3,7 +3,7 @@ import ClusterModel
 /// A pod's tolerations.
 struct TolerationList {
     var items: [Toleration] = []
-    /// Fields and operators that nobody here knows.
+    /// The names of unknown fields and operators.
     var unknown: [String] = []
 
     init(json cursor: inout JSONCursor) throws {

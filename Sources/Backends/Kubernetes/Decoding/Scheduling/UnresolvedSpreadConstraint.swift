@@ -1,14 +1,15 @@
 import ClusterModel
 
-/// A topology spread constraint, before it is known whose it is.
+/// A topology spread constraint as written in the pod spec. The values of the pod's own labels are not yet filled in
+/// for `matchLabelKeys`.
 struct UnresolvedSpreadConstraint: Hashable {
     private var constraint = TopologySpread(maxSkew: 1, topologyKey: "", selector: nil)
     private var labelKeys: [String] = []
     private var isRequired = true
-    /// Fields that are in use and that nobody here knows.
+    /// The names of fields that are set but unknown to Evenkeel.
     private(set) var unknown: [String] = []
 
-    /// Reads the constraints that forbid; the others are wishes.
+    /// Parses the `DoNotSchedule` constraints. `ScheduleAnyway` constraints are only preferences, and are dropped.
     static func requiredConstraints(_ cursor: inout JSONCursor) throws -> [UnresolvedSpreadConstraint] {
         try cursor.list { try UnresolvedSpreadConstraint(json: &$0) }.filter(\.isRequired)
     }
@@ -36,13 +37,14 @@ struct UnresolvedSpreadConstraint: Hashable {
         try cursor.scalar().flatMap(TopologySpread.NodeInclusionPolicy.init(rawValue:))
     }
 
-    /// With `matchLabelKeys`, only pods count that have the same values as the pod itself.
+    /// Returns the constraint for a pod with these labels. With `matchLabelKeys`, the skew is computed only from pods
+    /// that have the same values for these keys.
     func constraint(of labels: Labels) -> TopologySpread {
         guard var selector = constraint.selector, !labelKeys.isEmpty else { return constraint }
         for key in labelKeys {
             guard let value = labels[key], selector.matchLabels[key] != value else { continue }
             let same = LabelSelector.Requirement(key: key, operator: .in, values: [value])
-            // From Kubernetes 1.34 on the API server has written it into the selector already.
+            // Since Kubernetes 1.34, the API server has already added this requirement to the selector.
             if !selector.matchExpressions.contains(same) { selector.matchExpressions.append(same) }
         }
         var constraint = constraint

@@ -1,12 +1,10 @@
 import ClusterModel
 
-/// The drivers of volumes that have registered on a node, and how many volumes of each it attaches at most, as its CSINode
-/// says.
+/// A parsed CSINode: the CSI drivers of a node, and the maximum number of volumes that each can attach.
 struct CSINodeLimits: Hashable {
     var node = ""
-    /// `Int.max` for a driver without a limit.
+    /// The limit by driver name. `Int.max` for a driver without a limit.
     var counts: [String: Int] = [:]
-    /// Labels by which the drivers tell where the machine stands.
     var topologyKeys: Set<String> = []
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -36,14 +34,14 @@ struct CSINodeLimits: Hashable {
     }
 }
 
-/// Volumes of Kubernetes' own former plugins are attached by these drivers (`csi-translation-lib`).
+/// Maps the former in-tree volume plugins to the CSI drivers that replace them (`csi-translation-lib`).
 enum InTreeVolumes {
-    /// By the field of a PersistentVolume.
+    /// The CSI driver for a volume source field of a PersistentVolume.
     static func driver(of field: JSONStringSlice) -> String? {
         migrations.first { field.is($0.field) }?.driver
     }
 
-    /// Reads a volume that a pod names without a claim: the scheduler counts it for the driver, too.
+    /// Reads an inline volume of a pod. The scheduler counts it against the CSI driver's limit too.
     static func volume(in field: JSONStringSlice, _ cursor: inout JSONCursor) throws -> Volume? {
         guard let plugin = migrations.first(where: { field.is($0.field) }) else { return nil }
         var disk = ""
@@ -56,13 +54,15 @@ enum InTreeVolumes {
         )
     }
 
-    /// By the provisioner of a StorageClass; those that are not Kubernetes' own are drivers themselves.
+    /// The CSI driver for a StorageClass's provisioner. A provisioner outside `kubernetes.io/` is itself the driver's
+    /// name.
     static func driver(ofProvisioner name: String) -> String? {
         let isInTree = name.isEmpty || name.hasPrefix("kubernetes.io/")
         return isInTree ? migrations.first { $0.provisioner == name }?.driver : name
     }
 
-    /// The fields of a volume that tell such a plugin, each with the one that names the disk.
+    /// For each in-tree plugin: the name of its volume source field, and the name of the nested field that identifies
+    /// the disk.
     static var fields: [(field: String, disk: String)] {
         migrations.map { ($0.field.description, $0.disk.description) }
     }
@@ -71,7 +71,7 @@ enum InTreeVolumes {
 
     private struct CSIMigration {
         var field: StaticString
-        /// The member that names the disk.
+        /// The field that names the disk.
         var disk: StaticString
         var provisioner: String
         var driver: String

@@ -2,13 +2,13 @@ import ClusterModel
 import Support
 
 extension NodeExclusiveInlineVolume {
-    /// By the kind of a volume: the members that name the disk. Whoever mounts one of Amazon has it alone, to read as well.
+    /// The fields that identify the disk, by volume type. An AWS EBS disk is exclusive even if it is mounted read-only.
     static let kinds = [
         "iscsi": ["iqn"], "rbd": ["pool", "image"], "gcePersistentDisk": ["pdName"],
         "awsElasticBlockStore": ["volumeID"],
     ]
 
-    /// - Parameter cursor: at a volume of a pod; whoever calls reads on from there.
+    /// - Parameter cursor: a cursor at a pod's volume source. The caller's cursor does not move.
     init?(_ kind: String, _ cursor: JSONCursor) {
         guard let members = Self.kinds[kind] else { return nil }
         var (cursor, values, isReadOnly) = (cursor, [String: String](), false)

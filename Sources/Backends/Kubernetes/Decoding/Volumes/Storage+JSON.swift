@@ -1,27 +1,28 @@
 import ClusterModel
 import KubernetesReleases
 
-/// A PersistentVolumeClaim.
+/// A parsed PersistentVolumeClaim.
 struct PersistentVolumeClaim: Hashable {
     var id: ClaimID
     var volume = ""
-    /// Nil where it names none.
+    /// Nil if the claim has no `storageClassName`.
     var storageClass: String?
     var accessModes: Set<String> = []
-    /// Bytes that it asks for.
+    /// The requested size in bytes.
     var size: Int64 = 0
-    /// Its binding is complete, as its annotation or its status says.
+    /// True if the annotation or the status shows that binding is complete.
     var isBound = false
     var isTerminating = false
-    /// Made for one pod, and gone with it: the next pod gets another one.
+    /// True if a pod owns the claim. The claim is deleted with the pod, and the replacement pod gets a new one.
     var isEphemeral = false
 
     static let boundAnnotation = "pv.kubernetes.io/bind-completed"
 
-    /// KubeVirt keeps the state of a machine's firmware in a claim of its own, and copies that when the machine moves.
+    /// The name prefix of the claim in which KubeVirt stores a VM's firmware state. Such a claim does not tie the VM to
+    /// one node, because KubeVirt copies the state when the VM migrates.
     static let firmwareClaimPrefix = "persistent-state-for-"
 
-    /// Several nodes may write to it at a time; a claim of unknown modes is taken for such a one.
+    /// True if several nodes can write to the volume at once. Also true if the access modes are unknown.
     var isForManyNodes: Bool {
         accessModes.isEmpty || accessModes.contains("ReadWriteMany") || id.name.hasPrefix(Self.firmwareClaimPrefix)
     }
@@ -58,25 +59,25 @@ struct PersistentVolumeClaim: Hashable {
     }
 }
 
-/// A PersistentVolume.
+/// A parsed PersistentVolume.
 struct PersistentVolume: Hashable {
     var name = ""
     var nodeAffinity: [NodeSelectorTerm] = []
-    /// The zones and regions that its labels name.
+    /// The zones and regions in the volume's labels, by label key.
     var topology: [String: Set<String>] = [:]
     var accessModes: Set<String> = []
-    /// Its data lies on one machine.
+    /// True for a `local` or `hostPath` volume, whose data is on one machine.
     var isLocal = false
-    /// It is mounted over a network and never attached to a node.
+    /// True if the volume is mounted over the network and never attached to a node.
     var isShared = false
     var driver: String?
-    /// The machine that serves it over the network.
+    /// The server of a network volume.
     var host: String?
-    /// Its kind, if some release does not mount that by itself any more.
+    /// The volume type, if some Kubernetes release removes the in-tree plugin for this type. Nil otherwise.
     var removedType: String?
     var isTerminating = false
     var onlyReplica: Volume.SingleReplicaLocation?
-    /// Of Longhorn.
+    /// The number of replicas of a Longhorn volume.
     var replicas: Int?
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -145,12 +146,12 @@ struct PersistentVolume: Hashable {
         if replicas == 1 { onlyReplica = staysBesidePod ? .onPodNode : .anywhere }
     }
 
-    /// Without the port.
+    /// The host of an iSCSI portal, without the port.
     private static func host(ofPortal portal: String) -> String {
         portal.hasPrefix("[") ? String(portal.dropFirst().prefix { $0 != "]" }) : String(portal.prefix { $0 != ":" })
     }
 
-    /// `a__b` names two places; a name that is empty makes the whole label worthless (`LabelZonesToSet`).
+    /// Splits a zone label: `a__b` names two zones. An empty name makes the whole label invalid (`LabelZonesToSet`).
     private static func parseZones(_ text: String) -> Set<String>? {
         let zones = text.split(separator: "__", omittingEmptySubsequences: false)
             .map { $0.drop { $0 == " " } }
@@ -159,22 +160,22 @@ struct PersistentVolume: Hashable {
 }
 
 extension [NodeSelectorTerm] {
-    /// As the scheduler applies them to a volume. It compares the labels of a node only, so a term that names nodes
-    /// (`matchFields`) holds on all of them.
+    /// The node affinity terms of a volume, as the scheduler applies them. The scheduler compares only node labels, so
+    /// a term with only `matchFields` matches every node.
     fileprivate var comparedByLabels: [NodeSelectorTerm] {
         if contains(where: { $0.matchExpressions.isEmpty && !$0.matchFields.isEmpty }) { return [] }
         return map { NodeSelectorTerm(matchExpressions: $0.matchExpressions) }
     }
 }
 
-/// A StorageClass.
+/// A parsed StorageClass.
 struct StorageClass: Hashable {
     var name = ""
     var waitsForPod = false
     var isDefault = false
-    /// The driver that attaches its volumes.
+    /// The CSI driver of the class's volumes.
     var driver: String?
-    /// Where its volumes may be made: one of the terms must match; empty means anywhere.
+    /// The topologies in which volumes may be created. A node must match one term; empty allows all nodes.
     var allowedTopologies: [NodeSelectorTerm] = []
 
     static let defaultAnnotation = "storageclass.kubernetes.io/is-default-class"

@@ -1,11 +1,11 @@
 import ClusterModel
 
-/// A CSIDriver.
+/// A parsed CSIDriver.
 struct CSIDriver {
     var name = ""
-    /// It reports how much room it has, and the scheduler goes by that.
+    /// True if the driver publishes its storage capacity, and the scheduler checks it.
     var reportsCapacity = false
-    /// Whether its volumes have to be attached to a node; nil where it does not say.
+    /// The value of `attachRequired`. Nil if it is not set.
     var attaches: Bool?
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -31,13 +31,13 @@ struct CSIDriver {
     }
 }
 
-/// A CSIStorageCapacity: how much room a driver has for new volumes of a StorageClass, and for which nodes.
+/// A CSIStorageCapacity: the free space for new volumes of a StorageClass, and the nodes that can use it.
 struct CSIStorageCapacity {
     var id = PodID(namespace: "", name: "")
     var storageClass = ""
-    /// Bytes; none where the driver could not say.
+    /// The free space in bytes. Zero if the driver reports none.
     var free: Int64 = 0
-    /// Nil for no node at all.
+    /// The `nodeTopology` selector. Nil selects no node.
     var nodes: LabelSelector?
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -47,7 +47,7 @@ struct CSIStorageCapacity {
             switch key {
             case "metadata": try head.read(&cursor, shared, annotations: .none)
             case "storageClassName": storageClass = try cursor.text()
-            // One volume must not be larger than the second, and all together not larger than the first.
+            // `maximumVolumeSize` limits one volume, and `capacity` limits all volumes together.
             case "capacity", "maximumVolumeSize": if let limit = try cursor.quantity() { limits.append(limit) }
             case "nodeTopology": nodes = try LabelSelector(ifPresent: &cursor)
             default: try cursor.skip()
@@ -57,27 +57,30 @@ struct CSIStorageCapacity {
         free = limits.min() ?? 0
     }
 
-    /// A label that all its nodes have; empty where that is not known.
+    /// One label from the `nodeTopology` selector, as `key=value`. Used as an index key, to quickly find the capacity
+    /// objects for a node. Empty if the selector has no `matchLabels`.
     fileprivate var indexLabel: String {
         nodes?.matchLabels.min { $0.key < $1.key }.map { "\($0.key)=\($0.value)" } ?? ""
     }
 }
 
 extension JSONCursor {
-    /// A quantity in whole units; nil for null, and for what is none.
+    /// Reads a quantity in whole units. Nil for null or an invalid quantity.
     mutating func quantity() throws -> Int64? {
         try scalar().flatMap { QuantityParser.units($0) }.map { min(max(0, $0), Resources.maxAmount) }
     }
 }
 
 extension StorageObjects {
-    /// What a volume that is still to be made needs of its node, where the scheduler goes by that.
+    /// The storage capacity that a new volume for this claim needs. Empty if the scheduler does not check the capacity
+    /// of the claim's StorageClass.
     func requiredCapacity(for claim: PersistentVolumeClaim) -> [String: Int64] {
         guard claim.size > 0, let name = storageClass(of: claim).flatMap(capacityResourceName) else { return [:] }
         return [name: claim.size]
     }
 
-    /// Nil where the scheduler does not ask: the driver reports nothing, or makes volumes before it is known where their pods run.
+    /// The resource name under which Evenkeel counts the storage capacity of a StorageClass. Nil if the scheduler does
+    /// not check the capacity: the driver reports no capacity, or the class binds volumes immediately.
     private func capacityResourceName(of storageClass: StorageClass) -> String? {
         guard !pools.isEmpty, storageClass.waitsForPod, let driver = storageClass.driver,
             capacityReportingDrivers.contains(driver)
@@ -85,7 +88,7 @@ extension StorageObjects {
         return Volume.capacityKey(of: driver, for: storageClass.name)
     }
 
-    /// See ``Cluster/storageRoom``.
+    /// The bytes available for new volumes, by node and capacity resource name.
     func capacity(on nodes: [Node], with pods: [Pod]) -> [String: [String: Int64]] {
         var available: [String: [String: Int64]] = [:]
         if pools.isEmpty || capacityReportingDrivers.isEmpty { return available }
@@ -101,7 +104,7 @@ extension StorageObjects {
         return available
     }
 
-    /// By name and node: what volumes take now that go with their pods.
+    /// The bytes that ephemeral volumes use now, by capacity resource name and node.
     private func ephemeralUsage(by pods: [Pod]) -> [String: [String: Int64]] {
         var taken: [String: [String: Int64]] = [:]
         for pod in pods where !pod.isFinished {
@@ -117,7 +120,8 @@ extension StorageObjects {
         return taken
     }
 
-    /// The pools of a class, each with the nodes that have no larger one.
+    /// The storage pools (CSIStorageCapacity objects) of a StorageClass, each with its nodes. Each node is assigned to
+    /// the largest pool that it can use.
     private func poolAssignments(of storageClass: String, among nodes: [Node]) -> [(free: Int64, nodes: [String])] {
         let candidates = Dictionary(grouping: pools.values.filter { $0.storageClass == storageClass }, by: \.indexLabel)
         if candidates.isEmpty { return [] }
@@ -134,7 +138,7 @@ extension StorageObjects {
     }
 }
 
-/// What volumes of one class take that go with their pods.
+/// The storage that the ephemeral volumes of one StorageClass use.
 private struct EphemeralVolumeUsage {
     let byNode: [String: Int64]
     private let sum: Int64
@@ -144,7 +148,11 @@ private struct EphemeralVolumeUsage {
         sum = byNode.values.reduce(into: 0) { $0.addCapped(by: $1) }
     }
 
-    /// A pool takes back what its own pods leave. Where those of other pools could overfill it, each of its nodes has a part.
+    /// The storage capacity of each node that uses one storage pool. Includes the space that the ephemeral volumes of
+    /// evicted pods will free.
+    ///
+    /// If pods that move here from other pools could overfill this pool, the pool's free space is divided among its
+    /// nodes.
     func capacities(of nodes: [String], sharing free: Int64) -> [(key: String, value: Int64)] {
         let own = nodes.reduce(into: Int64(0)) { $0.addCapped(by: byNode[$1] ?? 0) }
         let isAmple = sum - own <= free
@@ -157,6 +165,6 @@ private struct EphemeralVolumeUsage {
 }
 
 extension Int64 {
-    /// No amount gets larger than what a whole cluster's can be added up of.
+    /// Adds an amount, capped so that sums over a cluster cannot overflow.
     fileprivate mutating func addCapped(by amount: Int64) { self = Swift.min(self + amount, Resources.maxAmount) }
 }

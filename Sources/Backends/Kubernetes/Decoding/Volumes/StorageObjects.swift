@@ -1,22 +1,22 @@
 import ClusterModel
 
-/// Claims, volumes and storage classes, and what they mean together.
+/// The cluster's PersistentVolumeClaims, PersistentVolumes and StorageClasses, joined into `Volume` values.
 struct StorageObjects: Sendable {
     var claims: [ClaimID: PersistentVolumeClaim] = [:]
     var volumes: [String: PersistentVolume] = [:]
     var classes: [String: StorageClass] = [:]
-    /// Labels by which drivers tell where a machine stands.
+    /// The topology label keys that CSI drivers use.
     var driverTopologyKeys: Set<String> = []
-    /// Drivers whose room for new volumes the scheduler minds.
+    /// The drivers whose storage capacity the scheduler checks.
     var capacityReportingDrivers: Set<String> = []
-    /// By driver: whether its volumes have to be attached to a node, as its CSIDriver says.
+    /// The `attachRequired` value of each CSIDriver.
     var attachingDrivers: [String: Bool] = [:]
-    /// That room, as far as the source holds it.
+    /// The CSIStorageCapacity objects that were read from the cluster or the snapshot.
     var pools: [PodID: CSIStorageCapacity] = [:]
 
     var all: [Volume] { claims.values.map(volume) }
 
-    /// Labels of nodes by which drivers, volumes and classes know from where data can be reached.
+    /// The node label keys that drivers, volumes and classes use to restrict where data is accessible.
     var nodeKeys: Set<String> {
         let terms = [volumes.values.map(\.nodeAffinity), classes.values.map(\.allowedTopologies)].joined().joined()
         return terms.reduce(into: driverTopologyKeys) { keys, term in
@@ -27,10 +27,11 @@ struct StorageObjects: Sendable {
     /// The claims bound to a volume.
     func claims(on volume: String) -> [PersistentVolumeClaim] { claims.values.filter { $0.volume == volume } }
 
-    /// Claims that still wait; whether they wait for a pod depends on their class.
+    /// The claims that are not bound yet. The StorageClass of such a claim decides whether binding waits for a pod
+    /// (`WaitForFirstConsumer`).
     var pending: [PersistentVolumeClaim] { claims.values.filter { !$0.isBound } }
 
-    /// What the scheduler's volume plugins see in a claim.
+    /// Describes a claim as the scheduler's volume plugins see it.
     func volume(_ claim: PersistentVolumeClaim) -> Volume {
         if claim.isEphemeral { return replacementVolume(like: claim) }
         var volume = Volume(claim: claim.id, binding: binding(of: claim))
@@ -44,14 +45,15 @@ struct StorageObjects: Sendable {
         volume.onlyReplica = bound?.onlyReplica
         volume.replicas = bound?.replicas
         volume.driver = bound == nil ? storageClass(of: claim)?.driver : bound?.driver
-        // The attach controller goes by the volume's modes where it has any.
+        // The attach/detach controller uses the volume's access modes, if it has any.
         let modes = bound.map(\.accessModes).flatMap { $0.isEmpty ? nil : $0 } ?? claim.accessModes
         let isAttached = bound?.isShared != true && volume.driver.map(attaches) != false
         let isExclusive = !modes.isEmpty && modes.isDisjoint(with: ["ReadWriteMany", "ReadOnlyMany"])
         volume.attachesToOneNode = isExclusive && !volume.isLocal && isAttached
         if volume.binding == .waitsForPod { volume.requiredCapacity = requiredCapacity(for: claim) }
         if case .bound = volume.binding {
-            // The external-attacher refuses a volume that is being deleted.
+            // A CSI volume that is being deleted cannot be attached to another node, because the external-attacher
+            // refuses it.
             let isLost = bound?.isTerminating == true && volume.driver != nil && isAttached
             volume.deletion = claim.isTerminating ? .claim : isLost ? .volume : nil
         }
@@ -62,12 +64,14 @@ struct StorageObjects: Sendable {
         attachingDrivers[driver] ?? !Self.mountingDrivers.contains(driver)
     }
 
-    /// Drivers that mount over the network and attach nothing, where no CSIDriver tells it.
+    /// The CSI drivers for network file systems, which mount a volume without attaching it to the node. This list is
+    /// used if the cluster has no CSIDriver object for a driver.
     static let mountingDrivers: Set<String> = [
         "nfs.csi.k8s.io", "smb.csi.k8s.io", "efs.csi.aws.com", "file.csi.azure.com", "filestore.csi.storage.gke.io",
     ]
 
-    /// What the pod's successor gets in its place, wherever its class makes volumes.
+    /// The new volume that the replacement pod gets for an ephemeral claim. The volume can be created in any topology
+    /// that the StorageClass allows.
     private func replacementVolume(like claim: PersistentVolumeClaim) -> Volume {
         let storageClass = storageClass(of: claim)
         var volume = Volume(
@@ -80,7 +84,8 @@ struct StorageObjects: Sendable {
         return volume
     }
 
-    /// A claim whose volume is gone, or that is deleted before it has one, lets no new pod in.
+    /// The binding state of a claim. A claim whose volume is gone counts as unbound, and so does a claim that is
+    /// deleted before it was bound. An unbound claim keeps new pods Pending.
     private func binding(of claim: PersistentVolumeClaim) -> Volume.Binding {
         if claim.isBound {
             let isGone = !volumes.isEmpty && volumes[claim.volume] == nil

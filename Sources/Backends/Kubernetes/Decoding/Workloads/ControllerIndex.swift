@@ -1,28 +1,29 @@
 import ClusterModel
 
-/// The controllers, and what each of them belongs to.
+/// All workload controllers and their ownership chains. Resolves each pod's workload and predicts its replacement pod.
 struct ControllerIndex: Sendable {
     var controllers: [WorkloadID: WorkloadController] = [:]
-    /// What StatefulSets made their pods from before, and do now.
+    /// The current and earlier pod templates of StatefulSets, by ControllerRevision.
     var revisions: [PodID: PodTemplate] = [:]
-    /// What an autoscaler gives the next pod of a workload, all containers together.
+    /// The requests that a VerticalPodAutoscaler recommends for a workload's next pod, summed over its containers.
     private var recommended: [WorkloadID: Resources] = [:]
-    /// Whose pods stop one by one, though they were placed together.
+    /// The PodGroups whose pods are scheduled together but may stop one by one.
     private var independentPodGroups: Set<PodID> = []
-    /// The cluster is new enough to resize pods in place, as Kubernetes does from 1.33 on unless told otherwise.
+    /// True if the cluster can resize pods in place, which is the default from Kubernetes 1.33.
     var resizesPods = true
 
-    /// Single pods start elsewhere before they end here, where nothing speaks against it.
+    /// True if a Deployment with a single pod starts the replacement pod before the old pod stops, where that is safe.
     var startsFirst = false
 
-    /// The controllers at the top.
+    /// The workloads of all top-level controllers.
     var workloads: [Workload] {
         controllers.values.filter { top(of: $0.workload.id) == $0.workload.id }
             .map { $0.workload(startingFirst: startsFirst) }
             + replicaSetsByRollout.map { Workload(id: $0.key, parts: $0.value.values) }
     }
 
-    /// What keeps the pods of objects that nobody reads, by those objects; see ``WorkloadID/rollsOut``.
+    /// The ReplicaSets that belong to a controller whose kind Evenkeel does not read, such as an Argo Rollout. Indexed
+    /// by that controller.
     var replicaSetsByRollout: [WorkloadID: [WorkloadID: Workload]] {
         var parts: [WorkloadID: [WorkloadID: Workload]] = [:]
         for controller in controllers.values {
@@ -32,12 +33,12 @@ struct ControllerIndex: Sendable {
         return parts
     }
 
-    /// Controllers of which none is at the top because they own one another.
+    /// The controllers that own each other in a cycle.
     var cycles: [WorkloadID] {
         controllers.values.filter { $0.parent != nil }.map(\.workload.id).filter { top(of: $0) == $0 }
     }
 
-    /// What a controller belongs to in the end; itself where its owners own one another.
+    /// Follows the owners of a controller to the top. Returns the controller itself if its owners form a cycle.
     func top(of id: WorkloadID) -> WorkloadID {
         guard let above = controllers[id]?.parent else { return id }
         var seen: Set<WorkloadID> = [id]
@@ -68,15 +69,15 @@ struct ControllerIndex: Sendable {
         if let requests = recommendation.requests { recommended[recommendation.workload] = requests }
     }
 
-    /// Whether new pods differ from the present ones though the template is the same: a scheduling gate keeps them Pending, or an
-    /// autoscaler gives them other requests.
+    /// True if new pods may differ from current pods of the same template, because of a scheduling gate or a
+    /// VerticalPodAutoscaler.
     var changesReplacements: Bool {
         !recommended.isEmpty || controllers.values.contains { $0.template?.isGated ?? false }
     }
 
-    /// Works out what the pod's controller makes in its place.
+    /// Predicts the replacement that the pod's controller would create.
     ///
-    /// Where nobody knows a template, the pod itself stands for its successor.
+    /// If no template is known, the replacement is assumed to equal the pod.
     func predictReplacement(_ pod: inout Pod, made: SharedContainerSpecs?) {
         guard let owner = pod.owner, !pod.isFinished, !pod.terminating else { return }
         let ownerID = WorkloadID(kind: owner.kind, namespace: pod.id.namespace, name: owner.name)
@@ -85,7 +86,8 @@ struct ControllerIndex: Sendable {
         let next = controller.revisions.revision(for: pod)
         if next.isEmpty || own.isEmpty || next == own {
             let changed = made.flatMap { mayBeResized($0) ? $0.footprint : nil }
-            // Only the newest revision is the controller's own template.
+            // Use the controller's current template only if the pod has the newest revision. An older revision's
+            // template comes from its ControllerRevision.
             let isNewest = controller.revisions.isNewest(own) || own.isEmpty || next.isEmpty
             let template = isNewest ? controller.template : revision(own, of: pod)
             pod.replacementSpec = template?.replacementOfSameRevision(pod, made: changed) ?? .same
@@ -98,7 +100,8 @@ struct ControllerIndex: Sendable {
         if !recommended.isEmpty { applyRecommendation(&pod) }
     }
 
-    /// An autoscaler may leave containers out, so that the present amount is the least that the next pod has.
+    /// Raises the requests of the predicted replacement pod to the VerticalPodAutoscaler's recommendation. Never lowers
+    /// the requests, because the recommendation may omit some containers.
     private func applyRecommendation(_ pod: inout Pod) {
         guard let amount = pod.workload.flatMap({ recommended[$0] }) else { return }
         var next = pod.replacement
@@ -106,7 +109,8 @@ struct ControllerIndex: Sendable {
         if next.requests != pod.replacement.requests { pod.replacementSpec = .other(next) }
     }
 
-    /// A kubelet that can resize reports what it has given each container.
+    /// True if the pod may have been resized in place. A kubelet that supports in-place resize can be recognized: it
+    /// reports each container's resources in the pod's status.
     private func mayBeResized(_ made: SharedContainerSpecs) -> Bool {
         !made.areAsAdmitted && (resizesPods || !made.footprint.reported.isEmpty)
     }
@@ -115,9 +119,10 @@ struct ControllerIndex: Sendable {
         revisions[PodID(namespace: pod.id.namespace, name: name)]
     }
 
-    /// Traces the pod's workload to the top: a ReplicaSet's pod belongs to the Deployment.
+    /// Sets the pod's top-level workload and its eviction risks. For example, a ReplicaSet's pod belongs to the
+    /// Deployment.
     ///
-    /// - Parameter make: what the pod was made with.
+    /// - Parameter origin: the data with which the pod was created.
     func resolveWorkload(_ pod: inout Pod, _ origin: PodSpecAtCreation) {
         if !pod.evictionRisks.isEmpty, !independentPodGroups.isEmpty {
             pod.evictionRisks.removeAll {
@@ -143,7 +148,8 @@ struct ControllerIndex: Sendable {
 }
 
 extension Pod {
-    /// Another pod like this one can start while this one runs, on another node: nothing is claimed that both would need.
+    /// True if the replacement pod can start on another node while this pod still runs. The two pods must not compete
+    /// for a volume, a host port or a topology domain.
     fileprivate var canOverlapWithReplacement: Bool {
         !mountsVolumes && hostPorts.isEmpty && !isPinnedToNode
             && podAntiAffinity.allSatisfy { term in

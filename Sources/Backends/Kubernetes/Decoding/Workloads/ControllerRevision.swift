@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// A ControllerRevision of a StatefulSet: an earlier or the present template.
+/// A ControllerRevision of a StatefulSet: its current or an earlier pod template.
 struct ControllerRevision: Hashable {
     var id = PodID(namespace: "", name: "")
-    /// Nil for revisions of other kinds.
+    /// Nil if the revision does not belong to a StatefulSet.
     var template: PodTemplate?
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {

@@ -4,13 +4,16 @@ import ClusterModel
 struct WorkloadController: Hashable {
     var workload: Workload
     var owner: OwnerReference?
-    /// What it makes pods from; nil for kinds that make none themselves, and for DaemonSets, whose pods never move.
+    /// The pod template. Nil for kinds that create no pods directly, and for DaemonSets, whose pods never move.
     var template: PodTemplate?
-    /// Of a StatefulSet.
+    /// The revisions of a StatefulSet.
     var revisions = StatefulSetRevisions()
-    /// Its rollout starts the new pod before the old one ends, and nobody has said how it is to move.
+    /// True if Evenkeel may move the pod by a rollout restart instead of an eviction. The rollout must start the new
+    /// pod before it stops the old one. Also, no annotation may select a method for the move, and no GitOps tool may
+    /// manage the controller.
     private var mayStartFirst = false
-    /// Why a pod of it that leaves now would not come back, or would come back to where it was.
+    /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
+    /// return to the same node.
     private var ownEvictionRisk: EvictionRisk?
     private var indexFailureLimit: JobIndexFailureLimit?
 
@@ -62,8 +65,8 @@ struct WorkloadController: Hashable {
         }
     }
 
-    /// Argo CD takes changes back that are not in Git, and the rollout with them (argo-cd#28769, argo-helm#3654). Flux may be set up
-    /// to do so, too.
+    /// True if Argo CD or Flux manages the object. Argo CD reverts changes that are not in Git, so it would undo a
+    /// rollout restart by Evenkeel (argo-cd#28769, argo-helm#3654). Flux can be configured to do the same.
     private static func isManagedByGitOps(_ head: ObjectMetadata) -> Bool {
         syncAnnotations.contains { head.annotations[$0] != nil } || syncLabels.contains { head.labels[$0] != nil }
     }
@@ -73,29 +76,30 @@ struct WorkloadController: Hashable {
         "argocd.argoproj.io/instance", "kustomize.toolkit.fluxcd.io/name", "helm.toolkit.fluxcd.io/name",
     ]
 
-    /// The workload as it moves in this cluster.
+    /// Returns the workload, and sets whether its replacement pod starts before the old pod stops.
     ///
-    /// - Parameter byDefault: whether those that can start their new pod first do so unless somebody says otherwise.
+    /// - Parameter byDefault: true if every suitable workload starts the replacement pod first, unless an annotation
+    ///   forbids that.
     func workload(startingFirst byDefault: Bool) -> Workload {
         var workload = workload
         if byDefault, mayStartFirst { workload.startsFirst = true }
         return workload
     }
 
-    /// Why a pod of it had better stay where it is.
+    /// The reason why a pod of this controller should not be evicted, if any.
     ///
-    /// - Parameter failures: how many pods of the same index of a Job have failed.
+    /// - Parameter failures: the number of failed pods with the same Job index.
     func evictionRisk(after failures: Int) -> EvictionRisk? {
         ownEvictionRisk ?? indexFailureLimit.flatMap { failures < $0.failures ? nil : $0.risk }
     }
 
-    /// How often pods of the same index of a Job may still fail; nil where the index has no limit of its own.
+    /// The number of failures that the pod's Job index may still have. Nil without `backoffLimitPerIndex`.
     func failuresLeft(after failures: Int) -> Int? { indexFailureLimit.map { max(0, $0.failures - failures) } }
 
-    /// The workload it is a part of: a ReplicaSet's Deployment or Argo Rollout.
+    /// The workload that this controller is a part of: a ReplicaSet's Deployment or Argo Rollout.
     ///
-    /// Other controllers are workloads of their own: a CronJob's Jobs, an operator's StatefulSets. Only of those it is known how
-    /// many pods they keep.
+    /// Other owned controllers are workloads of their own, such as a CronJob's Jobs or an operator's StatefulSets.
+    /// Evenkeel knows their replica count, but not that of their owner.
     var parent: WorkloadID? {
         guard let owner, OwnerReference(kind: workload.id.kind, name: "").replacesAtOnce else { return nil }
         let parentID = WorkloadID(kind: owner.kind, namespace: workload.id.namespace, name: owner.name)

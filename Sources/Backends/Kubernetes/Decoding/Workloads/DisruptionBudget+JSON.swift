@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension DisruptionBudget {
-    /// - Parameter isBeta: read as `policy/v1beta1`, where an empty selector selects nothing.
+    /// - Parameter isBeta: true for `policy/v1beta1`, where an empty selector selects nothing.
     init(json cursor: inout JSONCursor, isBeta: Bool, _ shared: ParseCache = ParseCache()) throws {
         var head = ObjectMetadata()
         self.init(id: BudgetID(namespace: "", name: ""), selector: nil, rule: .minAvailable(.count(1)))
@@ -46,7 +46,7 @@ extension DisruptionBudget {
     }
 }
 
-/// The status of a budget as it is written.
+/// The raw `status` of a PDB.
 private struct RawPDBStatus {
     private var numbers: [String: Int] = [:]
     private var hasFailed = false
@@ -58,7 +58,8 @@ private struct RawPDBStatus {
                 numbers[key.text] = try cursor.integer(in: Int(Int32.min)...Int(Int32.max))
             case "observedGeneration": numbers[key.text] = try cursor.integer()
             case "conditions":
-                // The controller could not count the pods, and never states an observedGeneration.
+                // Check for the reason `SyncFailed`, which means that the disruption controller could not count the
+                // pods. In that case, the controller never sets `observedGeneration`.
                 try StatusCondition.each(&cursor) { condition in
                     guard condition.is("DisruptionAllowed") else { return }
                     hasFailed = !condition.isTrue && condition.reason?.is("SyncFailed") ?? false

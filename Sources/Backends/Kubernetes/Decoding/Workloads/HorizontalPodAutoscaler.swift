@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// A HorizontalPodAutoscaler: it sets how many pods its workload has, and takes other changes of that back.
+/// A HorizontalPodAutoscaler. The autoscaler sets its workload's replica count, and reverts other changes to it.
 struct HorizontalPodAutoscaler: Hashable {
     var name = ""
     var workload = WorkloadID(kind: "", namespace: "", name: "")

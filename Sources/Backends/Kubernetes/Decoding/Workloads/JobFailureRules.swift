@@ -1,37 +1,37 @@
 import ClusterModel
 
-/// What becomes of a Job when one of its pods is evicted.
+/// The failure limits of a Job, which decide what an eviction of one of its pods does to the Job.
 ///
 /// Source: `pkg/controller/job` of Kubernetes.
 struct JobFailureRules: Hashable {
-    /// The Job's `backoffLimit`; nil where the API server sets it.
+    /// Nil if the API server's default applies.
     private var backoffLimit: Int?
-    /// Its `backoffLimitPerIndex`.
     private var backoffLimitPerIndex: Int?
     private var maxFailedIndexes: Int?
-    /// Its `podFailurePolicy`: the first rule that fits decides.
+    /// The rules of `podFailurePolicy`. The first rule that matches decides.
     private var policy: [PodFailurePolicyRule] = []
     private var failed = 0
     private var failedIndexes = 0
-    /// It has succeeded or failed already, and its last pods are ending.
+    /// True if the Job has already succeeded or failed, and its last pods are terminating.
     private var isFinished = false
 
-    /// Says how often pods of the same index have failed before this one.
+    /// The pod annotation with the number of earlier failures of the same index.
     static let failuresAnnotation = "batch.kubernetes.io/job-index-failure-count"
     static let terminalConditions: Set<String> = ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"]
 
-    /// How many pods may still fail; nil where an eviction is none of these failures.
+    /// The Job's failure limit and count. Nil if an eviction does not count as a failure.
     ///
-    /// - Parameter template: what the Job makes its pods from.
+    /// - Parameter template: the Job's pod template.
     func failures(of template: PodTemplate?) -> JobFailureCount? {
-        // With a limit for each index the API server sets none for the whole Job.
+        // The default is 6. With `backoffLimitPerIndex`, the API server sets no limit for the whole Job.
         guard let limit = backoffLimit ?? (backoffLimitPerIndex == nil ? 6 : nil), !isFinished,
             countsEvictionAsFailure(template)
         else { return nil }
         return JobFailureCount(limit: limit, count: failed)
     }
 
-    /// Why no pod may be evicted, however few have failed.
+    /// The eviction risk of a Job whose `podFailurePolicy` fails the whole Job, or the pod's index, as soon as one pod
+    /// is evicted.
     func evictionRisk(_ template: PodTemplate?) -> EvictionRisk? {
         if isFinished { return nil }
         let rules = matchingRules(template).compactMap(\.self)
@@ -46,7 +46,8 @@ struct JobFailureRules: Hashable {
         return nil
     }
 
-    /// How often the pods of one index may fail; nil where the index has no limit of its own.
+    /// The failure limit for each index. Nil without `backoffLimitPerIndex`, or if an eviction does not count as a
+    /// failure.
     func indexFailureLimit(_ template: PodTemplate?) -> JobIndexFailureLimit? {
         guard let backoffLimitPerIndex, !isFinished, countsEvictionAsFailure(template) else { return nil }
         let why: LocalizableMessage =
@@ -61,7 +62,8 @@ struct JobFailureRules: Hashable {
         return "its index and the whole Job (maxFailedIndexes \(maxFailedIndexes)) would fail for good"
     }
 
-    /// A Job keeps its policy for life.
+    /// The risk that an eviction fails the whole Job. The advice to the user is to change the policy of future Jobs,
+    /// because a Job's `podFailurePolicy` is immutable.
     private static func jobFailureRisk(_ why: LocalizableMessage) -> EvictionRisk {
         .forbidden(
             why: why,
@@ -74,13 +76,14 @@ struct JobFailureRules: Hashable {
         matchingRules(template).contains { $0?.action != .ignore }
     }
 
-    /// The rule that decides, for each way in which containers end; nil where none fits, and the failure counts.
+    /// The first matching `podFailurePolicy` rule for each exit code that an evicted container can have. An entry is
+    /// nil if no rule matches; the eviction then counts as a failure of the Job's pod.
     private func matchingRules(_ template: PodTemplate?) -> [PodFailurePolicyRule?] {
         PodFailurePolicyRule.exitCodes.map { code in policy.first { $0.matches(code, template) } }
     }
 }
 
-/// How often the pods of one index of a Job may fail, and what keeps the next one from being evicted.
+/// The number of failures that one Job index may have, and the eviction risk once that number is reached.
 struct JobIndexFailureLimit: Hashable {
     var failures: Int
     var risk: EvictionRisk
@@ -117,7 +120,7 @@ extension JobFailureRules {
         }
     }
 
-    /// How many numbers `1,3-5` stands for.
+    /// Counts the indexes in a list such as `1,3-5`.
     private static func count(_ intervals: String) -> Int {
         intervals.split(separator: ",").reduce(0) { sum, interval in
             let ends = interval.split(separator: "-").compactMap { Int($0) }

@@ -1,14 +1,18 @@
 import ClusterModel
 
-/// A LeaderWorkerSet keeps the leaders of its groups in a StatefulSet of its own name, and the workers of each group in one that
-/// has the name of their leader.
+/// Groups the StatefulSets of a LeaderWorkerSet.
+///
+/// The leaders are in a StatefulSet with the set's name. The workers of each group are in a StatefulSet with their
+/// leader's name.
 enum LeaderWorkerSets {
-    /// On all of its pods: its name.
+    /// The label on all pods of a LeaderWorkerSet. Its value is the set's name.
     static let label = "leaderworkerset.sigs.k8s.io/name"
 
-    /// Joins the StatefulSets of each one that has several groups.
+    /// Records that the StatefulSets of a LeaderWorkerSet belong to one application (`Cluster.serviceGroups`). Applies
+    /// only if the set has several leader-worker groups.
     ///
-    /// The names follow from the number of groups: while a group restarts, it has no StatefulSet.
+    /// The names of the worker StatefulSets are computed from the number of groups, because a restarting group has no
+    /// StatefulSet.
     static func join(in cluster: inout Cluster) {
         for leaders in leaders(in: cluster) {
             guard let groups = cluster.workloads[leaders]?.replicas, groups > 1 else { continue }
@@ -21,7 +25,7 @@ enum LeaderWorkerSets {
         }
     }
 
-    /// The leaders of those that have workers.
+    /// The leader StatefulSets of the LeaderWorkerSets that have worker pods.
     private static func leaders(in cluster: Cluster) -> Set<WorkloadID> {
         var leaders: Set<WorkloadID> = []
         for row in cluster.templateRanges {

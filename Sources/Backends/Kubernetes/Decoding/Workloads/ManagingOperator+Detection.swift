@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// Operators that keep a budget at zero so that nobody but they moves their pods; told by the selectors that they write.
+/// Recognizes from a PDB's selector that a Kubernetes operator manages the PDB. Such a PDB allows no disruption until
+/// the operator has prepared or moved the pods itself.
 ///
-/// A vendor's other budgets, such as those of poolers, connectors, exporters and dashboards, are ordinary ones: nobody lifts
-/// them. Each selector below was found in the source of its operator.
+/// An operator may also create ordinary PDBs, for poolers, connectors, exporters or dashboards. The operator never
+/// relaxes those PDBs. Each selector below comes from the source code of its operator.
 extension DisruptionBudget.ManagingOperator {
     init?(of selector: LabelSelector?) {
         guard let selector else { return nil }
@@ -15,7 +16,8 @@ extension DisruptionBudget.ManagingOperator {
         self = managingOperator
     }
 
-    /// Longhorn: `generateInstanceManagerPDBManifest` in `controller/instance_manager_controller.go`.
+    /// Recognizes Longhorn's PDBs. Source: `generateInstanceManagerPDBManifest` in
+    /// `controller/instance_manager_controller.go`.
     private static func longhorn(_ selector: LabelSelector) -> Self? {
         guard selector.value(of: "longhorn.io/component") == "instance-manager" else { return nil }
         return Self(
@@ -24,7 +26,8 @@ extension DisruptionBudget.ManagingOperator {
         )
     }
 
-    /// KubeVirt until its 1.6: `createPDB` in `disruptionbudget.go`. Without shared disks its webhook denies the eviction.
+    /// Recognizes the PDBs of KubeVirt up to 1.6. Source: `createPDB` in `disruptionbudget.go`. If a VM's disks are not
+    /// shared between nodes, KubeVirt's webhook denies the eviction.
     private static func kubeVirt(_ selector: LabelSelector) -> Self? {
         guard selector.value(of: "kubevirt.io/created-by") != nil else { return nil }
         return Self(
@@ -34,7 +37,8 @@ extension DisruptionBudget.ManagingOperator {
         )
     }
 
-    /// Strimzi: `matchingLabel` in `ValidatingWebhook.java` of the Drain Cleaner, which looks after no other pods.
+    /// Recognizes Strimzi's PDBs for the pods that its Drain Cleaner moves. Source: `matchingLabel` in
+    /// `ValidatingWebhook.java` of the Drain Cleaner.
     private static func strimzi(_ selector: LabelSelector) -> Self? {
         guard let name = selector.value(of: StrimziDrainCleaner.label), !StrimziDrainCleaner.suffix(of: name).isEmpty
         else {
@@ -47,10 +51,12 @@ extension DisruptionBudget.ManagingOperator {
     }
 }
 
-/// Those of databases and stores, whose pods keep copies of each other's data.
+/// Recognizes the PDBs of Kubernetes operators for databases and storage systems, whose pods replicate each other's
+/// data.
 extension DisruptionBudget.ManagingOperator {
-    /// CloudNativePG, and what EDB makes of it: `BuildPrimaryPodDisruptionBudget` in `pkg/specs/poddisruptionbudget.go`. Until
-    /// 1.24 the role had a label without a domain.
+    /// Recognizes the PDB for the primary of CloudNativePG, or of EDB's operator that derives from it. Source:
+    /// `BuildPrimaryPodDisruptionBudget` in `pkg/specs/poddisruptionbudget.go`. Until CloudNativePG 1.24, the key of
+    /// the role label had no domain prefix.
     private static func cloudNativePG(_ selector: LabelSelector) -> Self? {
         for (name, domain) in [("CloudNativePG", "cnpg.io"), ("EDB Postgres for Kubernetes", "k8s.enterprisedb.io")] {
             let roles = ["\(domain)/instanceRole", "role"]
@@ -60,7 +66,8 @@ extension DisruptionBudget.ManagingOperator {
             return Self(
                 name: name,
                 actionText: "lets another instance take over once the node is cordoned",
-                // Its poolers have the label of the cluster too, and no role.
+                // Require the role label, to select only database instances. Pooler pods have the cluster label too,
+                // but no role label.
                 peers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
                 fix: "give its Cluster a second instance, or set enablePDB to false there"
             )
@@ -68,8 +75,9 @@ extension DisruptionBudget.ManagingOperator {
         return nil
     }
 
-    /// Zalando's postgres-operator: `generatePrimaryPodDisruptionBudget` and `generateCriticalOpPodDisruptionBudget` in
-    /// `pkg/cluster/k8sres.go`. Without `pdb_master_label_selector` the first one counts all instances, and is never lifted.
+    /// Recognizes the PDBs of Zalando's postgres-operator. Source: `generatePrimaryPodDisruptionBudget` and
+    /// `generateCriticalOpPodDisruptionBudget` in `pkg/cluster/k8sres.go`. Without `pdb_master_label_selector`, the PDB
+    /// for the primary selects all instances, and the operator never relaxes that PDB.
     private static func zalando(_ selector: LabelSelector) -> Self? {
         let (name, role) = ("Zalando's postgres-operator", "spilo-role")
         if selector.value(of: "critical-operation") == "true" {
@@ -90,8 +98,8 @@ extension DisruptionBudget.ManagingOperator {
         )
     }
 
-    /// Rook: `pkg/operator/ceph/disruption/clusterdisruption/osd.go`, and `cluster/mon/drain.go` for monitors. Those of its other
-    /// pods never change.
+    /// Recognizes Rook's PDBs for Ceph OSDs and monitors. Rook never changes the PDBs of its other pods. Source:
+    /// `pkg/operator/ceph/disruption/clusterdisruption/osd.go` and `cluster/mon/drain.go`.
     private static func rook(_ selector: LabelSelector) -> Self? {
         let app = selector.value(of: "app")
         if app == "rook-ceph-mon" {
@@ -111,7 +119,8 @@ extension DisruptionBudget.ManagingOperator {
         )
     }
 
-    /// Portworx: `updateMinAvailableForNodePDB` in `disruption_budget.go`: one for each storage node.
+    /// Recognizes Portworx's PDBs, one for each storage node. Source: `updateMinAvailableForNodePDB` in
+    /// `disruption_budget.go`.
     private static func portworx(_ selector: LabelSelector) -> Self? {
         guard selector.value(of: "operator.libopenstorage.org/node-name") != nil else { return nil }
         return Self(
@@ -120,7 +129,8 @@ extension DisruptionBudget.ManagingOperator {
         )
     }
 
-    /// ECK: `buildPDBSpec` and `selectorForStatefulSets` in `pkg/controller/elasticsearch/pdb`.
+    /// Recognizes the PDBs of Elastic Cloud on Kubernetes (ECK). Source: `buildPDBSpec` and `selectorForStatefulSets`
+    /// in `pkg/controller/elasticsearch/pdb`.
     private static func elastic(_ selector: LabelSelector) -> Self? {
         let domain = "elasticsearch.k8s.elastic.co"
         let keys = Set(selector.matchLabels.keys).union(selector.matchExpressions.map(\.key))
@@ -135,21 +145,21 @@ extension DisruptionBudget.ManagingOperator {
     }
 }
 
-/// Which pods Strimzi's Drain Cleaner moves: brokers of Kafka and nodes of ZooKeeper, by the ends of their names.
+/// Recognizes the pods that Strimzi's Drain Cleaner moves (Kafka brokers and ZooKeeper nodes) by their name suffix.
 enum StrimziDrainCleaner {
     static let label = "strimzi.io/name"
 
-    /// The part of the name by which it knows them; empty for other pods.
+    /// The suffix by which the Drain Cleaner recognizes a pod. Empty for other pods.
     static func suffix(of name: String) -> String { ["-kafka", "-zookeeper"].first(where: name.hasSuffix) ?? "" }
 }
 
 extension LabelSelector {
-    /// Those with all of these labels, and with any value of `key`.
+    /// Selects pods that have all of these labels, and any value for `key`.
     fileprivate init(matchLabels: Labels, having key: String) {
         self.init(matchLabels: matchLabels, matchExpressions: [Requirement(key: key, operator: .exists)])
     }
 
-    /// The only value of the label that it accepts, whether it says so as a plain label or as an expression.
+    /// The single value that the selector accepts for a label, from `matchLabels` or from an `In` expression.
     fileprivate func value(of key: String) -> String? {
         if let value = matchLabels[key] { return value }
         let wanted = matchExpressions.first { $0.key == key && $0.operator == .in && $0.values.count == 1 }

@@ -1,16 +1,20 @@
 import ClusterModel
 
-/// Finds workloads that an operator keeps for one object of its own, as the leaders and followers of a database, or the monitors of
-/// Ceph. They serve together, and no Service need select all of them.
+/// Groups the workloads that a Kubernetes operator runs for one custom resource, such as a database's primary and
+/// replicas, or Ceph's monitors.
+///
+/// Evenkeel limits the disruption of these workloads together, as one application, even if no Service selects all of
+/// them.
 enum OperatorPeerWorkloadGroups {
-    /// Who has which work done by them.
+    /// Identifies a group by namespace, owner and role.
     private struct GroupKey: Hashable {
         var namespace: String
         var owner: OwnerReference
         var role: String
     }
 
-    /// Joins those that the default budget counts.
+    /// Adds the groups of workloads that belong to one custom resource to the cluster. Only workloads without a PDB are
+    /// grouped. The groups serve the disruption limit that Evenkeel applies where there is no PDB.
     static func join(in cluster: inout Cluster) {
         var groups: [GroupKey: Set<WorkloadID>] = [:]
         for row in cluster.templateRanges {
@@ -24,19 +28,21 @@ enum OperatorPeerWorkloadGroups {
         for group in groups.values where group.count > 1 { join(group, in: &cluster) }
     }
 
-    /// Some have partners behind a Service already.
+    /// Adds a group of workloads to the cluster. If a member is already in a group of workloads behind one Service, the
+    /// two groups are merged.
     private static func join(_ group: Set<WorkloadID>, in cluster: inout Cluster) {
         let all = group.union(group.flatMap { cluster.serviceGroups[$0] ?? [] }).sorted()
         for workload in all { cluster.serviceGroups[workload] = all }
     }
 
-    /// All StatefulSets of one object keep its data. Its Deployments do different things, unless their pods bear the same name.
+    /// Workloads of one owner are grouped if this function returns the same value for them. All StatefulSets get the
+    /// same value. A single-replica Deployment gets the value of its app label.
     private static func role(of pod: Pod, in workload: Workload) -> String? {
         if workload.id.kind == "StatefulSet" { return "" }
         return workload.replicas == 1 ? pod.labels["app"] ?? pod.labels["app.kubernetes.io/name"] : nil
     }
 
-    /// They own all that people install with them.
+    /// Owners that install unrelated workloads, such as a HelmRelease. Their workloads do not form a group.
     private static let deployers: Set<String> = [
         "App", "Application", "HelmRelease", "Kustomization", "Pod", "ResourceTracker",
     ]

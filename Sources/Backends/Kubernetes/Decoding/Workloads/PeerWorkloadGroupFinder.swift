@@ -1,16 +1,18 @@
 import ClusterModel
 
-/// Finds workloads of one pod each that are all there is behind a Service, as the members of a quorum are.
+/// Finds groups of single-pod workloads that together are the only backends of a Service, such as the members of a
+/// quorum. Evenkeel limits the disruption of such workloads together, as one application.
 struct PeerWorkloadGroupFinder {
     private let cluster: Cluster
     private let services: ServiceIndex
     private let singlePodWorkloads: Set<WorkloadID>
-    /// The first pod of each row of twins.
+    /// Consecutive pods often have the same template. This array has the index of the first pod of each such sequence.
     private let pods: [Int]
 
-    /// By workload: all that stand behind its Services, itself among them, in order.
+    /// Returns, for each single-pod workload, all workloads in its group behind a Service. Each list is sorted, and
+    /// includes the workload itself.
     ///
-    /// - Parameter selectors: what each Service selects.
+    /// - Parameter selectors: the selector of each Service.
     static func find(behind selectors: [PodID: Labels], in cluster: Cluster) -> [WorkloadID: [WorkloadID]] {
         let singles = Set(cluster.workloads.values.filter(\.hasSinglePod).map(\.id)).union(
             customSinglePodWorkloads(in: cluster)
@@ -19,7 +21,8 @@ struct PeerWorkloadGroupFinder {
         return PeerWorkloadGroupFinder(cluster, ServiceIndex(selectors), singles).groups
     }
 
-    /// Some operators have an object for each member, as TiDB's has. Nobody reads how many pods that wants.
+    /// The custom resources that own exactly one pod. Evenkeel counts the pods, because it does not read the replica
+    /// count of custom kinds. Some Kubernetes operators, such as TiDB's, have one object for each member.
     private static func customSinglePodWorkloads(in cluster: Cluster) -> Set<WorkloadID> {
         var pods: [WorkloadID: Int] = [:]
         for row in cluster.templateRanges {
@@ -37,7 +40,8 @@ struct PeerWorkloadGroupFinder {
         pods = cluster.templateRanges.map(\.lowerBound)
     }
 
-    /// Services may overlap: whoever shares one with a workload is also a partner of its partners.
+    /// For each single-pod workload, all workloads that are behind the same Service. If two Services share a workload,
+    /// their groups are merged.
     private var groups: [WorkloadID: [WorkloadID]] {
         let members = members
         let counted = countedPods(among: Set(members.values.joined()))
@@ -51,7 +55,7 @@ struct PeerWorkloadGroupFinder {
         return partners
     }
 
-    /// The pods of each Service that has several, and none of a workload that can lose one.
+    /// The pods of each Service that selects several single-pod workloads, and no workload with more replicas.
     private var members: [PodID: [Int]] {
         var members: [PodID: [Int]] = [:]
         for pod in pods {
@@ -62,23 +66,24 @@ struct PeerWorkloadGroupFinder {
         if members.isEmpty { return [:] }
         for pod in pods {
             guard let workload = cluster.pods[pod].workload, !singlePodWorkloads.contains(workload) else { continue }
-            // What a Job does ends by itself.
+            // Ignore Job pods: they finish by themselves.
             if cluster.pods[pod].owner?.kind == "Job" { continue }
             for service in services.selecting(cluster.pods[pod]) { members[service] = nil }
         }
         return members
     }
 
-    /// Members of a quorum keep data, as StatefulSets do. Deployments behind one Service are often parts of different kinds, unless
-    /// their pods ask for the same.
+    /// True if the pods behind a Service seem to be members of one application, such as a quorum. Stateful pods are
+    /// assumed to be members. Deployments behind one Service often differ in purpose, so their pods are members only if
+    /// all have equal requests.
     private func areMembers(_ behind: [Int]) -> Bool {
         let first = cluster.pods[behind[0]]
         return behind.allSatisfy { cluster.pods[$0].workload?.kind != "Deployment" }
             || behind.allSatisfy { cluster.pods[$0].requests == first.requests }
     }
 
-    /// Those that the policy's default budget counts. Of pods that share a volume for one node, and so can only leave it
-    /// together, the first stands for all.
+    /// The pods that count toward the disruption limit that Evenkeel applies to workloads without a PDB. Pods that
+    /// share a single-node volume must move together, so only the first of them is counted.
     private func countedPods(among pods: Set<Int>) -> Set<Int> {
         var held: Set<ClaimID> = []
         var counted: Set<Int> = []

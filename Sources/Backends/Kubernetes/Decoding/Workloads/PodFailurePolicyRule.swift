@@ -1,4 +1,4 @@
-/// A rule of a Job's `podFailurePolicy`, asked about evicted pods.
+/// A rule of a Job's `podFailurePolicy`, as it applies to evicted pods.
 struct PodFailurePolicyRule: Hashable {
     enum Action: String {
         case ignore = "Ignore"
@@ -8,30 +8,30 @@ struct PodFailurePolicyRule: Hashable {
     }
 
     private(set) var action = Action.count
-    /// Nil where it asks for conditions of the pod.
+    /// The rule's `onExitCodes`. Nil if the rule matches pod conditions instead.
     private var codes: ExitCodes?
     private var matchesDisruptionTarget = false
 
     private struct ExitCodes: Hashable {
         var values: Set<Int> = []
         var areExcluded = false
-        /// Nil for any.
+        /// The container's name. Nil matches every container.
         var container: String?
     }
 
-    /// How containers end that are told to, and those that do not obey.
+    /// The exit codes of evicted containers: 143 after SIGTERM, and 137 after SIGKILL.
     static let exitCodes = [143, 137]
 
-    /// Whether it decides about an evicted pod whose containers end with this code.
+    /// True if the rule matches an evicted pod whose containers exit with this code.
     ///
-    /// - Parameter template: tells which containers have ended before.
+    /// - Parameter template: shows which containers are init containers that have already finished.
     func matches(_ code: Int, _ template: PodTemplate?) -> Bool {
         guard let codes else { return matchesDisruptionTarget }
         if let container = codes.container, template?.isPlainInitContainer(in: container) == true { return false }
         return codes.values.contains(code) != codes.areExcluded
     }
 
-    /// What of an eviction it is about.
+    /// The condition or exit code by which the rule matches an eviction, for messages.
     var reason: String {
         guard let codes else { return "DisruptionTarget, which every eviction sets" }
         let code = Self.exitCodes.first { codes.values.contains($0) != codes.areExcluded } ?? 0

@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// A PodGroup: pods that are placed together.
+/// A PodGroup: pods that are scheduled together.
 struct PodGroup: Hashable {
     var id = PodID(namespace: "", name: "")
-    /// When one of its pods goes, all of them do.
+    /// True if the disruption of one pod stops all pods of the group.
     var stopsTogether = false
 
     init(json cursor: inout JSONCursor, _ shared: ParseCache) throws {
@@ -18,7 +18,7 @@ struct PodGroup: Hashable {
         id = head.id
     }
 
-    /// A word before `v1beta1`, an object with one member since.
+    /// Parses `disruptionMode`: a string before `v1beta1`, and an object with one member since then.
     private static func parseStopsTogether(_ cursor: inout JSONCursor) throws -> Bool {
         guard try cursor.peek() == .object else { return try cursor.scalar() == "PodGroup" }
         var stopsTogether = false

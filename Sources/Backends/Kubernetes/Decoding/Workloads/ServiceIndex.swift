@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Services by one label that their pods must have.
+/// Finds the Services that select a pod. Each Service is indexed by one label of its selector.
 struct ServiceIndex {
     private struct Key: Hashable {
         var namespace: String
@@ -29,7 +29,7 @@ struct ServiceIndex {
 }
 
 extension ServiceIndex {
-    /// The DaemonSets whose pods are behind one of the Services.
+    /// The DaemonSets whose pods one of the Services selects.
     func daemonSets(in cluster: Cluster) -> Set<WorkloadID> {
         if selectors.isEmpty { return [] }
         var found: Set<WorkloadID> = []

@@ -1,19 +1,19 @@
 import ClusterModel
 
-/// What the `spec` and the `status` of a controller say.
+/// The relevant fields of a workload controller's `spec` and `status`.
 struct WorkloadControllerState {
     let kind: String
     private(set) var replicas: Int?
     private(set) var minReadySeconds = 0
     private(set) var template: PodTemplate?
-    /// See ``Workload/restingLabels``.
+    /// The labels of the pod template, if the controller is scaled to zero.
     private(set) var scaledToZeroLabels: Labels?
     private(set) var revisions = StatefulSetRevisions()
     private(set) var isOrdered: Bool
-    /// Why it cannot make pods; nil where its status does not say so.
+    /// The reason why the controller cannot create pods (`ReplicaFailure`). Nil if its status has none.
     private(set) var failure: String?
     private var job = JobFailureRules()
-    /// See ``Workload/isRecreated``.
+    /// True if the Deployment's strategy is `Recreate`.
     private(set) var isRecreated = false
     private var hasSurge = true
     private var isPaused = false
@@ -23,10 +23,12 @@ struct WorkloadControllerState {
         isOrdered = kind == "StatefulSet"
     }
 
-    /// Whether the rollout of a single pod starts the new one before the old one ends. A paused rollout brings no new pod.
+    /// True if a rollout of a single pod starts the new pod before it stops the old one. A paused rollout creates no
+    /// pod.
     var surges: Bool { kind == "Deployment" && hasSurge && !isRecreated && !isPaused }
 
-    /// Why a pod of it that leaves now would not come back, or would come back to where it was.
+    /// The reason why an eviction would not move a pod: the pod would get no replacement, or the replacement would
+    /// return to the same node.
     var evictionRisk: EvictionRisk? {
         failure.map { .failedCreation(kind, $0) } ?? job.evictionRisk(template) ?? template.flatMap(\.evictionRisk)
     }
@@ -41,7 +43,8 @@ struct WorkloadControllerState {
             case "minReadySeconds": minReadySeconds = try cursor.integer(in: 0...Int(Int32.max)) ?? 0
             case "template" where Self.podCreatingKinds.contains(kind) && replicas != 0:
                 template = try PodTemplate(json: &cursor, shared)
-            // Each Deployment keeps ten ReplicaSets without pods, of which nobody asks.
+            // Read the template's labels if the controller is scaled to zero, except for a ReplicaSet. Each Deployment
+            // keeps ten old, empty ReplicaSets, whose templates are not needed.
             case "template" where replicas == 0 && kind != "ReplicaSet":
                 try cursor.object(at: "metadata") { metadata in
                     try metadata.object(at: "labels") { scaledToZeroLabels = try $0.map() }
@@ -86,7 +89,8 @@ struct WorkloadControllerState {
                 try cursor.object { cursor, key in
                     switch key {
                     case "maxSurge": hasSurge = try !["0", "0%"].contains(cursor.scalar() ?? "") && hasSurge
-                    // The old pod goes at once where none has to be there.
+                    // If `maxUnavailable` allows the only pod to be unavailable, a rollout stops the old pod without
+                    // waiting for the new pod.
                     case "maxUnavailable":
                         let maxUnavailable = try cursor.scalar().flatMap { CountOrPercent($0) }
                         hasSurge = hasSurge && maxUnavailable?.allowsOnlyPodUnavailable != true
@@ -100,7 +104,7 @@ struct WorkloadControllerState {
 }
 
 extension CountOrPercent {
-    /// Whether a `maxUnavailable` lets the only pod be away; percentages round down.
+    /// True if this `maxUnavailable` allows the only pod to be unavailable. Percentages round down.
     fileprivate var allowsOnlyPodUnavailable: Bool {
         switch self {
         case .count(let count): count > 0

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// The annotations that rules read; all others stay where they are, for they may hold whole manifests.
+/// The annotations that a snapshot keeps, because planning reads them. Other annotations are dropped: they may contain
+/// whole manifests.
 enum AnnotationAllowlist {
     static func contains(_ key: String) -> Bool {
         keysWithValues.contains(key) || presenceOnlyKeys.contains(key) || key == KuredLock.annotation
@@ -8,7 +9,8 @@ enum AnnotationAllowlist {
             || ExternalMaintenance.reads(annotation: key)
     }
 
-    /// What a rule needs of the value: of a mark nothing, of a lock the nodes.
+    /// Reduces an annotation's value to what planning needs. The value becomes empty if only the annotation's presence
+    /// matters. Of kured's lock, only the node names are kept.
     static func value(_ text: String, of key: String) -> String {
         if presenceOnlyKeys.contains(key) || key.hasPrefix("vpa") { return "" }
         guard key == KuredLock.annotation else { return text }
@@ -27,7 +29,7 @@ enum AnnotationAllowlist {
             ]
     )
 
-    /// It matters that they are there, not what they say.
+    /// Annotations for which only their presence matters.
     private static let presenceOnlyKeys: Set<String> = Set(
         [Pod.mirrorAnnotation, Node.scaleDownAnnotation, PersistentVolumeClaim.boundAnnotation]
             + WorkloadController.syncAnnotations

@@ -1,15 +1,16 @@
 import ClusterModel
 import KubernetesReleases
 
-/// What is kept of each kind of object, besides its type.
+/// The fields that a snapshot keeps for each kind, in addition to `kind` and `apiVersion`.
 extension FieldAllowlist {
-    /// - Parameter isIdle: it is to have no pods, so nobody asks what it would make.
+    /// - Parameter isIdle: true for a controller with zero replicas, whose pod spec is not needed.
     static func members(of kind: String, isIdle: Bool = false) -> [String: FieldAllowlist] {
         if let members = byKind[kind] { return members }
         return isIdle ? idleController : controller
     }
 
-    /// Of a kind that is not read: an example of who writes in an old version of its API.
+    /// The fields that a snapshot keeps for a kind that Evenkeel does not parse. Such an object is kept only to report
+    /// that its manifest uses an old API version.
     static let nameOnly: [String: FieldAllowlist] = ["metadata": .object(["name": .name, "namespace": .name])]
 
     private static let head: [String: FieldAllowlist] = [
@@ -21,7 +22,7 @@ extension FieldAllowlist {
     private static let plainHead = FieldAllowlist.object(head)
     private static let labelledHead = FieldAllowlist.object(head.merging(["labels": .labels]) { $1 })
 
-    /// By their UIDs, a plan knows for which cluster it was made.
+    /// The snapshot keeps the UIDs of nodes, because a plan uses them to recognize the cluster that it was made for.
     private static let nodeHead = FieldAllowlist.object(head.merging(["labels": .labels, "uid": .identity]) { $1 })
 
     private static let podHead = FieldAllowlist.object(
@@ -51,7 +52,7 @@ extension FieldAllowlist {
         Dictionary(uniqueKeysWithValues: WorkloadController.syncLabels.map { ($0, FieldAllowlist.name) })
     )
 
-    /// Tells which budgets are for a workload that has no pods at present.
+    /// The template's labels show which PDBs select a workload that has no pods now.
     private static let labelsOnlyTemplate = FieldAllowlist.object(["metadata": .object(["labels": .labels])])
 
     private static let controllerSpec: [String: FieldAllowlist] = [
@@ -74,7 +75,8 @@ extension FieldAllowlist {
     private static let byKind: [String: [String: FieldAllowlist]] = [
         "Pod": ["metadata": podHead, "spec": podSpec, "status": podStatus],
         "Node": ["metadata": nodeHead, "spec": nodeSpec, "status": nodeStatus],
-        // Their pods never move, or are made by what they make.
+        // The snapshot omits the pod templates of these kinds. DaemonSet pods never move, and a Deployment's pods are
+        // created from the templates of its ReplicaSets.
         "DaemonSet": idleController, "Deployment": deployment,
         "PodDisruptionBudget": budget,
         "PersistentVolumeClaim": claim, "PersistentVolume": volume,

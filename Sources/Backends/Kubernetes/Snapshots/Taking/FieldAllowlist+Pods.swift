@@ -1,7 +1,7 @@
 import ClusterModel
 import KubernetesReleases
 
-/// What the readers of pods and of their templates look at.
+/// The fields that a snapshot keeps of pods and pod templates.
 extension FieldAllowlist {
     static let podSpec = FieldAllowlist.strict(
         [

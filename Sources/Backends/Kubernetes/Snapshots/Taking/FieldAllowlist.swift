@@ -1,40 +1,41 @@
-/// What a taken snapshot keeps of a value: what is not named by a shape never gets into the file.
+/// Describes which parts of a JSON value a snapshot keeps. A field that is not listed never reaches the file.
 indirect enum FieldAllowlist: Sendable {
-    /// Amounts, versions, moments, and words that Kubernetes defines; they stay as they are.
+    /// A value that is copied unchanged: a quantity, a version, a time, or a word that Kubernetes defines.
     case plain
-    /// Amounts by the names of resources; taints of the same names keep theirs.
+    /// A map of quantities by resource name. A taint key that equals one of these resource names is not anonymized.
     case amounts
-    /// What tells an object from one of the same name in another cluster. An anonymous snapshot leaves it out.
+    /// A UID that identifies the cluster. An anonymous snapshot omits it.
     case identity
-    /// What people, clouds or controllers have named.
+    /// A name that users, cloud providers or controllers have chosen. An anonymous snapshot replaces it.
     case name
     /// The key of a label or a taint.
     case key
-    /// A value that belongs to the `key` beside it.
+    /// A label or taint value that belongs to the `key` field of the same object.
     case value
-    /// That there is something, whatever it holds.
+    /// Only the presence of the field is kept, not its content.
     case presence
-    /// The holder of a lease, `NODE_UUID`, without the last part.
+    /// A Lease's `holderIdentity`, which has the form `NODE_UUID`. Only the node name is kept.
     case leaseHolder
-    /// An expression in CEL: names stand in it between quotation marks.
+    /// A CEL expression. Its string literals may contain names.
     case expression
-    /// Of a command only the flag that says where an API server keeps the cluster's state, and nothing of other commands.
+    /// A command line, of which only the API server's `--etcd-servers` flag is kept.
     case etcdServersFlag
-    /// The same, but only of a container that never pulls its image.
+    /// A value that is kept only for a container with `imagePullPolicy: Never`.
     case ifNeverPulled(FieldAllowlist)
-    /// The same, but not of a pod that keeps no data in such volumes: where its containers mount them is left out.
+    /// An `emptyDir` field, which is kept only if the pod stores data in `emptyDir` volumes. This is decided when the
+    /// snapshot is taken, because the snapshot omits the volume mounts.
     case emptyDir(FieldAllowlist)
     case labels
-    /// Those that a rule reads.
+    /// Only the annotations that planning reads.
     case annotations
-    /// Conditions that a rule reads.
+    /// Only the conditions that planning reads.
     case conditions
     case list(FieldAllowlist)
-    /// Values of one shape by names that a driver gives.
+    /// A map with keys that a device driver defines. The same allowlist applies to every value.
     case attributes(FieldAllowlist)
-    /// These members, and no others.
+    /// An object with only these members.
     case object([String: FieldAllowlist])
-    /// The same; but of a member that is neither here nor among the known ones it stays that there is such a one, as nobody
-    /// knows what it means for the pod.
+    /// An object of which these members are kept. If Evenkeel does not know a member at all, the member's name is kept
+    /// too, because the member may affect scheduling.
     case strict([String: FieldAllowlist], knowing: FieldNameSet)
 }

@@ -1,25 +1,25 @@
 import ClusterModel
 
-/// Copies from JSON what a shape keeps, without white space.
+/// Copies the JSON fields that an allowlist keeps, without white space.
 struct FilteredJSONWriter {
     var json: [UInt8] = []
-    /// Nil leaves every name as it is.
+    /// Nil if names are not anonymized.
     private let aliases: NameAnonymizer?
-    /// The key of the taint, the toleration or the requirement that is being copied.
+    /// The key of the taint, toleration or selector requirement that is being copied.
     private var pairKey = ""
-    /// The container that is being copied never pulls its image.
+    /// True if the container that is being copied has `imagePullPolicy: Never`.
     private var isNeverPulled = false
-    /// False for a pod that keeps no data in emptyDir volumes.
+    /// False for a pod that stores no data in `emptyDir` volumes.
     var keepsEmptyDirs = true
 
     init(_ aliases: NameAnonymizer? = nil) { self.aliases = aliases }
 
-    /// Copies an object, its type first.
+    /// Copies an object, and writes its kind first.
     ///
     /// - Parameters:
-    ///   - writtenAs: the version of the API in which its author writes it, where that is another one.
-    ///   - duties: what a pod does for the cluster; nil where it can do nothing.
-    ///   - hostFolder: where a pod keeps data on its node.
+    ///   - writtenAs: the API version of the object's manifest, if it differs from the object's.
+    ///   - duties: the control plane components that a pod runs; nil if it cannot run any.
+    ///   - hostFolder: the `hostPath` folder in which a pod stores data.
     mutating func write(
         _ type: ObjectType,
         writtenAs: String?,
@@ -111,7 +111,7 @@ extension FilteredJSONWriter {
         put("}")
     }
 
-    /// A null says no more than a member that is not there.
+    /// Copies an object's members. A null is omitted like a missing member.
     private mutating func copyMembers(
         _ members: [String: FieldAllowlist],
         knowing known: FieldNameSet?,
@@ -148,7 +148,7 @@ extension FilteredJSONWriter {
         put("]")
     }
 
-    /// Labels, annotations, and what drivers say of their devices.
+    /// Copies labels, annotations or device attributes.
     private mutating func copyMap(_ allowlist: FieldAllowlist, _ cursor: inout JSONCursor) throws {
         put("{")
         var isFirst = true

@@ -2,18 +2,19 @@ package import BackendAPI
 package import ClusterModel
 package import Foundation
 
-/// A cluster at one moment, as a file that any program can read which reads lists of Kubernetes objects.
+/// A snapshot that Evenkeel writes. The file is an ordinary Kubernetes `List`, which other programs can read too.
 package struct KubernetesSnapshot: PortableSnapshot {
     private var objects: SnapshotObjects
     private let kinds: Set<String>
     private let notes: Set<SnapshotWarning>
     private let server: APIServerVersion?
     private let emulated: Version?
-    /// By node; see ``Node/missingImages``.
+    /// For each node, the images that pods use with `imagePullPolicy: Never` and that the node does not have.
     private var missingImages: [String: [String]]
-    /// By node; see ``Cluster/serverBehaviours``. The pods are kept without their images.
+    /// The version of the API server on each node. Stored separately, because the snapshot omits the image tags of the
+    /// API server pods.
     private var serverVersions: [String: Version]
-    /// By node; see ``Cluster/memberVersions``.
+    /// The etcd version on each node.
     private var etcdVersions: [String: Version]
     package var evidence: PreUpgradeClusterFacts
     package var namesReplacedAt: Instant?
@@ -36,7 +37,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
         }
     }
 
-    /// - Returns: also each word of a name with what stands for it.
+    /// - Returns: the anonymized snapshot, and the aliases of all names and of the single words in these names.
     package func anonymized() throws -> (snapshot: any PortableSnapshot, names: [(name: String, alias: String)]) {
         let aliases = NameAnonymizer()
         _ = try objects.renamed(aliases)
@@ -52,7 +53,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
         return (snapshot, aliases.all.sorted { $0.key < $1.key }.map { (name: $0.key, alias: $0.value) })
     }
 
-    /// A list of all objects, packed as gzip.
+    /// Returns a gzip-compressed `List` of all objects.
     package func file(serverVersion version: Version?) throws -> Data {
         var json = Array(header(version).utf8)
         let lists = kinds.sorted().map { "{\"kind\":\"\($0)List\",\"items\":[]}" }
@@ -66,7 +67,7 @@ package struct KubernetesSnapshot: PortableSnapshot {
 // MARK: What is no object
 
 extension KubernetesSnapshot {
-    /// The members of the list before its items; `ObjectCollector` reads them.
+    /// The JSON of the list's members before `items`. `ObjectCollector` reads them back.
     private func header(_ version: Version?) -> String {
         var members = ["\"kind\":\"List\"", "\"apiVersion\":\"v1\""]
         if let release = version ?? server?.release {
@@ -105,7 +106,7 @@ extension KubernetesSnapshot {
 }
 
 extension SnapshotWarning {
-    /// Reads what stands in a taken snapshot for a kind that could not be listed.
+    /// Parses a snapshot's entry for a kind that could not be listed.
     init?(notListed fields: [String: String]) {
         guard let kind = fields["kind"] else { return nil }
         switch fields["reason"] {

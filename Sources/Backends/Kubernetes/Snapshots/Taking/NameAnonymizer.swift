@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Other names for everything that people have named: the same one for the same name, wherever it stands.
+/// Replaces user-defined names with aliases. The same name gets the same alias everywhere.
 ///
-/// Names are replaced word by word, as one is often a part of another: a node's in that of its static pods, a pod's in that of
-/// its claims. The aliases sort as the names do, because plans break ties by name.
+/// Names are replaced word by word, because one name often contains another. For example, a static pod's name contains
+/// the node's name. Aliases sort in the same order as the names, because plans break ties by name.
 ///
-/// It must first see every name once; then `settle` gives the aliases.
+/// Pass every name once to collect it, then call `assignAliases`.
 final class NameAnonymizer {
-    /// What was asked for, and what was answered.
+    /// A cache of the alias of each full name.
     private var names: [String: String] = [:]
     private var words: [String: String] = [:]
     private var unknownWords: Set<String> = []
@@ -15,19 +15,22 @@ final class NameAnonymizer {
     private var orderedPods: Set<String> = []
     private var resources: Set<String> = []
 
-    /// Values of this label are compared as numbers, and stay.
+    /// Excludes the numeric values of this label from anonymization, because a selector compares the values with `Gt`
+    /// or `Lt`.
     func keepNumbers(of key: String) { numberedKeys.insert(key) }
 
-    /// Admission lets pods tolerate taints that are called like devices of theirs.
+    /// Excludes this extended resource name from anonymization when it is used as a taint key. Admission adds
+    /// tolerations whose key is the resource name, and the taint must still match them.
     func keepKey(ofResource name: String) { if name.contains("/") { resources.insert(name) } }
 
-    /// A StatefulSet's pod, whose number says when it is evicted and which revision replaces it.
+    /// Excludes the ordinal in the name of a StatefulSet's pod from anonymization. The ordinal decides the pod's
+    /// eviction order and the revision of its replacement.
     func keepNumber(ofPod name: String) { orderedPods.insert(name) }
 
-    /// Every name that has been replaced, and every word, as messages may tell of a part of a name.
+    /// The aliases of all names and of all single words, because a message may contain part of a name.
     var all: [String: String] { words.merging(names.filter { $0.key != $0.value }) { $1 } }
 
-    /// Gives each word that was seen its alias.
+    /// Assigns an alias to each collected word.
     func assignAliases() {
         let sorted = unknownWords.sorted()
         var width = max(3, String(sorted.count).count)
@@ -76,7 +79,7 @@ final class NameAnonymizer {
 // MARK: Names with a place
 
 extension NameAnonymizer {
-    /// The key of a label, a taint or a topology; those that Kubernetes and widespread tools define stay.
+    /// Anonymizes a label, taint or topology key. Keys that Kubernetes and common tools define are kept.
     func key(_ key: String) -> String {
         if WellKnownKeys.contains(key) || resources.contains(key) { return key }
         guard let slash = key.firstIndex(of: "/"), WellKnownKeys.userNamedDomains.contains(String(key[..<slash])) else {
@@ -95,18 +98,20 @@ extension NameAnonymizer {
     func annotation(_ text: String, of key: String) -> String {
         if key == JobFailureRules.failuresAnnotation { return text }
         if key == KuredLock.annotation { return AnnotationAllowlist.lock(on: KuredLock.nodes(in: text).map(name)) }
-        // Until when somebody holds a node is no name.
+        // The value of a hold annotation (`evenkeel.io/hold`) starts with an expiry time. That time is not a name, so
+        // it is not anonymized.
         let moment = key == MaintenanceHold.annotation ? String(text.prefix { $0 != " " }) : ""
         return Instant(deadline: moment) == nil ? name(text) : moment + name(String(text.dropFirst(moment.count)))
     }
 
-    /// What a driver calls a quality of its devices, perhaps with a domain; expressions mention it outside of quotation marks.
+    /// Anonymizes only the domain of a device attribute. The attribute's name is kept, because it also appears in the
+    /// code of CEL expressions, which is not anonymized.
     func attribute(_ text: String) -> String {
         guard let slash = text.lastIndex(of: "/") else { return text }
         return name(String(text[..<slash])) + text[slash...]
     }
 
-    /// Code stays. What stands in quotation marks is made of names, and comments are left out.
+    /// Anonymizes the string literals of a CEL expression, drops its comments, and keeps the code.
     func expression(_ text: String) -> String {
         var (result, rest) = ("", Substring(text).unicodeScalars)
         while let first = rest.first {
@@ -122,7 +127,8 @@ extension NameAnonymizer {
         return result
     }
 
-    /// - Parameter code: what stands before it: whether a backslash has a meaning, and whether it is an amount.
+    /// - Parameter code: the CEL code before the string literal. This code shows whether the literal is a raw string,
+    ///   and whether it is a quantity.
     private func stringLiteral(
         _ rest: inout Substring.UnicodeScalarView,
         in quote: Unicode.Scalar,

@@ -1,7 +1,9 @@
 import ClusterModel
 
-/// What a taken snapshot says in place of the command lines, images and ConfigMaps that it leaves out. What its objects show by
-/// themselves is not said twice.
+/// Stores the data for upgrade checks in a snapshot. The data comes from command lines, images and ConfigMaps, which
+/// the snapshot itself omits.
+///
+/// Data that can still be derived from the snapshot's objects is not stored twice.
 extension PreUpgradeClusterFacts {
     var json: String {
         let arguments = arguments.map { argument in
@@ -61,7 +63,7 @@ extension PreUpgradeClusterFacts {
     }
 
     func renamed(_ aliases: NameAnonymizer) -> PreUpgradeClusterFacts {
-        /// Of `pod shop/db-0` the last word has names.
+        /// In a text such as `pod shop/db-0`, only the last word contains names.
         func rename(_ object: String) -> String {
             let words = object.split(separator: " ").map(String.init)
             let names = (words.last ?? "").split(separator: "/").map { aliases.name(String($0)) }
@@ -71,7 +73,7 @@ extension PreUpgradeClusterFacts {
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.uses = uses.mapValues { Set($0.map(rename)) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
-        // A reason names the server and the user.
+        // Replace the error messages, because they name the server and the user.
         other.unreadParts = unreadParts.mapValues { _ in "it could not be read when the snapshot was taken" }
         return other
     }

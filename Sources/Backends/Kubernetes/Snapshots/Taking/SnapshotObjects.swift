@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// Objects as a snapshot holds them: what the readers look at, and nothing else.
+/// The objects of a snapshot as JSON, reduced to the fields that Evenkeel reads.
 struct SnapshotObjects: Sendable {
-    /// One object a line, with a comma behind each but the last.
+    /// The objects, one per line, separated by commas.
     private(set) var json: [UInt8] = []
 
     private mutating func append(_ other: [UInt8]) {
@@ -14,8 +14,9 @@ struct SnapshotObjects: Sendable {
     mutating func merge(_ other: SnapshotObjects) { append(other.json) }
 
     /// - Parameters:
-    ///   - version: in which its author writes the object; nil where it is not known.
-    ///   - pod: what was read, if it is one: some of it only its containers tell.
+    ///   - version: the API version of the object's manifest; nil if unknown.
+    ///   - pod: the parsed pod, if the object is a pod. Supplies facts that come from container fields which the
+    ///     snapshot omits.
     mutating func add(_ type: ObjectType, writtenAs version: String?, _ pod: Pod?, _ cursor: JSONCursor) throws {
         var cursor = cursor
         var writer = FilteredJSONWriter()
@@ -36,14 +37,14 @@ struct SnapshotObjects: Sendable {
         append(writer.json)
     }
 
-    /// Kubernetes removes only versions of its own APIs that were never declared stable.
+    /// True for alpha and beta versions of built-in APIs. Kubernetes removes no other versions.
     private static func mayBeRemoved(_ version: String) -> Bool {
         guard version.contains("alpha") || version.contains("beta") else { return false }
         let group = version.prefix { $0 != "/" }
         return !group.contains(".") || group.hasSuffix(".k8s.io")
     }
 
-    /// Of some kinds a cluster has thousands, and few of them tell anything.
+    /// True if the object is worth keeping. A cluster has thousands of objects of some kinds, and few of them matter.
     private static func isRelevant(_ type: ObjectType, _ cursor: JSONCursor) throws -> Bool {
         var ahead = cursor
         switch type.kind {
@@ -69,9 +70,9 @@ struct SnapshotObjects: Sendable {
 }
 
 extension SnapshotObjects {
-    /// The same objects with other names.
+    /// Returns the same objects with anonymized names.
     ///
-    /// - Parameter aliases: has seen these objects before, unless it is to learn their names now.
+    /// - Parameter aliases: collects the names in a first pass, and replaces them in a second pass.
     func renamed(_ aliases: NameAnonymizer) throws -> SnapshotObjects {
         var renamed = SnapshotObjects()
         try json.withUnsafeBufferPointer { buffer in

@@ -1,6 +1,7 @@
 import ClusterModel
 
-/// Names that mean something to Kubernetes or to a rule, and that every cluster may have: they stay as they are.
+/// The names that anonymization leaves unchanged, because Kubernetes or a planning rule depends on them. Any cluster
+/// may have these names, so they reveal nothing.
 enum WellKnownNames {
     static func contains(_ name: String) -> Bool { all.contains(name) || name.hasPrefix("kubernetes.io/") }
 
@@ -14,14 +15,15 @@ enum WellKnownNames {
         ] + InTreeVolumes.drivers
     ).union(ExternalMaintenance.knownValues).union(StorageObjects.mountingDrivers)
 
-    /// Words that stay wherever they stand: `kube-system`, `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…`, the service
-    /// `default/kubernetes`, domains of drivers, and what annotations answer.
+    /// The words that are never anonymized, in any position of a name. Examples are the words in `kube-system`,
+    /// `kube-apiserver-NODE`, `etcd-NODE`, `openshift-…` and `default/kubernetes`, and words in driver domains and
+    /// annotation values.
     static let words = WorkloadID.backgroundKeywords.union([
         "apiserver", "csi", "default", "etcd", "false", "kube", "kubernetes", "leader", "master", "openshift",
         "primary", "scheduler", "system", "true",
     ])
 
-    /// The part of the name that stays because a rule goes by it.
+    /// The prefix of a name that is not anonymized, because a planning rule depends on the prefix.
     static func keptPrefix(of name: String) -> Substring {
         keptPrefixes.first(where: name.hasPrefix).map { name.prefix($0.count) } ?? name.prefix(0)
     }
@@ -31,13 +33,13 @@ enum WellKnownNames {
         PersistentVolumeClaim.firmwareClaimPrefix,
     ]
 
-    /// The end of a label's value that stays because a rule goes by it.
+    /// The suffix of a label value that is not anonymized, because a planning rule depends on the suffix.
     static func keptSuffix(of value: String, labelled key: String) -> String {
         if key == VaultServer.label, VaultServer.programs[value] != nil { return value }
         return key == StrimziDrainCleaner.label ? StrimziDrainCleaner.suffix(of: value) : ""
     }
 
-    /// Labels whose values Kubernetes defines.
+    /// The labels whose values Kubernetes defines.
     static let keysOfPlainValues: Set<String> = [
         "kubernetes.io/os", "kubernetes.io/arch", "beta.kubernetes.io/os", "beta.kubernetes.io/arch",
         Node.windowsBuildLabel, "kubernetes.io/role", "apiserver.kubernetes.io/identity",
@@ -45,9 +47,10 @@ enum WellKnownNames {
     ]
 }
 
-/// Words that stand for others and sort as they do, also among the words that stay.
+/// Generates aliases that sort in the same order as the words that they replace. The order relative to words that are
+/// not anonymized stays the same too.
 enum AliasGenerator {
-    /// - Parameter words: sorted.
+    /// - Parameter words: the words to replace, sorted.
     static func aliases(of words: [String], width: Int) -> [String: String] {
         var aliases: [String: String] = [:]
         var index = 0
@@ -60,7 +63,9 @@ enum AliasGenerator {
         return aliases
     }
 
-    /// Words that stay, sorted, and how the alias of a word begins that comes after one and before the next.
+    /// The words that are not anonymized, in sorted order. Each word has the prefix for aliases that must sort after
+    /// this word and before the next one. For example, a word between `etcd` and `false` gets an alias that starts with
+    /// `eu`.
     private static let aliasPrefixes: [(word: String, next: String)] = [
         ("", "aa"), ("apiserver", "b"), ("csi", "ct"), ("default", "df"), ("etcd", "eu"), ("false", "g"),
         ("kube", "kubec"), ("kubernetes", "l"), ("leader", "m"), ("master", "n"), ("openshift", "p"), ("primary", "q"),
