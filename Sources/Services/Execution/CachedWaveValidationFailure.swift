@@ -1,7 +1,8 @@
 import ClusterModel
 import Planning
 
-/// A proof that did not hold, and what it was asked of: on the same cluster it does not hold a moment later either.
+/// Caches a failed validation of a wave against the live cluster, together with its input. While the cluster is
+/// unchanged, repeating the validation would fail again.
 struct CachedWaveValidationFailure: Sendable {
     struct ValidationInput: Equatable, Sendable {
         var wave: Wave
@@ -12,11 +13,12 @@ struct CachedWaveValidationFailure: Sendable {
 
     var input: ValidationInput
     var reason: String
-    /// What the plan says about the obstacle.
+    /// The advice for the user on how to solve the problem that blocks the wave.
     var fix: String?
     var at: Instant
 
-    /// Waivers and holds end by the hour.
+    /// How long the cached result is valid. The result can change even if the cluster does not, because waivers
+    /// (accepted findings) and `evenkeel.io/hold` annotations expire.
     private static let validity: Duration = .seconds(60)
 
     func isValid(_ other: ValidationInput, at now: Instant) -> Bool { now < at + Self.validity && input == other }

@@ -1,7 +1,8 @@
 package import ClusterModel
 package import Support
 
-/// Empties a node whose machine is proven off: nobody ends its pods there, so the cluster is told to remove them.
+/// Removes the pods from a node whose machine is known to be powered off. No kubelet can stop the pods, so the node
+/// gets the out-of-service taint, and Kubernetes deletes them.
 package struct DeadNodeEvacuation: Sendable {
     private let node: String
     private let owner: String
@@ -12,8 +13,9 @@ package struct DeadNodeEvacuation: Sendable {
         (self.node, self.owner, self.control, self.time) = (node, owner, control, time)
     }
 
-    /// - Parameter goesOn: asked every second; false gives up.
-    /// - Returns: the pods that are gone; nil where it was given up.
+    /// - Parameter shouldContinue: called every second while the pods are being removed. If it returns false, the
+    ///   method stops waiting for them.
+    /// - Returns: the pods that were removed; nil if `shouldContinue` returned false.
     package func run(while shouldContinue: () async throws -> Bool) async throws -> [Pod]? {
         let pods = try await control.remainingResources(on: node).pods
         try await control.markOutOfService(node, owner: owner)
@@ -24,7 +26,8 @@ package struct DeadNodeEvacuation: Sendable {
             await tryOrLog { try await control.unmarkOutOfService(node, owner: owner) }
             throw error
         }
-        // The machine may come back: what is said of it here would keep it empty for ever.
+        // Remove the out-of-service taint again. If the machine comes back, the taint would keep pods away from it
+        // forever.
         try await control.unmarkOutOfService(node, owner: owner)
         return isEmpty ? pods : nil
     }

@@ -2,19 +2,21 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// Turns looks at the cluster into samples, one for each change of a number. A change costs what it touches.
+/// Turns snapshots and changes of the cluster into health samples. A sample is produced whenever the pod counts of a
+/// workload or PDB change. After a change, only the affected workloads and PDBs are recounted.
 struct HealthSampler {
     private var counts: HealthCounts?
     private var last: [RunHealthSample.Subject: RunHealthSample] = [:]
-    /// The workloads that each budget selected when it was last seen.
+    /// The workloads that each PDB selected when it was last seen.
     private var selectedWorkloads: [BudgetID: [WorkloadID]] = [:]
 
-    /// - Parameter earlier: what the run had seen before it was taken up again.
+    /// - Parameter earlier: the samples from before the run was resumed.
     init(after earlier: [RunHealthSample] = []) {
         for sample in earlier { remember(sample) }
     }
 
-    /// What differs from what was known before.
+    /// Returns a health sample for each workload and PDB whose pod counts in this snapshot differ from the last known
+    /// ones.
     mutating func samples(of cluster: Cluster, at instant: Instant) -> [RunHealthSample] {
         var fresh = HealthCounts(cluster, guarded: selectedWorkloads)
         _ = fresh.changes()
@@ -27,16 +29,17 @@ struct HealthSampler {
         return changedSamples(in: present + gone) { _ in true }
     }
 
-    /// What the changes make different together; nothing before the first look.
+    /// Returns the samples that result from these changes together. Empty before the first snapshot.
     mutating func samples(after changes: [ClusterChange], at instant: Instant) -> [RunHealthSample] {
         for change in changes { counts?.apply(change) }
         return changedSamples(in: (counts?.changes() ?? []).compactMap { RunHealthSample($0, at: instant) }) {
-            // What is not there, and was not, is no news.
+            // Produce no sample for a workload or PDB that neither exists now nor existed before.
             $0.wanted != 0 || $0.healthy != 0 || !$0.workloads.isEmpty
         }
     }
 
-    /// From this moment on nobody can look; what was seen after it was seen.
+    /// Starts a gap in the measurements: returns an "unobserved" sample at `instant` for every workload and PDB. If the
+    /// last sample of one is newer than `instant`, its gap starts at the time of that sample.
     mutating func beginGap(at instant: Instant) -> [RunHealthSample] {
         counts = nil
         let gaps = last.values.filter(\.observed).map { sample in
@@ -70,7 +73,8 @@ struct HealthSampler {
 }
 
 extension RunHealthSample {
-    /// Nil of a node: a run's samples are of workloads and budgets.
+    /// Converts a health reading into a sample. Nil if the reading is about a node, because a run only samples
+    /// workloads and PDBs.
     fileprivate init?(_ reading: CurrentResourceHealth, at instant: Instant) {
         let subject: Subject
         switch reading.subject {

@@ -2,22 +2,22 @@ import ClusterModel
 import Rollout
 import Synchronization
 
-/// What arrives at a run's loop.
+/// An input to the main loop of a run.
 enum RunInput: Sendable {
-    /// The node's probe pod has not started yet, for this reason.
+    /// The test pod that checks whether the node can start pods has not started yet, for this reason.
     case probeWaits(node: String, reason: String)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)
     case watchLost(reason: String, since: Instant)
-    /// The cluster has been there all the while.
+    /// The API server answered a liveness check, so the last known state of the cluster is still current.
     case upToDate
     case outcome([RunEvent], of: RunEffect?)
     case failed(any Error)
 }
 
-/// Keeps letters in their order, and hands all that there are over at once: a run that is slow to decide has more to go
-/// by the next time, and does not fall behind.
+/// A queue that delivers all waiting inputs at once, in order. If the run's main loop is slow, it gets a larger batch
+/// the next time, and so does not fall behind.
 final class InputQueue: Sendable {
     private let inputs = Mutex<[RunInput]>([])
     private let wakeSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -27,9 +27,9 @@ final class InputQueue: Sendable {
         wakeSignal.continuation.yield()
     }
 
-    /// Waits where there is none; nil once the task is cancelled.
+    /// Waits for inputs, and returns all of them. Nil if the task is cancelled.
     ///
-    /// - Parameter settle: called once the first has arrived.
+    /// - Parameter settle: called after the first input has arrived, to give further inputs time to join the batch.
     func takeAll(after settle: () async -> Void) async -> [RunInput]? {
         for await _ in wakeSignal.stream {
             await settle()

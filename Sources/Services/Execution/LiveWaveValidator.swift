@@ -3,10 +3,11 @@ package import Planning
 import Rollout
 package import Support
 
-/// Proves a wave anew on the cluster as it is: a fresh witness from the planner, judged by the verifier.
+/// Validates against the live cluster that a wave is safe to start. The planner finds a node for each pod to evict, and
+/// the verifier checks the result.
 ///
-/// The order alone cannot promise where the scheduler puts pods, so a wave may no longer be possible as it was planned;
-/// then all that remains is planned again.
+/// The plan cannot control where the scheduler puts pods, so a wave may no longer be possible as planned. In that case,
+/// all remaining waves are planned again.
 package struct LiveWaveValidator: WaveValidator {
     private let policy: MaintenancePolicy
     private let planRequest: PlanRequest
@@ -16,10 +17,11 @@ package struct LiveWaveValidator: WaveValidator {
     private let drainAhead: CountOrPercent?
 
     /// - Parameters:
-    ///   - run: the run whose own cordons are no obstacle.
-    ///   - time: says when waivers must hold.
-    ///   - drainLimit: how long all pods of a node may take to leave.
-    ///   - drainAhead: how many more nodes may be drained than the policy lets out; nil for none.
+    ///   - run: the ID of the run. Nodes that this run has cordoned do not block a wave.
+    ///   - time: the clock that decides whether a waiver (an accepted finding) has expired.
+    ///   - drainLimit: the timeout for all pods to leave a node.
+    ///   - drainAhead: how many extra nodes may be drained while the maximum number of nodes is in maintenance; nil for
+    ///     none.
     package init(
         policy: MaintenancePolicy,
         planRequest: PlanRequest,
@@ -33,7 +35,8 @@ package struct LiveWaveValidator: WaveValidator {
         self.run = run
         self.time = time
         self.drainAhead = drainAhead
-        // Whether pods can end in a shorter time was looked at when the plan was made.
+        // Give the planner at least the default drain timeout. If the configured timeout is shorter, planning has
+        // already checked that the pods can terminate in time.
         var estimates = DurationEstimates()
         estimates.drainTimeout = max(estimates.drainTimeout, drainLimit / .seconds(1))
         self.estimates = estimates
@@ -58,15 +61,16 @@ package struct LiveWaveValidator: WaveValidator {
         )
     }
 
-    /// The wave as it can be carried out now; nil where its nodes cannot leave together.
+    /// Returns the wave with a valid target node for each of its pods. Nil if the wave's nodes cannot be drained
+    /// together.
     private func findPlacement(for input: WaveValidationInput, in cluster: Cluster) -> Wave? {
         let wave = input.wave
         let nodes = Set(wave.nodes)
         let relevant = relevantPart(forDraining: nodes, in: cluster)
         let checker = verifier(of: relevant)
-        // There is none at all where the rules that ask for no witness refuse the nodes.
+        // Skip the search for target nodes if the wave breaks a rule no matter where its pods go.
         if !input.violations(on: wave, by: checker, hasPlacement: false).isEmpty { return nil }
-        // Any witness will do, so the first search is a short one.
+        // Any valid assignment of pods to nodes is good enough, so try a short search first.
         for effort in [Self.quickEffort, HopPlanner.defaultEffort] {
             let plan = plan(
                 for: wave.nodes,
@@ -84,7 +88,7 @@ package struct LiveWaveValidator: WaveValidator {
         return nil
     }
 
-    /// All that remains, planned again: other waves, or why there are none.
+    /// Plans all remaining nodes again. Returns the new waves, or the reason why there are none.
     private func replanned(_ input: WaveValidationInput, in cluster: Cluster) -> WaveValidationResult {
         let (wave, remaining) = (input.wave, input.remaining)
         let present = remaining.filter { cluster.node($0) != nil }
@@ -96,7 +100,8 @@ package struct LiveWaveValidator: WaveValidator {
             at: input.now,
             detail: .obstacles
         )
-        // What somebody else does with one node must not hold the others up: it comes last.
+        // Find the nodes that the new plan leaves out, for example because another tool is maintaining them. They must
+        // not block the other nodes, so they move to a last wave.
         let late = Set(remaining).subtracting(rest.nodes)
         let isLeftOut = wave.nodes.allSatisfy {
             !late.contains($0) || rest.hasExternalObstacle($0) || cluster.node($0) == nil
@@ -105,7 +110,8 @@ package struct LiveWaveValidator: WaveValidator {
             let obstacle = rest.obstacle(to: wave)
             return .blocked(reason: obstacle?.message ?? "its pods stand elsewhere than planned", fix: obstacle?.fix)
         }
-        // The witness is what has changed, not the wave.
+        // Verify the first wave of the new plan. If it has the same nodes as the original wave, only the target nodes
+        // of its pods have changed.
         if let violation = input.violations(on: first, by: verifier(of: cluster)).first {
             return .blocked(reason: "\(violation)")
         }
@@ -115,12 +121,16 @@ package struct LiveWaveValidator: WaveValidator {
         return .replaced(reason: "wave \(wave.number) no longer fits where its pods stand now", by: waves)
     }
 
-    /// Whoever comes last in an upgrade goes to the wanted version at once: the others would not have got there if that left
-    /// a kubelet too far behind.
+    /// Puts the nodes that cannot be planned now into one last wave. In an upgrade, they go straight to the target
+    /// version.
+    ///
+    /// The delay does not violate the version skew policy. The control plane is upgraded only if no kubelet falls too
+    /// far behind, and that check includes these nodes.
     private func lastWave(of remaining: [String], _ late: Set<String>) -> [PlannedWave] {
         if late.isEmpty { return [] }
         var late = late
-        // On the way through several versions a node stands there more than once.
+        // List each node only once. In an upgrade through several versions, `remaining` has a node once for each
+        // version.
         let nodes = remaining.filter { late.remove($0) != nil }
         return [PlannedWave(rounds: 1, nodes: nodes, version: planRequest.targetVersion.map { "\($0)" })]
     }
@@ -129,8 +139,10 @@ package struct LiveWaveValidator: WaveValidator {
         PlanVerifier(cluster: cluster, policy: policy(), request: planRequest, run: run)
     }
 
-    /// Each by the rules for itself and for all that are out; then room for their pods together with all that still have to
-    /// leave other nodes.
+    /// Returns the nodes of later waves that can safely start now, while other nodes are still in maintenance.
+    ///
+    /// First checks that the policy and the PDBs allow each candidate in addition to the cordoned nodes. Then checks
+    /// that the candidate's pods fit on other nodes, together with the pods of the nodes that are draining.
     package func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] {
         let now = time.now
         var rules = policy()
@@ -140,11 +152,13 @@ package struct LiveWaveValidator: WaveValidator {
         }
         var queue = eligibleCandidates(request, cluster.controlPlane)[...]
         var refusals = 0
-        // Who has no room for its pods must not keep the others.
+        // If the first candidate nodes cannot start, try further ones. A node whose pods fit nowhere must not block the
+        // others.
         while refusals < Self.maxRefusals,
             let (nodes, relevant, verifier) = admissible(from: &queue, request, by: rules, in: cluster, at: now)
         {
-            // What is spent of budgets by now says nothing of those who had their proof.
+            // Check only capacity here, without disruption limits. The PDBs were checked above. Checking them again
+            // would wrongly fail, because the drains in progress have already used up the allowed disruptions.
             var unbound = rules
             unbound.defaultBudget = nil
             let (baseCluster, checker) = (relevant.withoutBudgets, verifier.withoutBudgets)
@@ -157,9 +171,11 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Tries all nodes together, then half as many, and so on. A node that cannot even leave alone is passed over.
+    /// Finds a batch of nodes that can start together. Tries all nodes, then the first half, and so on. Skips a node
+    /// that cannot even start alone.
     ///
-    /// - Parameter waiting: pods that come back with their node if these ones join; nil where they cannot.
+    /// - Parameter waiting: checks a batch, and returns nil if it cannot start. Otherwise returns the pods that would
+    ///   stay Pending until their own node is back.
     private static func largestSafeBatch(
         of nodes: [String],
         waiting: (ArraySlice<String>) -> Set<PodID>?
@@ -180,8 +196,8 @@ package struct LiveWaveValidator: WaveValidator {
         return []
     }
 
-    /// Whether the guests can leave at the same time as the draining nodes: the pods that then wait for their own node, or nil if
-    /// there is no room.
+    /// Checks whether the candidate nodes can be drained together with the nodes that are already draining. Returns the
+    /// pods that would stay Pending until their own node is back. Nil if capacity is lacking.
     private func waiting(
         with batch: some Collection<String>,
         _ request: EarlyNodeStartValidationInput,
@@ -216,8 +232,9 @@ package struct LiveWaveValidator: WaveValidator {
         return fresh.waiting
     }
 
-    /// True if all healthy pods of a workload would wait for their nodes, only because other nodes are out at the same
-    /// time. A faster run is not worth an outage.
+    /// True if starting these nodes now would cause an avoidable outage. In such an outage, all healthy pods of a
+    /// workload stay Pending until their nodes are back. It is avoidable if the pods could move elsewhere once the
+    /// other cordoned nodes have returned. A faster run is not worth an outage.
     private func isNeedlessOutage(
         _ waiting: Set<PodID>,
         _ request: EarlyNodeStartValidationInput,
@@ -241,12 +258,14 @@ package struct LiveWaveValidator: WaveValidator {
         }
     }
 
-    /// The first of the line that may leave by every rule but that of room, as many as there are places; nil where none may.
+    /// Returns the first candidate nodes that pass every check except capacity, up to the limit on unavailable nodes.
+    /// Nil if no candidate passes.
     ///
-    /// Mostly the very first ones may, and each node more makes the look at all that matters there longer.
+    /// Candidates are checked in small batches: the first ones usually pass, and each extra node makes the check
+    /// slower.
     ///
-    /// - Parameter line: afterwards those behind them.
-    /// - Returns: also all that matters where they and the draining ones leave, and who has judged them by that.
+    /// - Parameter queue: the candidate nodes. On return, it holds the candidates that are left for the next call.
+    /// - Returns: the nodes, the part of the cluster that matters for their drain, and the verifier that checked them.
     private func admissible(
         from queue: inout ArraySlice<String>,
         _ request: EarlyNodeStartValidationInput,
@@ -277,17 +296,19 @@ package struct LiveWaveValidator: WaveValidator {
         return nodes.isEmpty ? nil : last.map { (nodes, $0.near, $0.verifier) }
     }
 
-    /// All that matters where these nodes leave.
+    /// Returns the part of the cluster that is relevant for draining these nodes.
     private func relevantPart(forDraining nodes: Set<String>, in cluster: Cluster) -> Cluster {
         cluster.relevantPart(forDraining: nodes.union(planRequest.replacementNode.map { [$0] } ?? []))
     }
 
-    /// A proof that is asked for again and again is not to search for long.
+    /// The planner's effort level for a quick search. Waves are validated often during a run, so each validation must
+    /// be fast.
     private static let quickEffort = 0
-    /// How many nodes are tried one by one.
+    /// When searching for nodes that can start ahead of their wave, give up after this many candidates were rejected.
     private static let maxRefusals = 4
 
-    /// While nodes of the control plane are still to come, nobody else starts.
+    /// Returns the candidate nodes that may start ahead of their wave. If any control plane nodes are among the
+    /// candidates, only those may start.
     private func eligibleCandidates(_ request: EarlyNodeStartValidationInput, _ controlPlane: ControlPlane) -> [String]
     {
         let members = request.candidates.filter(controlPlane.contains)
@@ -295,8 +316,9 @@ package struct LiveWaveValidator: WaveValidator {
     }
 
     /// - Parameters:
-    ///   - version: of the wave, where the way to the campaign's own has several hops.
-    ///   - hasRounds: the nodes are a wave that has been planned, with as many rounds as it needs.
+    ///   - version: the target version of the wave, in an upgrade through several versions.
+    ///   - hasRounds: true if the nodes are an already planned wave. Its pods may then be evicted in as many successive
+    ///     batches as their PDBs require.
     private func plan(
         for nodes: [String],
         to version: Version?,
@@ -324,7 +346,8 @@ package struct LiveWaveValidator: WaveValidator {
         return planner.plan()
     }
 
-    /// Past the canary there is none to come.
+    /// Returns the policy. Its canary setting (maintain a few workers first, and watch them) is removed unless
+    /// `withCanary` is true.
     private func policy(withCanary: Bool = false) -> MaintenancePolicy {
         var policy = policy
         if !withCanary { policy.canary = nil }
@@ -332,12 +355,12 @@ package struct LiveWaveValidator: WaveValidator {
     }
 }
 
-/// What is asked of a wave.
+/// The input for the validation of one wave.
 private struct WaveValidationInput {
     let wave: Wave
-    /// All nodes that are still to come, those of the wave too.
+    /// All nodes that still need maintenance, including those of the wave.
     let remaining: [String]
-    /// The same without the wave's own.
+    /// The remaining nodes without those of the wave.
     let later: Set<String>
     let settled: Set<String>
     let now: Instant
@@ -347,7 +370,8 @@ private struct WaveValidationInput {
         later = Set(remaining).subtracting(wave.nodes)
     }
 
-    /// What the verifier has against these nodes and moves in place of the wave's own.
+    /// Returns the violations that the verifier finds in the wave, using the nodes and pod moves of the newly planned
+    /// wave `fresh`.
     func violations(on fresh: Wave, by verifier: PlanVerifier, hasPlacement: Bool = true) -> [PlanViolation] {
         verifier.liveViolations(
             of: fresh.nodes,
@@ -363,12 +387,13 @@ private struct WaveValidationInput {
 }
 
 extension Wave {
-    /// Pods that come back with their node.
+    /// The pods that stay Pending until their own node is back.
     fileprivate var waiting: Set<PodID> { Set(moves.filter { $0.to == $0.from }.map(\.pod)) }
 }
 
 extension Plan {
-    /// Somebody else has the node, its machine is down, or a pod there does not end: the run can do nothing about it.
+    /// True if the node is blocked by something that the run cannot change, such as external maintenance or a NotReady
+    /// machine.
     fileprivate func hasExternalObstacle(_ node: String) -> Bool {
         obstacles.contains { $0.node == node && Self.externalRules.contains($0.rule) }
     }
@@ -377,7 +402,8 @@ extension Plan {
         .externalCordon, .externalMaintenance, .nodeNotReady, .slowShutdown, .evictionForbidden,
     ]
 
-    /// Other nodes may have troubles of their own; of one that somebody else has, the other obstacles follow from that.
+    /// Returns the main finding that blocks the wave. Prefers findings on the wave's own nodes. Among these, prefers a
+    /// cause outside the run, such as a NotReady node, because the other findings result from it.
     fileprivate func obstacle(to wave: Wave) -> Finding? {
         let own = obstacles.filter { $0.node.map(wave.nodes.contains) == true }
         return own.first { Self.externalRules.contains($0.rule) } ?? own.first ?? obstacles.first

@@ -2,34 +2,36 @@ import ClusterModel
 package import Support
 import Synchronization
 
-/// Messages to others, which never hold up what they tell of: what cannot be told in time is dropped.
+/// Delivers messages in the background, so that they never block the sender. Messages that cannot be delivered in time
+/// are dropped.
 package struct MessageOutbox<Message: Sendable>: Sendable {
     private let time: any WallClock
     private let deliver: @Sendable (Message) async -> Void
     private let waiting = UndeliveredMessageQueue<Message>()
     private let wakeSignal = AsyncStream<Void>.makeStream()
 
-    /// - Parameter deliver: brings one message where it belongs; the next one waits for that.
+    /// - Parameter deliver: delivers one message. The next message waits until it returns.
     package init(time: any WallClock, deliver: @escaping @Sendable (Message) async -> Void) {
         (self.time, self.deliver) = (time, deliver)
     }
 
-    /// Takes a message from anywhere and returns at once.
+    /// Adds a message and returns at once. Can be called from any thread.
     package func put(_ message: Message) { if waiting.add(message) { wakeSignal.continuation.yield() } }
 
-    /// What was not delivered, in its order. Only once ``during(_:)`` is over.
+    /// The messages that were not delivered, in order. Valid only after ``during(_:)`` has returned.
     package var undelivered: [Message] { waiting.all }
 
-    /// Delivers while `body` runs, and for some seconds afterwards what is still to be told.
+    /// Delivers messages while `body` runs, and the remaining ones for up to 15 seconds afterwards.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         try await Self.during([self], time: time, limit: .seconds(15), waitForStop: nil, body)
     }
 
-    /// Delivers while `body` runs, and afterwards what is still to be told. No box waits for another one.
+    /// Delivers the messages of all outboxes in parallel while `body` runs, and the remaining ones afterwards.
     ///
     /// - Parameters:
-    ///   - limit: how long it may take afterwards.
-    ///   - patience: begins afterwards, and returns when nobody wants to wait any longer; nil where nobody is asked.
+    ///   - limit: the timeout for the delivery after `body`.
+    ///   - waitForStop: called after `body`, and returns when the user no longer wants to wait. Nil to wait until the
+    ///     timeout.
     package static func during<Value: Sendable>(
         _ boxes: [MessageOutbox],
         time: any WallClock,
@@ -66,19 +68,19 @@ package struct MessageOutbox<Message: Sendable>: Sendable {
     }
 }
 
-/// What is still to be told, with the message that is on its way.
+/// The messages that are not delivered yet, including the one that is being delivered.
 private final class UndeliveredMessageQueue<Message: Sendable>: Sendable {
     private static var maxCount: Int { 1000 }
 
     private struct State {
         var messages: [Message] = []
-        /// There was no room for them.
+        /// The messages that did not fit into the queue.
         var refused: [Message] = []
     }
 
     private let state = Mutex(State())
 
-    /// - Returns: whether there was room.
+    /// - Returns: false if the queue is full.
     func add(_ message: Message) -> Bool {
         state.withLock { state in
             let fits = state.messages.count < Self.maxCount

@@ -1,10 +1,10 @@
 import ClusterModel
 import Support
 
-/// Time that does not go back behind what is written down already, though the machine's clock may have been set back.
+/// A clock that never returns a time before the last journal entry, even if the system time was set back.
 struct MonotonicRunClock: WallClock {
     private let base: any WallClock
-    /// Of the machine's clock.
+    /// How far this clock is ahead of the system time.
     let ahead: Duration
 
     init(_ base: any WallClock, notBefore last: Instant?) {

@@ -1,14 +1,14 @@
 import Planning
 package import Rollout
 
-/// What a node's state means, and what happens next with it, in one line.
+/// Describes the state of a node, and what happens next, in one line.
 package struct NodeStatusText {
     let stateMachine: RunStateMachine
-    /// Why the run stopped, stops or waits; nil where it goes on as planned.
+    /// The reason why the run has stopped, is stopping or waits. Nil if it continues as planned.
     let reason: String?
     let isRunning: Bool
 
-    /// - Parameter isAtWork: a process is at work on the run.
+    /// - Parameter isRunning: true if an Evenkeel process is executing the run at the moment.
     package init(_ stateMachine: RunStateMachine, reason: String?, isRunning: Bool) {
         self.stateMachine = stateMachine
         self.reason = reason

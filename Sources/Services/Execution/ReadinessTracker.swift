@@ -3,7 +3,7 @@ import Rollout
 
 /// Turns changes of the nodes' Ready conditions into events for the journal.
 struct ReadinessTracker {
-    /// Nodes that were Ready when they were seen last.
+    /// The nodes that were Ready when they were last seen.
     private var ready: Set<String> = []
     /// Nodes that the journal shows as NotReady.
     private var recordedNotReady: Set<String> = []
@@ -13,7 +13,8 @@ struct ReadinessTracker {
         if case .nodeReadyAgain(let node) = event { recordedNotReady.remove(node) }
     }
 
-    /// A node that is NotReady when it is first seen gets no event: it may be new, or was down before the run.
+    /// Returns the journal event for a change of the node's Ready condition. A node that is already NotReady when first
+    /// seen gets no event: it may be new, or may have been down before the run.
     mutating func event(for node: Node, inMaintenance: Bool) -> RunEvent? {
         if node.ready {
             ready.insert(node.name)

@@ -2,18 +2,21 @@ import ClusterModel
 package import Planning
 package import Rollout
 
-/// A run's events, brought down to what another machine needs: it grows with the nodes that are at work and with the
-/// names of those that are done, not with what they went through.
+/// A compact form of a run's events. It has only what another computer needs to take the run over. A finished node has
+/// one short entry instead of all its events.
 package struct RunCheckpoint: Sendable {
-    /// Waves that are over, each as `END NODE…`, where a node is `NAME,OUT,BACK,STEPS` or `NAME,-,CODE,REASON`.
-    /// Older releases wrote `-` for the code.
+    /// The finished waves. Each wave is its end time, followed by one entry for each node. Times are milliseconds since
+    /// 1970.
+    ///
+    /// A maintained node is `NAME,OUT,BACK,STEPS`: when it left service, when it returned, and how many steps it
+    /// completed. A skipped node is `NAME,-,CODE,REASON`. Older Evenkeel releases wrote `-` for the code.
     private(set) var finishedWaves: [[String]] = []
-    /// What has happened since, and what concerns nodes that are neither done nor left out.
+    /// The events since the last finished wave, and earlier events of nodes that are neither finished nor skipped.
     private(set) var recentEvents: [RecordedEvent] = []
 
     package init() {}
 
-    /// - Parameter wave: the one that was present before this happened.
+    /// - Parameter wave: the wave that was current before this event.
     package mutating func add(_ entry: RecordedEvent, in wave: Wave?) {
         if entry.event.endsWaitForFirstPod {
             recentEvents.removeAll { $0.event.isProbeUnavailable && $0.event.node == entry.event.node }
@@ -37,11 +40,13 @@ package struct RunCheckpoint: Sendable {
         }
         finishedWaves.append(["\(end.milliseconds)"] + ends.map { "\($0.0),\($0.1)" })
         let settled = Set(ends.map(\.0))
-        // A node without a probe pod is watched also after its wave.
+        // Drop the events of finished nodes, except `probeUnavailable`. That event shows that the node could not be
+        // tested with a probe pod, so the run must keep watching the node after its wave.
         recentEvents.removeAll { entry in
             !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
-        // Whatever has failed was taken up again by the one or the other.
+        // Keep `resumed` events only while `nodeFailed` events remain. A resume retries the failed nodes, so it still
+        // affects their state.
         let hasFailures = recentEvents.contains { if case .nodeFailed = $0.event { true } else { false } }
         recentEvents = recentEvents.filter { entry in
             if case .resumed = entry.event { return hasFailures }
@@ -49,7 +54,7 @@ package struct RunCheckpoint: Sendable {
         }
     }
 
-    /// How it went with a node that is done or left out; nil where it is neither.
+    /// Returns the compact entry for a finished or skipped node. Nil for any other node.
     private static func summary(of node: String, _ history: [RecordedEvent]) -> String? {
         var (out, steps, isVerified): (Instant?, Int, Bool) = (nil, 0, false)
         var (lastEventAt, openSince, end): (Instant?, Instant?, String?) = (nil, nil, nil)
@@ -72,7 +77,7 @@ package struct RunCheckpoint: Sendable {
 }
 
 extension SharedRunState {
-    /// Events of which the same state follows as of all that the run has recorded.
+    /// A short list of events. Replaying them gives the same run state as replaying the full journal.
     package var replayEvents: [RecordedEvent] {
         var history: [RecordedEvent] = []
         if isReplanned == true, let waves {
@@ -137,7 +142,8 @@ extension SharedRunState {
 }
 
 extension RecordedEvent {
-    /// Without long texts that only people read.
+    /// A copy of the event without its long texts. They are only shown to users, and are not needed to continue the
+    /// run.
     fileprivate var compacted: RecordedEvent {
         if case .probeUnavailable(let node, _) = event {
             return RecordedEvent(at: at, event: .probeUnavailable(node: node, reason: nil))
@@ -165,7 +171,8 @@ extension RunEvent {
         }
     }
 
-    /// Earlier ones of its kind have less to say from now on.
+    /// True if this event makes some details of earlier events of the same kind unnecessary, so that the checkpoint can
+    /// drop them.
     fileprivate var supersedesEarlier: Bool {
         switch self {
         case .takenUp, .waveAdmitted: true
@@ -173,7 +180,7 @@ extension RunEvent {
         }
     }
 
-    /// Gives up what only the latest of its kind has to say.
+    /// Drops the details of this event that are no longer needed after `later`, a newer event of the same kind.
     fileprivate mutating func dropDetails(supersededBy later: RunEvent) {
         switch (self, later) {
         case (.takenUp(var session), .takenUp):

@@ -8,24 +8,27 @@ package struct RunSetup: Sendable {
     package var run: RunRecord
     package var spec: RunSpec
     package var jobs: [String: NodePlaybookJob]
-    /// How long a lease lasts that nobody renews.
+    /// The time after which the Lease expires unless it is renewed.
     package var leaseDuration: Duration
-    /// Who takes the run up; nil leaves no entry of it.
+    /// The user and the process that start or resume the run, for the journal's `takenUp` event. If nil, that event is
+    /// not recorded.
     package var session: RunSession?
-    /// Gives the campaign up in place of going on with it.
+    /// True to abort the run instead of continuing it.
     package var abortsRun: Bool
-    /// Who holds the lease: one name for each machine and journal; by default the run's.
+    /// The holder name for the Lease, unique to this computer and its journal. Defaults to the run's ID.
     package var holder: String
-    /// The record as it is kept in the cluster, its plan without what can be made anew.
+    /// The run's record in the form that is stored in the cluster. To save space, the plan in this record omits the
+    /// parts that can be computed again.
     package var storedRun: RunRecord
     package var gates: [GateSettings]
-    /// Goes on with a campaign that another machine had.
+    /// True if this process continues a run that another computer was executing.
     package var takesOver: Bool
-    /// Nodes on whose machines nothing can be done now, each with the reason: they stay in service, and the others go on.
+    /// The nodes that Evenkeel cannot reach or use now, each with the reason. The run skips these nodes.
     package var unreachableNodes: [String: String]
-    /// The node whose machine this process has found to be off, and the proof in words.
+    /// The node whose machine this process has found to be powered off, with a description of the evidence.
     package var poweredOffNode: (node: String, proof: String)?
-    /// People look on: what nodes wait for is looked at every few seconds. A rehearsal has nobody to tell.
+    /// True if users follow the run's progress. The run then checks every few seconds what each node is waiting for.
+    /// False in a simulation.
     package var isWatched: Bool
 
     package init(
@@ -64,14 +67,14 @@ package struct RunSetup: Sendable {
     }
 }
 
-/// What is done on one node, and how it is reached.
+/// The playbook steps for one node, and how to reach its machine.
 package struct NodePlaybookJob: Sendable {
     package var target: NodeSSHTarget
-    /// Says whether anything is to be done on it; nil where there always is.
+    /// The script that checks whether the node needs maintenance. Nil if the node is maintained without such a check.
     package var needed: String?
     /// The scripts that check the machine before a run begins.
     package var preflight: [PlaybookStep] = []
-    /// Done while the node is still in service.
+    /// The steps that run before the node is cordoned.
     package var preparations: [PlaybookStep]
     package var steps: [PlaybookStep]
     package var variables: [String: String]
@@ -93,13 +96,14 @@ package struct NodePlaybookJob: Sendable {
         self.rebootTimeout = rebootTimeout
     }
 
-    /// Whether the playbook does anything before the node leaves service.
+    /// True if the playbook runs anything before the node is cordoned.
     package var hasPreparation: Bool { needed != nil || !preparations.isEmpty }
 
-    /// Whether anything is done on the machine at all.
+    /// True if the playbook runs anything on the machine.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 
-    /// What the scripts see in a wave with a version of its own, on the way to the campaign's.
+    /// Returns the environment variables for scripts. In an upgrade through several versions, each wave has its own
+    /// target version, which replaces the plan's target version.
     package func variables(towards version: Version?, from present: Version?) -> [String: String] {
         guard let version else { return variables }
         var own = [PlaybookEnvironment.targetVersionName: "\(version)"]
@@ -108,17 +112,18 @@ package struct NodePlaybookJob: Sendable {
     }
 }
 
-/// Why a run stopped without coming to an end of its own.
+/// An error that ends a run's process without a normal halt.
 package enum ExecutionError: Error, Hashable, Sendable {
-    /// Another run has the cluster.
+    /// Another run holds the Lease.
     case leaseHeld(by: String, renewed: Instant?)
-    /// Another machine has gone on with this run.
+    /// Another computer has taken this run over and continued it.
     case takenOver(by: String, at: Instant?)
-    /// The journal lacks what the cluster's copy of the campaign knows.
+    /// The local journal is incomplete: the run state that is stored in the cluster has events that the journal lacks.
     case journalTruncated(keptAt: Instant)
-    /// A newer release has written the cluster's copy of the campaign: it may have gone on with this run.
+    /// The run state that is stored in the cluster cannot be read. A newer Evenkeel release may have continued this run
+    /// and written that state.
     case unreadableCopy
-    /// This run lost the cluster to another one, and has stopped at once.
+    /// This run has lost the Lease, and has stopped at once.
     case leaseLost(to: String)
 }
 

@@ -1,26 +1,26 @@
 package import ClusterModel
 package import Rollout
 
-/// How far a run has come, for people. Its process also leaves it in the state folder, for commands that look meanwhile.
+/// The progress of a run, for display. The process also writes it to the state folder, where other commands read it.
 package struct RunStatus: Hashable, Sendable, Codable {
     package var at: Instant
     package var startedAt: Instant
-    /// The present wave's number, from 1; the last one's when all are done.
+    /// The number of the current wave, from 1. When all waves are done, the number of the last one.
     package var wave: Int
     package var waves: Int
-    /// Nodes that are back for good, of all.
+    /// The number of nodes that are finished or skipped.
     package var done: Int
     package var total: Int
-    /// The present wave's nodes in the wave's order, without those that have recovered.
+    /// The nodes of the current wave that have not recovered yet, in the wave's order.
     package var nodes: [NodeRunStatus]
-    /// What the run as a whole waits for; nil where its nodes are at work.
+    /// What the whole run is waiting for. Nil while the run's nodes make progress.
     package var wait: WaitDescription?
-    /// Where the run stood when the present process took it up.
+    /// The progress when the current process started or resumed the run.
     package var start: SessionStart?
 
     package struct SessionStart: Hashable, Sendable, Codable {
         package var at: Instant
-        /// Nodes that were done by then.
+        /// The number of nodes that were already done when the current process started or resumed the run.
         package var done: Int
 
         package init(at: Instant, done: Int) { (self.at, self.done) = (at, done) }
@@ -49,20 +49,22 @@ package struct RunStatus: Hashable, Sendable, Codable {
     }
 }
 
-/// One node of the present wave.
+/// The status of one node of the current wave.
 package struct NodeRunStatus: Hashable, Sendable, Codable {
     package var node: String
     package var phase: NodePhase
-    /// The playbook step that is next or at work; nil outside of its service.
+    /// The current or next playbook step. Nil if the node is not in the phase that runs playbook steps.
     package var step: String?
     package var isCordoned: Bool
-    /// Pods that have to leave a node that drains, as seen last; nil before the first look, and where none has to.
+    /// The number of pods that still have to leave a draining node. Nil if the node is not draining, or if the
+    /// cluster's state is not known.
     package var podsLeft: Int?
-    /// When the phase began; nil before the first.
+    /// The time when the node's current phase began. Nil if the node's maintenance has not started.
     package var since: Instant?
-    /// What its next phase waits for; nil where nothing is to be done, or it has not been looked at yet.
+    /// What the node is waiting for before its next phase. Nil if the node is not waiting, or if that was not checked
+    /// yet.
     package var wait: WaitDescription?
-    /// What is at work on its machine.
+    /// The step that is running on the node's machine.
     package var runningStep: RunningStepStatus?
 
     package init(
@@ -91,17 +93,17 @@ package struct NodeRunStatus: Hashable, Sendable, Codable {
     }
 }
 
-/// A step that is at work on a machine.
+/// A playbook step that is running on a machine.
 package struct RunningStepStatus: Hashable, Sendable, Codable {
     package var name: String
     package var since: Instant
-    /// When its present script or reboot has failed.
+    /// The time when the step's current script or reboot times out.
     package var until: Instant?
-    /// How long the step took on the other nodes of the run, as a median; nil where it has ended on none.
+    /// The median duration of the step on the other nodes of the run. Nil if it has not finished on any.
     package var medianDuration: Duration?
-    /// The last lines that it has written, without secrets.
+    /// The last lines of the step's output, without secrets.
     package var output: [String]
-    /// Another script of Evenkeel has to end there first.
+    /// True if the step waits for another Evenkeel script on the machine to end.
     package var isBlocked: Bool
 
     package init(
@@ -116,7 +118,7 @@ package struct RunningStepStatus: Hashable, Sendable, Codable {
         (self.output, self.isBlocked) = (output, isBlocked)
     }
 
-    /// It takes far longer than it did elsewhere.
+    /// True if the step takes far longer than it did on other nodes.
     package func isSlow(at now: Instant) -> Bool {
         let time = now.since(since)
         return time >= .seconds(10) && time >= medianDuration.map { $0 * 4 } ?? .seconds(300)

@@ -2,43 +2,45 @@ package import BackendAPI
 package import ClusterModel
 package import Rollout
 
-/// What whoever watches a run is told.
+/// A progress update that a run sends to its observers.
 package enum RunUpdate: Sendable {
-    /// It happened, and is written down.
+    /// An event that has happened and is in the journal.
     case event(RunEvent, at: Instant)
-    /// Nothing new starts for now, and why; told at once and then every minute.
+    /// The run is waiting, for this reason. Sent when the wait begins, and then every minute.
     case waiting(RunWaitReason, at: Instant)
-    /// A pod of the workload is told to leave the node.
+    /// A pod of the workload is being evicted from the node.
     case leaving(PodID, of: WorkloadID, from: String, at: Instant)
-    /// Something that is worth a line, and changes nothing.
+    /// An informational message that does not change the state of the run.
     case notice(String)
-    /// What these nodes are to show of their maintenance from now on.
+    /// The new maintenance conditions to set in the status of nodes, by node name.
     case conditions([String: [MaintenanceCondition]])
-    /// How the run stands, after each event and each look at the cluster.
+    /// The status of the run, sent after each event and each change of the cluster.
     case status(RunStatus)
 }
 
-/// What a run waits for that it cannot bring about.
+/// An outside condition that a run is waiting for.
 package enum RunWaitReason: Hashable, Sendable {
-    /// The wave's proof does not hold on the cluster as it is; the run halts at `until`.
-    /// `fix` is what the plan says about the obstacle.
+    /// The next wave cannot be validated as safe against the live cluster. The run stops waiting at `until`. `fix` is
+    /// the plan's advice on how to remove the cause.
     case unproven(wave: Int, reason: String, until: Instant?, fix: String? = nil)
-    /// A gate is closed; the run halts at `until`.
+    /// A gate (a configured health check) is failing. If the check still fails at `until`, the run halts.
     case gate(name: String, reason: String, until: Instant)
-    /// Changes of the cluster cannot be seen.
+    /// The run has lost its watch on the cluster's API, so it cannot see the cluster's state.
     case unreadable(reason: String)
-    /// The next wave waits for its maintenance window, for the window to open again, or until the canary has been watched.
+    /// The next wave waits for a maintenance window, or for the end of the observation period after the first (canary)
+    /// nodes.
     case window(reason: String)
-    /// Somebody else works on the cluster when this run's maintenance window opens.
+    /// Another run holds the Lease when this run's maintenance window opens.
     case leaseHeld(by: String)
-    /// The next step on a node that is out would do harm now.
+    /// The next step on a cordoned node is not safe to run now.
     case step(node: String, reason: String)
-    /// The node's next phase waits; the node has failed at `until`.
+    /// The node cannot begin its next phase yet. If the node is still waiting at `until`, its maintenance fails.
     case node(String, reason: String, until: Instant?)
-    /// The run waits after a wave, or for a preparation; it halts at `until`.
+    /// The whole run waits, either after a wave or until nodes are prepared for their maintenance. If the run is still
+    /// waiting at `until`, it halts.
     case run(reason: String, until: Instant?)
 
-    /// Why, in one line.
+    /// The reason for the wait, in one line.
     package var text: String {
         switch self {
         case .unproven(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
@@ -51,7 +53,7 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// What waits, the same for whatever reason by now.
+    /// Identifies what is waiting. The key stays the same when the reason changes.
     package var key: String {
         switch self {
         case .unproven(let wave, _, _, _): "wave \(wave)"
@@ -66,7 +68,7 @@ package enum RunWaitReason: Hashable, Sendable {
 
     fileprivate static let cluster = "API"
 
-    /// It concerns one node; the others may be at work.
+    /// True if only one node waits, while other nodes may make progress.
     package var isOfOneNode: Bool {
         switch self {
         case .step, .node: true
@@ -74,7 +76,8 @@ package enum RunWaitReason: Hashable, Sendable {
         }
     }
 
-    /// It lasts until something says that it is over; the others are looked at again and again.
+    /// True if this reason for waiting stays in effect until the run explicitly clears it. The run checks the other
+    /// reasons again and again.
     fileprivate var isPersistent: Bool {
         switch self {
         case .step, .node, .run: false
@@ -83,19 +86,22 @@ package enum RunWaitReason: Hashable, Sendable {
     }
 }
 
-/// Decides when to say again what a run and its nodes wait for.
+/// Limits how often the message that a run or a node is waiting is repeated.
 struct WaitReportThrottle {
     static let interval: Duration = .seconds(60)
-    /// Reasons have numbers that may change with every look.
+    /// The minimum time between two messages about waiting, even if the reason has changed. Reasons contain numbers
+    /// that may change all the time.
     static let changeInterval: Duration = .seconds(10)
-    /// Many nodes wait at once, each for a short time.
+    /// The time between two messages that a single node is still waiting. Longer than the time for the whole run,
+    /// because many nodes wait at once.
     static let nodeInterval: Duration = .seconds(300)
 
-    /// What the run as a whole waits for, by its object.
+    /// The reasons why the whole run is waiting now, indexed by `RunWaitReason.key`.
     private(set) var current: [String: RunWaitReason] = [:]
     private var lastReports: [String: (wait: RunWaitReason, at: Instant)] = [:]
 
-    /// Whether to say so now: at once where a wait begins, soon where its reason is another, else every minute.
+    /// True if a message about this reason for waiting is due. A message is due when the waiting begins, soon after the
+    /// reason changes, and otherwise at a regular interval.
     mutating func isDue(_ wait: RunWaitReason, at instant: Instant) -> Bool {
         let key = wait.key
         if wait.isPersistent { current[key] = wait }
@@ -108,18 +114,18 @@ struct WaitReportThrottle {
         return true
     }
 
-    /// The cluster can be seen again.
+    /// Records that the run no longer waits for its watch on the cluster to be restored.
     mutating func watchRestored() { end(RunWaitReason.cluster) }
 
-    /// The wave that waited has begun.
+    /// Forgets all reasons for waiting, because the wave has started.
     mutating func waveBegan() { self = WaitReportThrottle() }
 
-    /// The gate is open.
+    /// Records that the run no longer waits for this gate (a configured health check), because the check has passed.
     mutating func gateOpened(_ gate: String) {
         end(RunWaitReason.gate(name: gate, reason: "", until: Instant(milliseconds: 0)).key)
     }
 
-    /// The node has got further.
+    /// Records that this node is no longer waiting, because it has made progress.
     mutating func nodeAdvanced(_ node: String) {
         end(RunWaitReason.node(node, reason: "", until: nil).key)
         end(RunWaitReason.step(node: node, reason: "").key)

@@ -1,7 +1,7 @@
 package import ClusterModel
 import Synchronization
 
-/// The steps that are at work on machines, as their scripts tell it from anywhere, and how long steps have taken.
+/// Tracks the steps that are running on machines, and how long steps have taken. Can be used from any thread.
 final class RunningStepTracker: Sendable {
     private struct Step {
         var name: String
@@ -13,22 +13,25 @@ final class RunningStepTracker: Sendable {
 
     private struct State {
         var steps: [String: Step] = [:]
-        /// By the step's name.
+        /// The recent durations of each step, by its name.
         var times: [String: [Duration]] = [:]
     }
 
     private let state = Mutex(State())
 
-    /// So many lines say what a step is doing.
+    /// The number of output lines that are shown for a running step.
     private static let maxOutputLines = 5
-    /// More say nothing new about what is usual.
+    /// The number of durations that are kept for each step. More would not improve the median.
     private static let maxSamples = 50
 
     func begin(_ name: String, on node: String, at now: Instant) {
         state.withLock { $0.steps[node] = Step(name: name, since: now) }
     }
 
-    /// - Parameter isDone: it has done its work here, so that its time says how long it takes elsewhere.
+    /// Records that the step on this node has ended.
+    ///
+    /// - Parameter isDone: true if the step did its work. Only then is the duration kept, for the step's median
+    ///   duration.
     func end(on node: String, isDone: Bool, at now: Instant) {
         state.withLock { state in
             guard let step = state.steps.removeValue(forKey: node), isDone else { return }
@@ -68,7 +71,7 @@ final class RunningStepTracker: Sendable {
 }
 
 extension RunningStepStatus {
-    /// What it does, for how long, and when it gives up.
+    /// Describes the running step: its duration so far, its timeout, and its last line of output.
     package func text(at now: Instant) -> String {
         var text = "\u{201C}\(name)\u{201D} has run for \(DurationFormatter.text(now.since(since)))"
         if let medianDuration { text += " (\(DurationFormatter.text(medianDuration)) on other nodes)" }

@@ -5,29 +5,35 @@ package import Planning
 package import Rollout
 import Support
 
-/// What another machine needs to go on with a campaign, as it lies in the cluster.
+/// The copy of a run's state that is stored in the cluster. With this copy, Evenkeel on another computer can continue
+/// the run.
 package struct SharedRunState: Hashable, Sendable, Codable {
-    /// The plan in it has no witnesses and findings: they are made anew.
+    /// The record of the run. The plan in this record omits the predicted pod placements and the findings, because both
+    /// can be computed again.
     package var run: RunRecord
-    /// The machine that wrote it, as it holds the lease.
+    /// The Lease holder name of the computer that wrote this state to the cluster.
     package var holder: String
-    /// USER@HOST behind `holder`.
+    /// The user behind `holder`, as `USER@HOST`.
     package var user: String
     package var savedAt: Instant
-    /// The part of the record that this tells of, as that machine's journal names it.
+    /// Identifies the period in which the computer that wrote this state executes the run. The ID comes from that
+    /// computer's journal.
     package var ownershipID: String?
-    /// Runs before this one that have come to their end: machines that once had them need not go on.
+    /// The IDs of earlier runs that have ended. A computer whose journal still shows such a run as unfinished must not
+    /// resume the run.
     package var ended: [String]?
-    /// The waves as they are by now.
+    /// The run's current waves. They differ from the plan's waves if the run has planned again.
     var waves: [PlannedWave]?
-    /// They are not those of the plan any more.
+    /// True if the waves differ from those of the plan.
     var isReplanned: Bool?
-    /// Waves that are over, as `CampaignDigest` writes them.
+    /// The finished waves, in the format of `RunCheckpoint`.
     var finishedWaves: [[String]]?
-    /// Healthy pods of each workload when the present wave began, or the canary that is being watched, each as
-    /// `KIND NAMESPACE NAME HEALTHY WAITING`.
+    /// The number of healthy pods of each workload at the start of the current wave. During the observation period
+    /// after a canary wave, the numbers are from the start of that wave. Each entry has the form `KIND NAMESPACE NAME
+    /// HEALTHY WAITING`.
     var baseline: [String]?
-    /// What has happened since, the present wave's baseline left out.
+    /// The events since the last finished wave. In the stored form, the current wave's counts of healthy pods are moved
+    /// from these events to `baseline`.
     var events: [RecordedEvent]
 
     package init(run: RunRecord, holder: String, user: String, savedAt: Instant) {
@@ -38,15 +44,16 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         events = []
     }
 
-    /// Nothing is left to do, or it was given up.
+    /// True if the run has finished or was aborted.
     package var isOver: Bool { events.contains { [.finished, .aborted].contains($0.event) } }
 
-    /// Whether this holder of the lease has written it: a machine with its journal.
+    /// True if this Lease holder wrote the state to the cluster. A holder name identifies one computer and its journal.
     package func isWritten(by holder: String) -> Bool {
         self.holder == holder || self.holder == Self.legacyName(of: holder)
     }
 
-    /// A holder's name ends in four bytes in hexadecimal. The first releases left the zero out with which a byte may begin.
+    /// Returns the holder name as the first releases wrote it. The name ends in four hexadecimal bytes, and those
+    /// releases omitted each byte's leading zero.
     private static func legacyName(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
@@ -56,13 +63,15 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return holder.dropLast(8) + bytes.joined()
     }
 
-    /// Whether this record had the run last, though its folder may have moved since, or the host may have a new name.
+    /// True if the run was last executed with this journal, even if the journal's folder has moved or the host was
+    /// renamed.
     ///
-    /// - Throws: `ExecutionError.journalCutOff` where it lacks what the cluster was told last. A copy of the folder may have
-    ///   gone on elsewhere.
+    /// - Throws: `ExecutionError.journalTruncated` if the journal lacks the last event that is stored in the cluster.
+    ///   In that case, the folder may have been copied, and the run continued from the copy.
     package func isLatest(in journal: any RunJournal) async throws -> Bool {
         guard let ownershipID, try await journal.ownershipID(of: run.id) == ownershipID else { return false }
-        // Whatever is kept was in the journal before, with the same time.
+        // Every event in the cluster was first written to the journal, with the same timestamp. So a complete journal
+        // has an event at `savedAt`.
         guard try await journal.events(of: run.id).contains(where: { $0.at == savedAt }) else {
             throw ExecutionError.journalTruncated(keptAt: savedAt)
         }
@@ -71,20 +80,21 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 
     private static let maxEndedRuns = 20
 
-    /// Runs that are over, this one among them if it is.
+    /// The IDs of the latest runs that have ended. Includes this run if it has ended.
     package var endedRuns: [String] {
         Array(((ended ?? []) + (isOver ? [run.id] : [])).suffix(Self.maxEndedRuns))
     }
 
-    /// With where the run stands.
+    /// Returns a copy with the current waves of the run.
     ///
-    /// - Parameter planned: the waves with which it began.
+    /// - Parameter planned: the waves with which the run began.
     package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> SharedRunState {
         var copy = self
         let waves = stateMachine.spec.waves.map(PlannedWave.init)
         copy.waves = waves
         copy.isReplanned = waves != planned.map(PlannedWave.init)
-        // What workloads are held to while a canary is watched, whose wave is over.
+        // Keep the counts of healthy pods from the start of the finished canary wave (the first nodes). During the
+        // observation period after that wave, the workloads are compared with these counts.
         if stateMachine.soakEnd != nil {
             copy.baseline = stateMachine.baseline.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
@@ -92,7 +102,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
         return copy
     }
 
-    /// With what led there.
+    /// Returns a copy with the events of the checkpoint.
     package func withCheckpoint(_ checkpoint: RunCheckpoint) -> SharedRunState {
         var copy = self
         (copy.finishedWaves, copy.events) = (checkpoint.finishedWaves, checkpoint.recentEvents)
@@ -123,12 +133,15 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
-    /// Whether it is worth a write by itself: what a second machine must not do twice, or must undo.
+    /// True if the event must be stored in the cluster. Such an event marks work that a computer which takes the run
+    /// over must not repeat, or must undo.
     static func mustStore(_ event: RunEvent) -> Bool {
         switch event {
-        // Whoever takes over prepares again, which looks first whether it is done.
+        // These events need not be stored: a computer that takes the run over can repeat the work. A node's preparation
+        // steps first check whether they are already done.
         case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .held, .prepared: false
-        // A machine that takes over sees these in the cluster, or starts another probe pod.
+        // These events need not be stored: a computer that takes the run over reads node readiness from the cluster,
+        // and starts its own probe pod.
         case .nodeNotReady, .nodeReadyAgain, .podStarted: false
         case .stepNotice, .stepRetried: false
         default: true
@@ -147,7 +160,7 @@ package struct SharedRunState: Hashable, Sendable, Codable {
 }
 
 extension RunEvent {
-    /// The process that writes it down does nothing more afterwards.
+    /// True if the process does nothing more after it records this event.
     fileprivate var endsProcess: Bool {
         switch self {
         case .finished, .halted, .aborted: true
@@ -157,7 +170,8 @@ extension RunEvent {
 
     fileprivate var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
-    /// Where all nodes have the same steps, their names stand among the waves already.
+    /// Removes the node names from a `takenUp` event if all nodes have the same steps. The stored waves already list
+    /// these names.
     fileprivate mutating func dropNodeNames(_ all: [String]) {
         guard case .takenUp(var session) = self, session.steps.count == 1, session.steps[0].nodes == all else { return }
         session.steps[0].nodes = []
@@ -172,7 +186,8 @@ extension RunEvent {
         self = .takenUp(by: session)
     }
 
-    /// Of an admission.
+    /// The number of healthy pods of each workload at the start of a wave, from a `waveAdmitted` event. Empty for other
+    /// events.
     fileprivate var healthy: [WorkloadHealth] {
         get { if case .waveAdmitted(_, let healthy) = self { healthy } else { [] } }
         set { if case .waveAdmitted(let wave, _) = self { self = .waveAdmitted(wave: wave, healthy: newValue) } }
@@ -192,25 +207,26 @@ extension WorkloadHealth {
     }
 }
 
-/// Keeps the campaign's state in the cluster, one write at a time.
+/// Writes the run's state to the cluster, one write at a time.
 actor SharedRunStateWriter {
     private let store: any RunStateStore
     private let time: any WallClock
     private var version: String?
-    /// How the run stands, as told last.
+    /// The most recent state that was passed to `save`.
     private var latest: SharedRunState?
     private var wanted = 0
     private var saved = 0
     private var isSaving = false
-    /// What this process has sent since its last write that was answered.
+    /// The encoded states that this process has sent since its last confirmed write. The server may have stored any of
+    /// them.
     private var unconfirmedTexts: Set<String> = []
     private var waiters: [CheckedContinuation<Void, Never>] = []
-    /// When the next event may be written; nil as long as writes succeed.
+    /// The earliest time for the next write. Nil while writes succeed.
     private var nextTry: Instant?
 
-    /// Between two tries while the copy cannot be written.
+    /// The delay between two attempts to write the run's state to the cluster, after a write has failed.
     private static let retryDelay: Duration = .seconds(60)
-    /// How long the run waits for each of them.
+    /// The timeout for each request after a write of the run's state has failed, until a write succeeds again.
     private static let requestTimeout: Duration = .seconds(5)
 
     init(_ store: any RunStateStore, time: any WallClock, version: String?) {
@@ -219,13 +235,14 @@ actor SharedRunStateWriter {
         self.version = version
     }
 
-    /// Returns once what was recorded up to here lies in the cluster. While it cannot be written, most events only look whether
-    /// another machine has written, and a later one brings what is missing.
+    /// Stores the run's state in the cluster, and waits for the write. After a failed write, calls write nothing until
+    /// the retry is due: they only check whether another computer has written. The next successful write includes the
+    /// skipped changes.
     ///
-    /// - Throws: `ExecutionError.takenOver` where another machine has written; `ControlError.unreachable` for the first write
-    ///   that fails, not for those after it.
+    /// - Throws: `ExecutionError.takenOver` if another computer has written. `ClusterAPIError.unreachable` for the
+    ///   first failed write only.
     ///
-    /// - Parameter event: what has just been recorded, and led to this state.
+    /// - Parameter event: the event that was just recorded, and led to this state.
     func save(_ state: SharedRunState, after event: RunEvent) async throws {
         latest = state
         wanted += 1
@@ -238,7 +255,7 @@ actor SharedRunStateWriter {
             for waiter in waiters { waiter.resume() }
             waiters = []
         }
-        // After its last event a run has no later one that could bring what is missing.
+        // Always try to write the last event of a process, because no later write will follow.
         if let nextTry, time.now < nextTry, !event.endsProcess {
             return try await requireNoOtherWriter()
         }
@@ -264,7 +281,8 @@ actor SharedRunStateWriter {
         if !isOurs { throw ExecutionError.takenOver(by: "another machine", at: nil) }
     }
 
-    /// A cluster that refuses writes can still tell that another machine has gone on with the run.
+    /// Checks that no other computer has continued the run, by reading the stored state. Reading may still work while
+    /// writes fail.
     private func requireNoOtherWriter() async throws {
         let seen: StoredRunState?
         do {
@@ -293,14 +311,17 @@ actor SharedRunStateWriter {
         }
     }
 
-    /// How often a copy of our own may turn up before the next event has to bring the rest.
+    /// The maximum number of attempts when a write conflicts with this process's own earlier writes. After these
+    /// attempts, the state is written with a later event.
     private static let maxAttempts = 8
 
-    /// A server that stood still may carry out a write that this process has given up: then the copy has another version, but
-    /// it is ours, and is replaced. A copy that somebody has deleted is written again. In both cases nobody else has gone on.
-    /// Only its text tells whose a copy is: a cloned machine has the same name and the same folder.
+    /// Replaces the run state in the cluster, unless another process has written it.
     ///
-    /// - Returns: false where another process has written.
+    /// A slow server may still apply an earlier write that this process has given up. That write is recognized by its
+    /// text and overwritten. The holder name cannot identify the writer, because a cloned computer has the same name
+    /// and folder. If the stored state was deleted, it is created again.
+    ///
+    /// - Returns: false if another process has written.
     private func replaceCopy(by text: String) async throws -> Bool {
         unconfirmedTexts.insert(text)
         for attempt in 1...Self.maxAttempts {

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Tells waits that somebody wants the run to end.
+/// Wakes waiting tasks when a user asks to stop the run, or to skip a node.
 final class StopSignal: Sendable {
     private struct State {
         var count = 0
@@ -9,7 +9,7 @@ final class StopSignal: Sendable {
 
     private let state = Mutex(State())
 
-    /// How often it was given.
+    /// The number of signals so far.
     var count: Int { state.withLock(\.count) }
 
     func send() {
@@ -21,7 +21,7 @@ final class StopSignal: Sendable {
         for one in waiting { one.finish() }
     }
 
-    /// Returns once it was given more often than that, or the task is cancelled.
+    /// Returns when more than `count` signals have been sent, or when the task is cancelled.
     func next(after count: Int) async {
         let (stream, continuation) = AsyncStream<Void>.makeStream()
         let isSignalled = state.withLock { state in

@@ -5,7 +5,7 @@ package import Rollout
 import Support
 
 extension TimeZoneTable {
-    /// The zone of this name as this machine knows it, from `start` on for two years; nil for an unknown name.
+    /// Loads the named zone from this machine's time zone data, for two years from `start`. Nil for an unknown name.
     package init?(systemZone name: String, from start: Instant) {
         guard let zone = TimeZoneParser.zone(name) else { return nil }
         func offset(_ milliseconds: Int64) -> Int64 {
@@ -17,7 +17,7 @@ extension TimeZoneTable {
         for moment in stride(from: first + step, through: first + 740 * 86_400_000, by: Int64.Stride(step)) {
             let present = offset(moment)
             guard present != shifts.last?.offset else { continue }
-            // The second at which the clocks change, found by halving.
+            // Find the exact second of the offset change by binary search.
             var (before, after) = ((moment - step) / 1000, moment / 1000)
             while after - before > 1 {
                 let middle = (before + after) / 2
@@ -30,8 +30,10 @@ extension TimeZoneTable {
 }
 
 extension WindowSchedule {
-    /// - Parameter now: from which on the zones' clocks are known.
-    /// - Throws: ``Ports/Objection`` for an unknown time zone.
+    /// Parses the maintenance windows of the settings, and loads their time zones.
+    ///
+    /// - Parameter now: the start of the period for which the UTC offsets are loaded.
+    /// - Throws: ``UserError`` for an unknown time zone.
     package init(_ windows: [MaintenanceWindowSettings], from now: Instant) throws {
         self.init(
             try windows.map { window in

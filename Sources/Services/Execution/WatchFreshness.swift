@@ -1,9 +1,9 @@
 import BackendAPI
 import ClusterModel
 
-/// Whether what the run knows of the cluster is of this moment.
+/// Tracks whether the run's knowledge of the cluster is current.
 struct WatchFreshness {
-    /// When the cluster answered last; nil while the run knows that it sees nothing.
+    /// The time of the last response from the API. Nil while the watch is known to be disconnected.
     private var lastResponse: Instant?
     private var isAwaited = false
 
@@ -11,11 +11,14 @@ struct WatchFreshness {
 
     mutating func end() { lastResponse = nil }
 
-    /// An answer that is older has slept with this machine, and vouches for nothing. A slow server is heard all the same.
+    /// The maximum round-trip time of a liveness check of the API. A slower response is ignored: this computer was
+    /// probably suspended meanwhile, so the response is outdated. The limit is high enough for a slow server.
     private static let maxRoundTrip: Duration = .seconds(60)
 
-    /// - Parameter asked: when the question was put that has its answer at `now`.
-    /// - Returns: whether a decision waits for this answer.
+    /// Records a response from the API.
+    ///
+    /// - Parameter sentAt: the time when the request was sent.
+    /// - Returns: true if the run has postponed a decision until this response arrives.
     mutating func recordResponse(sentAt: Instant, receivedAt now: Instant) -> Bool {
         guard lastResponse != nil, now.since(sentAt) <= Self.maxRoundTrip else { return false }
         lastResponse = now
@@ -23,7 +26,7 @@ struct WatchFreshness {
         return isAwaited
     }
 
-    /// Nobody can say yet whether the run has seen all that happened since the last answer.
+    /// True if the last response is so old that the run may have missed changes.
     mutating func isStale(at now: Instant) -> Bool {
         isAwaited = lastResponse.map { now.since($0) > MonitoredWatch.watchTimeout } ?? false
         return isAwaited

@@ -2,18 +2,19 @@ package import ClusterModel
 package import Planning
 package import Rollout
 
-/// Says whether a wave may start on the cluster as it is.
+/// Decides whether a wave is safe to start on the live cluster.
 package protocol WaveValidator: Sendable {
     /// - Parameters:
-    ///   - remaining: all nodes that are still to come, those of the wave first.
-    ///   - settled: nodes that have been serviced.
+    ///   - remaining: all nodes that still need maintenance, those of this wave first.
+    ///   - settled: the nodes whose maintenance is complete.
     func validate(_ wave: Wave, remaining: [String], settled: Set<String>, in cluster: Cluster) -> WaveValidationResult
 
-    /// Which nodes may start beside those that are out, of an eager campaign; none where nobody may now.
+    /// Returns the nodes whose maintenance may start before their own wave, while other nodes are still in maintenance.
+    /// Used only with the pace `eager`. Empty if no node may start now.
     func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart]
 
-    /// What the control plane lacks if the machine of this node goes down now; nil where enough is left, where the node is
-    /// down already, and where it has no part in the control plane.
+    /// Describes how the control plane's quorum would be at risk if this node went down now. Nil if the quorum would
+    /// hold. Also nil if the node is already down, or is not in the control plane.
     func quorumProblem(without node: String, in cluster: Cluster) -> String?
 }
 
@@ -22,10 +23,10 @@ extension WaveValidator {
     package func earlyStarts(for request: EarlyNodeStartValidationInput, in cluster: Cluster) -> [EarlyStart] { [] }
 }
 
-/// A node that may start beside those that are out.
+/// A node that may start before its wave, while other nodes are in maintenance.
 package struct EarlyStart: Hashable, Sendable {
     package var node: String
-    /// Pods that have no other place, and come back with their node.
+    /// The pods that fit on no other node, and stay Pending until their own node is back.
     package var waiting: Set<PodID>
 
     package init(node: String, waiting: Set<PodID> = []) {
@@ -34,19 +35,20 @@ package struct EarlyStart: Hashable, Sendable {
     }
 }
 
-/// Nodes that are out, and those that might start beside them.
+/// The input for deciding which nodes may start their maintenance before their own wave.
 package struct EarlyNodeStartValidationInput: Hashable, Sendable {
-    /// In the order in which they are to be tried.
+    /// The nodes that might start their maintenance before their own wave, in the order in which to try them.
     package var candidates: [String]
-    /// All that are out, or about to be.
+    /// All nodes that are cordoned, or about to be.
     package var cordoned: [String]
-    /// Those of `out` that pods may still have to leave.
+    /// The cordoned nodes that may still have pods to evict.
     package var draining: [String]
-    /// What the present wave brings its nodes to; nil where that is the campaign's wish, or none.
+    /// The version to which the current wave upgrades its nodes. Nil if the wave uses the plan's target version, or if
+    /// the plan is not an upgrade.
     package var version: Version?
-    /// All that are still to come, the candidates included.
+    /// All nodes that still need maintenance, including the candidates.
     package var remaining: [String]
-    /// Nodes that have been serviced.
+    /// The nodes whose maintenance is complete.
     package var settled: Set<String>
 
     package init(
@@ -67,10 +69,10 @@ package struct EarlyNodeStartValidationInput: Hashable, Sendable {
 }
 
 package enum WaveValidationResult: Hashable, Sendable {
-    /// Its proof holds; these pods have no other place, and come back with their nodes.
+    /// The wave is safe. The pods in `waiting` fit on no other node, and stay Pending until their own node is back.
     case safe(waiting: Set<PodID> = [])
-    /// Its proof does not hold, but these waves for all that remains have one.
+    /// The planned wave is no longer safe. The new waves in `by` are safe, and cover the remaining nodes.
     case replaced(reason: String, by: [PlannedWave])
-    /// Nothing can be proven now; `fix` is what the plan says about the obstacle.
+    /// No wave can be validated as safe now. `fix` is the plan's advice on how to remove the cause.
     case blocked(reason: String, fix: String? = nil)
 }

@@ -1,36 +1,37 @@
 package import Execution
 import SSH
 
-/// How the programs of Kubernetes are set up on a machine, in their own words.
+/// The arguments and configuration files of the Kubernetes components on a node, as unparsed text.
 package struct ComponentConfigFiles: Hashable, Sendable {
-    /// Arguments of the kubelet, from its command line or from a file that people and kubeadm write.
+    /// Arguments of the kubelet, from its command line or from a file such as `kubeadm-flags.env`.
     package struct KubeletArguments: Hashable, Sendable {
-        /// Nil for a command line.
+        /// Nil if the arguments come from the running kubelet's command line.
         package var file: String?
         package var arguments: [String]
     }
 
     package struct ConfigFile: Hashable, Sendable {
         package var path: String
-        /// Without what may be a secret.
+        /// The file's content, without lines that may contain a secret.
         package var text: String
     }
 
     package var kubelet: [KubeletArguments] = []
     package var files: [ConfigFile] = []
-    /// The version of the machine's control groups; nil where it is not Linux's usual folder.
+    /// The cgroup version, 1 or 2. Nil if /sys/fs/cgroup is missing or has another file system type.
     package var cgroupVersion: Int?
-    /// User IDs that the kubelet may give to pods reach to the last one there is.
+    /// True if the kubelet's range in /etc/subuid or /etc/subgid reaches the highest possible ID.
     package var subordinateIDsReachMax = false
 
-    /// Reads the lines of ``script``.
+    /// Parses the output of ``script``.
     init(_ text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
             guard parts.count == 3 else { continue }
             switch parts[0] {
             case "words":
-                // A variable of a shell has quotes around all of them.
+                // Split at quotes too: in an environment file, one pair of quotes surrounds the whole list of
+                // arguments.
                 let words = parts[2].split { $0 == " " || $0 == "\"" || $0 == "'" }.map(String.init)
                 kubelet.append(KubeletArguments(file: parts[1].isEmpty ? nil : parts[1], arguments: words))
             case "line":
@@ -43,7 +44,8 @@ package struct ComponentConfigFiles: Hashable, Sendable {
         }
     }
 
-    /// Names the files by the arguments that name them. What may be a secret never leaves the machine.
+    /// The script that prints the kubelet's arguments, and the configuration files that the arguments of Kubernetes
+    /// components refer to. Possible secrets are removed before the output leaves the node.
     static let script = #"""
         export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/sbin:/sbin"
         tab=$(printf '\t')
@@ -86,7 +88,8 @@ package struct ComponentConfigFiles: Hashable, Sendable {
 }
 
 extension SSHNodeShell {
-    /// Asks a node how its programs of Kubernetes are set up, as the user who logs in, and with sudo where that needs no password.
+    /// Reads the configuration of a node's Kubernetes components. Runs as the login user, and uses sudo if it needs no
+    /// password.
     ///
     /// - Throws: ``SSHError``, or `CancellationError`.
     package func componentFiles(

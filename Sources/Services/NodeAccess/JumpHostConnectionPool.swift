@@ -1,22 +1,25 @@
 import NIOCore
 import SSH
 
-/// Connections to the jump host, shared by the nodes behind it.
+/// A pool of SSH connections to a jump host, shared by the nodes behind that host.
 ///
-/// A session opens one channel at a time, and a jump host may take minutes to find a node dead: so while one
-/// connection opens, the next node gets another.
+/// One SSH connection can open only one channel at a time. If a node is down, the jump host may need minutes to give up
+/// on that channel. So while one connection is opening a channel, the next node gets another connection.
 actor JumpHostConnectionPool {
     private struct Entry {
         let connection: SSHConnection
-        /// The servers before it, to be closed after it.
+        /// The connections to the jump hosts that come earlier in the chain. These connections are closed after
+        /// `connection`.
         let earlierHops: [SSHConnection]
         var isOpening = false
-        /// An opening was given up and still occupies it.
+        /// True if this connection is blocked: an attempt to open a channel timed out or was cancelled, but has not
+        /// ended yet.
         var isStuck = false
         var uses = 0
     }
 
-    /// Every packet costs a look at all of a connection's channels.
+    /// The maximum number of channels on one connection. Many channels are slow, because all channels of a connection
+    /// are scanned for every packet.
     private static let maxUses = 64
 
     private nonisolated let jumps: [SSHNodeShell.Options.JumpHostOptions]
@@ -25,7 +28,7 @@ actor JumpHostConnectionPool {
     private var entries: [ObjectIdentifier: Entry] = [:]
     private var isClosed = false
 
-    /// - Parameter jumps: the servers of the way, first to last.
+    /// - Parameter jumps: the jump hosts, first to last.
     init(_ jumps: [SSHNodeShell.Options.JumpHostOptions], _ options: SSHNodeShell.Options, on group: any EventLoopGroup)
     {
         self.jumps = jumps
@@ -33,7 +36,7 @@ actor JumpHostConnectionPool {
         self.group = group
     }
 
-    /// Does something with a connection to the last jump host; with nil where nodes are reached from here.
+    /// Calls `body` with a connection to the last jump host, or with nil if there are no jump hosts.
     nonisolated(nonsending) func withJump<Value>(
         _ body: nonisolated(nonsending) (SSHConnection?) async throws -> Value
     ) async throws -> Value {

@@ -1,10 +1,10 @@
 import SSH
 
-/// The files that are uploaded, each read and hashed once however many nodes get it.
+/// Caches the local files to upload, so that each is read and hashed only once for all nodes.
 actor LocalFileCache {
     private var loadTasks: [String: Task<SSHLocalFile, any Error>] = [:]
 
-    /// - Throws: ``SSHError/fileUnreadable(path:reason:)``. A file that failed is looked at again the next time.
+    /// - Throws: ``SSHError/fileUnreadable(path:reason:)``. A failure is not cached.
     func file(_ path: String) async throws -> SSHLocalFile {
         let task = loadTasks[path] ?? Task { try await SSHLocalFile.open(path) }
         loadTasks[path] = task

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// Lets a number of tasks in at once, the rest in the order in which they came.
+/// Limits the number of concurrent SSH logins. Waiting tasks continue in arrival order.
 final class LoginSemaphore: Sendable {
     private struct State {
         var free: Int
@@ -14,7 +14,7 @@ final class LoginSemaphore: Sendable {
         state = Mutex(State(free: max(slots, 1)))
     }
 
-    /// - Throws: what `body` throws, or `CancellationError` when the task is cancelled before it is let in.
+    /// - Throws: the error of `body`, or `CancellationError` if the task is cancelled while it waits.
     nonisolated(nonsending) func withSlot<Value>(
         _ body: nonisolated(nonsending) () async throws -> Value
     ) async throws -> Value {
@@ -40,7 +40,8 @@ final class LoginSemaphore: Sendable {
         }
     }
 
-    /// The cancellation is looked at under the lock: its handler either finds the ticket waiting or came before.
+    /// Takes a free slot, or adds the task to the queue. Cancellation is checked under the lock, to avoid a race.
+    /// Either this check sees the cancellation, or the cancellation handler finds the task in the queue.
     private func acquireOrEnqueue(_ entry: CheckedContinuation<Void, any Error>, _ ticket: Int) {
         let outcome: Result<Void, any Error>? = state.withLock { state in
             if Task.isCancelled { return .failure(CancellationError()) }

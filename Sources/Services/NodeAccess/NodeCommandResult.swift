@@ -1,7 +1,7 @@
 import Execution
 package import SSH
 
-/// What came of a command on one machine.
+/// The result of a command on one node.
 package struct NodeCommandResult: Encodable, Sendable {
     package var node: String
     package var exitStatus: Int?

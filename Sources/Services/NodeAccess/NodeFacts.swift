@@ -4,10 +4,10 @@ package import Execution
 import SSH
 import Support
 
-/// What a machine says of itself.
+/// Facts that a node reports over SSH: operating system, versions, disks, clock and certificates.
 package struct NodeFacts: Hashable, Sendable, Codable {
     package struct Disk: Hashable, Sendable, Codable {
-        /// Where it is mounted.
+        /// The mount point.
         package var path: String
         package var totalBytes: UInt64
         package var freeBytes: UInt64
@@ -18,26 +18,26 @@ package struct NodeFacts: Hashable, Sendable, Codable {
         package var expires: Instant
     }
 
-    /// As os-release(5) names it.
+    /// The `PRETTY_NAME` of os-release(5).
     package var os = ""
     package var kernel = ""
     package var architecture = ""
     package var bootID = ""
     package var uptimeSeconds = 0
-    /// The installed programs' own words, by their names: kubelet, containerd, k3s and the like.
+    /// The `--version` output of installed programs, by program name: kubelet, containerd, k3s and others.
     package var versions: [String: String] = [:]
     /// Sorted by path.
     package var disks: [Disk] = []
-    /// How far the machine's clock is ahead of this one's, in milliseconds; the way there and back blurs it.
+    /// How far the node's clock is ahead of the local clock, in milliseconds.
     package var clockSkewMilliseconds: Int64 = 0
-    /// Half the time of that way.
+    /// The possible error of the clock skew: half the round-trip time.
     package var clockUncertaintyMilliseconds: Int64 = 0
-    /// Sorted by path; only where the machine has `openssl` and they may be read.
+    /// Sorted by path. Includes only readable certificates, and is empty if the node has no `openssl`.
     package var certificates: [Certificate] = []
-    /// A reboot is asked for by what was installed.
+    /// True if installed updates require a reboot.
     package var rebootRequired = false
 
-    /// Reads the lines of ``script``: a word, and its values to the line's end.
+    /// Parses the output of ``script``. Each line has a key and its values, separated by tabs.
     package init(_ text: String, sentAt asked: Instant, receivedAt answered: Instant) {
         for line in text.split(whereSeparator: \.isNewline) {
             let parts = line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
@@ -73,7 +73,8 @@ package struct NodeFacts: Hashable, Sendable, Codable {
         }
     }
 
-    /// Asks with what any machine has; what it has not is left out. The clock comes first, close to the question.
+    /// The script that prints the node's facts with standard tools, and omits facts that are not available. The script
+    /// reads the clock first, so that the measured clock skew is as exact as possible.
     package static let script = #"""
         export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"
         tab=$(printf '\t')
@@ -117,11 +118,11 @@ package struct NodeFacts: Hashable, Sendable, Codable {
 }
 
 extension SSHNodeShell {
-    /// Asks a node for its facts, as the user who logs in, and closes its connection.
+    /// Reads a node's facts as the login user, then closes the connection.
     ///
     /// - Throws: ``SSHError``, or `CancellationError`.
     package func facts(of node: NodeSSHTarget, timeout: Duration = .seconds(30)) async throws -> NodeFacts {
-        // The login does not count to the clock's blur.
+        // Connect first, so that the login time does not add to the error of the clock skew.
         _ = try await connection(to: node)
         let asked = time.now
         let result = try await run("sh -s", standardInput: Array(NodeFacts.script.utf8), on: node, timeout: timeout)

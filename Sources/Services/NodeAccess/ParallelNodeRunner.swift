@@ -2,11 +2,11 @@ package import Execution
 package import NIOCore
 package import Support
 
-/// Machines that something is done on, so many at a time.
+/// Runs work on many nodes over SSH, on a limited number of nodes at a time.
 package struct ParallelNodeRunner: Sendable {
     package var targets: [NodeSSHTarget]
     package var options: SSHNodeShell.Options
-    /// For the work on one machine.
+    /// The timeout for the work on one node.
     package var timeout: Duration
     package var time: any WallClock
     package var group: any EventLoopGroup
@@ -25,17 +25,17 @@ package struct ParallelNodeRunner: Sendable {
         self.group = group
     }
 
-    /// The same way to one of the machines only.
+    /// A copy with the same options, for this node only.
     package func only(_ node: String) -> ParallelNodeRunner {
         var runner = self
         runner.targets = targets.filter { $0.node == node }
         return runner
     }
 
-    /// Does something on every machine, and hands over what came of each, in the machines' order. Where the task is
-    /// cancelled, a `CancellationError` stands for what was to come.
+    /// Runs `work` on every node, and returns the results in the order of the nodes. After a cancellation, the
+    /// remaining results are `CancellationError`.
     ///
-    /// - Parameter tell: hears of each machine as soon as all before it have ended.
+    /// - Parameter onResult: called for each node as soon as it and all earlier nodes have finished.
     package func runOnEach<Value: Sendable>(
         onResult: @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
@@ -73,5 +73,5 @@ package struct ParallelNodeRunner: Sendable {
     }
 }
 
-/// What came of the work on one machine.
+/// The result of the work on one node.
 package typealias PerNodeResult<Value> = (target: NodeSSHTarget, outcome: Result<Value, any Error>)

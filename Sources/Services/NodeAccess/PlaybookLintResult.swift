@@ -5,10 +5,10 @@ import SSH
 import Subprocess
 import Support
 
-/// What is wrong with one playbook's file, before any node sees it.
+/// The problems and warnings found in a playbook file, without contacting any node.
 package struct PlaybookLintResult: Encodable, Sendable {
     package struct Problem: Encodable, Sendable {
-        /// The included file that has it; nil for the playbook itself.
+        /// The included file that has the problem. Nil for the playbook itself.
         var file: String?
         var line: Int
         var column: Int
@@ -20,10 +20,10 @@ package struct PlaybookLintResult: Encodable, Sendable {
     var file: String
     var name: String?
     package private(set) var problems: [Problem] = []
-    /// What is probably a mistake. The playbook can be used all the same.
+    /// Probable mistakes. The playbook can still be used.
     package private(set) var warnings: [Problem] = []
 
-    /// Reads a playbook, its scripts and the files that it uploads; nothing is run.
+    /// Checks a playbook, its scripts and the files that it uploads. Runs no script.
     ///
     /// - Parameter file: a path, or the name of a built-in playbook.
     package static func lint(_ file: String) async throws -> PlaybookLintResult {
@@ -100,7 +100,8 @@ package struct PlaybookLintResult: Encodable, Sendable {
         }
     }
 
-    /// The shell's own reading of a script; nothing is run. Only scripts for sh and bash are read.
+    /// Checks a script's syntax with `sh -n` or `bash -n`, without running it. Scripts for other interpreters are not
+    /// checked.
     private static func syntaxError(in script: String) async throws -> String? {
         let interpreter = ScriptInterpreter(of: script)
         let hasBash = FileManager.default.isExecutableFile(atPath: "/bin/bash")
@@ -144,7 +145,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
         return problems
     }
 
-    /// For people: a line for each problem and warning, and one for a file without problems.
+    /// The report for the terminal: one line for each problem and warning, and a summary line if there are no problems.
     package var text: String {
         func line(_ problem: Problem, label: String) -> String {
             let position = problem.line > 0 ? ":\(problem.line):\(problem.column)" : ""

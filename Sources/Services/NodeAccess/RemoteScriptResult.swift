@@ -2,16 +2,17 @@ import Config
 import Execution
 import SSH
 
-/// How a script on a node ended, as far as this side knows.
+/// How a script on a node ended, as far as Evenkeel knows.
 enum RemoteScriptResult: Equatable {
     case exited(SSHExit, elapsed: Duration)
-    /// It had not ended when its time and some more were up.
+    /// The script had not ended after its timeout plus a margin.
     case timedOut
-    /// Nothing was run, for the node's own reason; where another script still ran there, all waiting was up.
+    /// The node did not run the script. The reason `.busy` means that another script was still running on the node when
+    /// Evenkeel stopped waiting for it.
     case refused(ScriptFencingToken.RejectionReason)
     case connectionLost(SSHError)
 
-    /// Why that is a failure, in one line; nil after success.
+    /// The reason for the failure, in one line. Nil on success.
     func failure(limit: Duration) -> String? {
         switch self {
         case .exited(.status(let status), let elapsed):
@@ -22,7 +23,8 @@ enum RemoteScriptResult: Equatable {
             case .timedOut: return Self.timeoutMessage(limit)
             }
         case .exited(.signal(let name), let elapsed):
-            // `timeout -k` sends its KILL to its whole process group, which it belongs to.
+            // `timeout -k` sends KILL to its whole process group, including itself. So a script that has timed out can
+            // seem to be killed by a signal.
             let isTimeout = ["TERM", "KILL"].contains(name) && elapsed >= limit
             return isTimeout ? Self.timeoutMessage(limit) : "killed by signal \(name)"
         case .timedOut: return Self.timeoutMessage(limit)

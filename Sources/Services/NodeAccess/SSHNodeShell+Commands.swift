@@ -3,7 +3,7 @@ package import Execution
 import NIOCore
 package import SSH
 
-/// Single commands, outside of playbooks.
+/// Runs single commands, outside of playbooks.
 extension SSHNodeShell {
     /// Runs a command as the user who logs in, and closes the node's connection afterwards.
     ///
@@ -40,9 +40,9 @@ extension SSHNodeShell {
 }
 
 extension SSHNodeShell {
-    /// Tries to become root, as steps do.
+    /// Tries to become root in the same way as a playbook step.
     ///
-    /// - Returns: why that fails, in one line, or nil.
+    /// - Returns: the reason for a failure, in one line. Nil on success.
     package func checkRootAccess(_ node: NodeSSHTarget) async throws -> String? {
         let step = PlaybookStep(name: "become root", run: "true", timeout: Self.shortCommandTimeout)
         guard options.become(step, user: node.ssh.user) != .no else { return nil }

@@ -2,11 +2,11 @@ import Config
 package import Execution
 package import SSH
 
-/// The Docker engine of a node, as a socket on this machine.
 extension SSHNodeShell {
-    /// Each connection to the socket is carried on to the node's engine by its own client, as that user or as root.
+    /// Opens a local socket that leads to the node's Docker engine. Each connection runs `docker system dial-stdio`
+    /// there, with sudo if needed.
     ///
-    /// - Throws: ``SSHError``, or ``EngineAccessError``.
+    /// - Throws: ``SSHError``, or ``DockerAccessError``.
     package func forwardDockerSocket(of node: NodeSSHTarget) async throws -> SSHCommandForwarding {
         let command = try await dockerCommand(of: node) + " system dial-stdio"
         return try await reconnectingOnce(node) { try await $0.forward(toCommand: command) }
@@ -32,11 +32,11 @@ extension SSHNodeShell {
     }
 }
 
-/// The node's engine cannot be used by the user who logs in.
+/// The login user cannot use the node's Docker engine.
 package struct DockerAccessError: Error, Hashable, Sendable, CustomStringConvertible {
     package var node: String
     package var user: String
-    /// What its client said.
+    /// The error message of the `docker` command.
     package var clientMessage: String
 
     package var description: String {

@@ -3,12 +3,12 @@ package import Execution
 package import SSH
 import Support
 
-/// A node as the way to something behind it: a file that is read, and connections that it carries on.
+/// Uses a node as a gateway: reads its files, and forwards connections through it.
 extension SSHNodeShell {
-    /// Reads the first of some files that is there, as the user who logs in, and as root where that user may not and
-    /// steps may become root. The node's connection stays open.
+    /// Reads the first readable file of `paths`. Tries as the login user, then as root if sudo is allowed. The node's
+    /// connection stays open.
     ///
-    /// - Returns: the file's path and its text, which nothing else keeps.
+    /// - Returns: the file's path and its text. The text is not stored anywhere else.
     /// - Throws: ``SSHError``, or ``NodeFileError``.
     package func text(ofFirst paths: [String], on node: NodeSSHTarget) async throws -> (path: String, text: String) {
         let script = Self.readScript(paths)
@@ -21,15 +21,15 @@ extension SSHNodeShell {
         }
         let asRoot = try await read(script, become, on: node)
         if case .text(let path, let text) = asRoot { return (path, text) }
-        // What sudo says is of no matter where nothing shows that there is anything to read.
+        // The attempt to read the file as root did not even start, so report that sudo failed.
         if case .failed(let words) = asRoot { throw NodeFileError.sudoRefused(node.node, user: user, words: words) }
         throw asRoot.error(node.node, paths, user: user, isRoot: true)
     }
 
-    /// Listens on a port of the loopback; each connection to it goes through the node to `host` and `port`, as that is
-    /// seen from there.
+    /// Listens on a loopback port, and forwards each connection through the node to `host` and `port`. The node
+    /// resolves `host`.
     ///
-    /// - Parameter onFailure: told why the node made no such connection.
+    /// - Parameter onFailure: called with the error if the node cannot connect.
     package func forward(
         through node: NodeSSHTarget,
         to host: String,
@@ -41,7 +41,7 @@ extension SSHNodeShell {
         }
     }
 
-    /// Whether the node's connection stands and a command runs over it.
+    /// True if the node's connection is open and can run a command.
     package func isResponsive(_ node: NodeSSHTarget) async -> Bool {
         guard let connection = existingConnection(node) else { return false }
         let result = await tryOrLog {
@@ -51,7 +51,7 @@ extension SSHNodeShell {
     }
 
     private static let livenessTimeout: Duration = .seconds(10)
-    /// The shell's own start-up files run first, and may take their time.
+    /// This timeout is long because the shell's startup files run first and may be slow.
     private static let readTimeout: Duration = .seconds(60)
 
     private static let unreadableExitCode = 77
@@ -118,7 +118,7 @@ extension SSHNodeShell {
     }
 }
 
-/// Why a file on a node was not read.
+/// A file on a node could not be read.
 package enum NodeFileError: Error, Hashable, Sendable {
     case missing(String, paths: [String])
     case unreadable(String, path: String, user: String, isRoot: Bool)

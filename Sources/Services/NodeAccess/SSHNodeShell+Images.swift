@@ -2,13 +2,13 @@ import Config
 package import Execution
 import SSH
 
-/// Fetching images by the tool of the container runtime that is there.
+/// Pulls container images on a node with `crictl`.
 extension SSHNodeShell: ImagePuller {
     private static let pullTimeout: Duration = .seconds(600)
     private static let alreadyPresentExitCode = 3
     private static let noToolExitCode = 4
 
-    /// k3s and RKE2 bring a tool of their own.
+    /// The script that pulls an image. k3s and RKE2 include their own `crictl`.
     private static let pull = """
         tool=crictl
         if ! command -v crictl >/dev/null 2>&1; then
@@ -23,7 +23,8 @@ extension SSHNodeShell: ImagePuller {
         $tool pull "$IMAGE"
         """
 
-    /// Runs beside whatever else is done on the machine: no step waits for it.
+    /// Pulls an image. Does not take the lock that allows only one Evenkeel script on the node, so no playbook step has
+    /// to wait for a pull.
     package func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome {
         let step = PlaybookStep(name: "pull", run: Self.pull, timeout: Self.pullTimeout)
         let text = try RemoteScriptRenderer.render(Self.pull, environment: ["IMAGE": image], timeout: Self.pullTimeout)

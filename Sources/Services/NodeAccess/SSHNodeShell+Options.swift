@@ -3,40 +3,40 @@ import Execution
 package import SSH
 
 extension SSHNodeShell {
-    /// How nodes are reached, and what their steps may do.
+    /// The options for connecting to nodes and running steps on them.
     package struct Options: Sendable {
         package var credentials: [SSHCredential]
         package var hostKeys: HostKeyPolicy
         package var timeouts: SSHTimeouts
         package var retry: SSHRetryPolicy
-        /// Scripts of steps that ask for root go through sudo, unless the user is root.
+        /// If true, steps that need root run with sudo, unless the login user is root.
         package var usesSudo = true
-        /// What sudo is given on its standard input where it asks; nil where it must not ask.
+        /// The password that is passed to sudo on standard input. Nil if sudo must work without a password.
         package var sudoPassword: String?
         /// The login name that needs no sudo.
         package var rootName = "root"
-        /// Through which servers the nodes are reached, first to last.
+        /// The jump hosts through which the nodes are reached, first to last.
         package var jumps: [SSHEndpoint]
-        /// What is otherwise for some nodes, by their names.
+        /// The SSH options of single nodes, by node name. They override the general options.
         package var nodeRoutes: [String: NodeSSHRoute] = [:]
-        /// The folder from which the files of uploads are seen.
+        /// The folder against which relative upload paths are resolved.
         package var uploadFolder = "."
-        /// How files are sent.
         package var transfer: SSHTransferOptions
         /// Values that no report may show.
         package var secrets: [String]
-        /// How many connections may be in the making at once.
+        /// The maximum number of connections that are being set up at the same time.
         package var maxConcurrentLogins = 32
-        /// Tells a machine to reboot and returns before it does. With the exit status ``rebootForbidden``, it tells who forbids it.
+        /// The command that starts a reboot, and returns before the node goes down. If the command exits with
+        /// ``rebootInhibitedExitCode``, its output names the program that blocks the reboot.
         package var rebootCommand: String
-        /// A file on the nodes whose content is another after each boot.
+        /// A file on the nodes whose content changes with each boot.
         package var bootIDFile: String
-        /// Tells how long a script took.
+        /// Measures how long a script runs.
         package var clock: any Clock<Duration>
 
-        /// Since systemd 257, a program that must not be interrupted, such as a package manager, keeps root too from a reboot
-        /// (org.freedesktop.login1(5), inhibitor locks). The command `reboot` passes over such locks: it is for machines on
-        /// which systemd cannot be asked.
+        /// The default reboot script, which uses `systemctl`. Since systemd 257, `systemctl` honors inhibitor locks
+        /// even for root, for example a package manager's lock (org.freedesktop.login1(5)). The `reboot` command
+        /// ignores these locks, so the script uses `reboot` only if systemd is not usable.
         package static let defaultRebootScript = """
             export LC_ALL=C
             words=$(systemctl reboot 2>&1) && exit 0
@@ -48,11 +48,12 @@ extension SSHNodeShell {
             esac
             exec reboot
             """
+        /// The exit code with which the reboot command reports that another program blocks the reboot. The value is
         /// `EX_TEMPFAIL` of sysexits.h.
         static let rebootInhibitedExitCode = 75
-        /// See random(4).
+        /// The file with a random ID that changes with each boot; see random(4).
         package static let linuxBootIDFile = "/proc/sys/kernel/random/boot_id"
-        /// See machine-id(5).
+        /// The file with the permanent ID of the installed system; see machine-id(5).
         static let linuxMachineIDFile = "/etc/machine-id"
 
         package init(
@@ -91,7 +92,7 @@ extension SSHNodeShell {
                 )
         }
 
-        /// The node's address, with what its way says of the connection.
+        /// The node's SSH endpoint, with the node's own host key alias, proxy command and bind address.
         func endpoint(of node: NodeSSHTarget) -> SSHEndpoint {
             var endpoint = node.endpoint
             guard let route = nodeRoutes[node.node] else { return endpoint }
@@ -101,13 +102,13 @@ extension SSHNodeShell {
             return endpoint
         }
 
-        /// How a step's scripts run.
+        /// Whether and how a step's scripts use sudo.
         func become(_ step: PlaybookStep, user: String) -> RemoteScriptRenderer.SudoMode {
             guard step.become, usesSudo, user != rootName else { return .no }
             return sudoPassword.map { .sudoWithPassword($0) } ?? .sudo
         }
 
-        /// The reboot command and its standard input; root's business whatever the step's scripts run as.
+        /// The reboot command and its standard input. The reboot needs root, even if the step's scripts do not.
         func rebootCommand(user: String) -> (command: String, input: String) {
             let script = RemoteScriptRenderer.quoted(rebootCommand)
             guard usesSudo, user != rootName else { return ("sh -c \(script)", "") }
@@ -115,7 +116,7 @@ extension SSHNodeShell {
             return ("sudo -S -p '' sh -c \(script)", sudoPassword + "\n")
         }
 
-        /// Values that no report may show, the password among them.
+        /// Values that no report may show, including the sudo password.
         var allSecrets: [String] { secrets + (sudoPassword.map { [$0] } ?? []) }
     }
 }

@@ -2,16 +2,16 @@ package import Execution
 package import SSH
 import Support
 
-/// Looking at things from where a node stands. The connection lives on from look to look.
+/// Runs probes from a node. The connection stays open between probes.
 extension SSHNodeShell {
     package func isConnected(to node: NodeSSHTarget) -> Bool { connections[node]?.isOpen ?? false }
 
-    /// Connects where no connection stands.
+    /// Connects to the node, unless a connection is already open.
     package func connect(_ node: NodeSSHTarget) async throws { _ = try await connection(to: node) }
 
-    /// Runs a command that only looks.
+    /// Runs a read-only command.
     ///
-    /// - Parameter standardInput: what it reads.
+    /// - Parameter standardInput: the command's input.
     package func runProbe(
         _ command: String,
         purpose: String,
@@ -28,17 +28,18 @@ extension SSHNodeShell {
         )
     }
 
-    /// Whether the node can connect to this address; throws as ``SSH/SSHConnection/knock(at:port:limit:)``.
+    /// Checks that the node can connect to this address. Throws the errors of
+    /// ``SSH/SSHConnection/checkForwarding(to:port:limit:)``.
     package func checkForwarding(to host: String, port: Int, from node: NodeSSHTarget, limit: Duration) async throws {
         try await connection(to: node).checkForwarding(to: host, port: port, limit: limit)
     }
 
-    /// A port of this machine's loopback whose connections the node carries on to an address.
+    /// Opens a loopback port whose connections are forwarded through the node to an address.
     package func forward(to host: String, port: Int, from node: NodeSSHTarget) async throws -> SSHPortForwarding {
         try await connection(to: node).forward(to: host, port: port)
     }
 
-    /// Whether the node itself answers within this time; one that does not is connected to anew the next time.
+    /// True if the node answers within `limit`. Otherwise closes the connection, so that the next call reconnects.
     package func isReachable(_ node: NodeSSHTarget, within limit: Duration) async -> Bool {
         if let result = await tryOrLog({
             try await runProbe("true", purpose: "check connection", on: node, timeout: limit)

@@ -4,11 +4,11 @@ package import Execution
 import SSH
 import Support
 
-/// Rebooting a machine and waiting for it.
+/// Reboots a node and waits for it.
 extension SSHNodeShell {
-    /// Reboots the machine, unless it has rebooted since `work.bootID`, and waits until it is back.
+    /// Reboots the node, unless it has rebooted since `work.bootID`, and waits until it is back.
     ///
-    /// - Returns: why it did not come back, or nil.
+    /// - Returns: the reason for a failure. Nil if the node is back.
     func reboot(
         _ work: inout NodeStepContext,
         _ tail: ScriptOutputTail,
@@ -17,7 +17,7 @@ extension SSHNodeShell {
         let deadline = time.now + work.rebootTimeout
         work.reportActivity(.reboot(limit: work.rebootTimeout))
         if let before = work.bootID {
-            // It may be down just now.
+            // Wait until the node answers: a reboot that was requested earlier may still be in progress.
             guard let current = try await waitForBootID(from: work.node, until: deadline, where: { _ in true }) else {
                 return Self.notBackMessage(work)
             }
@@ -40,9 +40,9 @@ extension SSHNodeShell {
 
     private static let inhibitedRetryPause: Duration = .seconds(10)
 
-    /// Asks again as long as another program on the machine forbids a reboot.
+    /// Requests the reboot, and retries while another program on the node inhibits it.
     ///
-    /// - Returns: why the machine will not reboot.
+    /// - Returns: the reason why the node will not reboot. Nil if the request was sent.
     private func requestReboot(
         _ work: NodeStepContext,
         _ tail: ScriptOutputTail,
@@ -52,7 +52,8 @@ extension SSHNodeShell {
         while true {
             let output = ScriptOutputTail(secrets: options.allSecrets)
             let exit = try await runRebootCommand(work.node, output)
-            // Whatever was killed went down with the machine. Whether it reboots is seen from its boot id.
+            // If the reboot command was killed or its connection was lost, the shutdown has probably begun. The boot ID
+            // shows later whether the node has rebooted.
             guard case .status(let status) = exit, 1...128 ~= status else {
                 await closeConnection(work.node)
                 return nil
@@ -75,7 +76,7 @@ extension SSHNodeShell {
         }
     }
 
-    /// - Returns: nil where the machine was gone before it could answer.
+    /// - Returns: nil if the node went down before it answered.
     private func runRebootCommand(_ node: NodeSSHTarget, _ output: ScriptOutputTail) async throws -> SSHExit? {
         let (command, input) = options.rebootCommand(user: node.ssh.user)
         do {
@@ -93,9 +94,9 @@ extension SSHNodeShell {
         }
     }
 
-    /// Connects again and again until the machine tells a boot id that will do.
+    /// Polls the node until it reports an acceptable boot ID.
     ///
-    /// - Returns: nil when the deadline passed before.
+    /// - Returns: nil if the deadline passes first.
     private func waitForBootID(
         from node: NodeSSHTarget,
         until deadline: Instant,
@@ -118,7 +119,7 @@ extension SSHNodeShell {
         return current.isEmpty ? nil : current
     }
 
-    /// Reads what the kubelet reports as `bootID` and `machineID`, from the same files.
+    /// Reads the IDs that the kubelet reports as `bootID` and `machineID`, from the same files.
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity {
         let files = [options.bootIDFile, Options.linuxMachineIDFile]
         let script = files.map { "cat \(RemoteScriptRenderer.quoted($0)) 2>/dev/null; echo" }.joined(separator: "; ")
@@ -131,7 +132,8 @@ extension SSHNodeShell {
         }
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
         let parts = result.standardOutput.text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
-        // Each file ends with a line's end of its own, or is empty.
+        // The output has the boot ID and then the machine ID. There may be empty lines between the two, because each
+        // file ends with a newline or is empty.
         guard let first = parts.first else { return MachineIdentity() }
         let second = parts.dropFirst().first { !$0.isEmpty } ?? ""
         return MachineIdentity(bootID: first, machineID: second)
@@ -139,8 +141,8 @@ extension SSHNodeShell {
 }
 
 extension SSHError {
-    /// Whether a machine that goes down or comes up may answer like this for a while. Logins are among it: pam_nologin(8)
-    /// refuses users until the boot is far enough.
+    /// True for errors that are temporary while a node shuts down or boots. This includes refused logins:
+    /// pam_nologin(8) refuses users early in the boot.
     fileprivate var isExpectedDuringReboot: Bool {
         switch self {
         case .connectionRefused, .unreachable, .localSetupFailed, .timedOut, .noBanner, .handshakeFailed,

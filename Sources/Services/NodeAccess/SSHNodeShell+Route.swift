@@ -1,7 +1,7 @@
 package import SSH
 
 extension SSHNodeShell.Options {
-    /// What it takes to log in at a server.
+    /// The credentials and the host key policy for one server.
     package struct AuthOptions: Sendable {
         package var credentials: [SSHCredential]
         package var hostKeys: HostKeyPolicy
@@ -12,7 +12,7 @@ extension SSHNodeShell.Options {
         }
     }
 
-    /// A server on the way to a node.
+    /// A jump host and how to log in to it.
     package struct JumpHostOptions: Sendable {
         package var endpoint: SSHEndpoint
         package var auth: AuthOptions
@@ -23,13 +23,13 @@ extension SSHNodeShell.Options {
         }
     }
 
-    /// How one node is reached where that differs.
+    /// The SSH options of one node, including its jump hosts.
     package struct NodeSSHRoute: Sendable {
         package var auth: AuthOptions
-        /// First to last.
+        /// The jump hosts, first to last.
         package var jumps: [JumpHostOptions]
         package var hostKeyAlias: String?
-        /// Only where there are no jumps; otherwise it is the first one's.
+        /// Set only if there are no jump hosts. Otherwise the first jump host's endpoint has the proxy command.
         package var proxyCommand: String?
         package var bindAddress: String?
 

@@ -2,11 +2,12 @@ package import Config
 package import Execution
 import SSH
 
-/// Scripts that outlive the process or the connection that has started them.
+/// Finds scripts that are still running on a node, although the Evenkeel process or SSH connection that started them
+/// has ended.
 extension SSHNodeShell {
-    /// Looks as ``NodeShell`` says.
+    /// Finds the running script on a node, as ``NodeShell`` specifies.
     ///
-    /// - Throws: ``SSHError`` where the machine cannot be asked.
+    /// - Throws: ``SSHError`` if the node cannot be reached.
     package func runningScript(
         like step: PlaybookStep,
         on node: NodeSSHTarget,

@@ -2,36 +2,36 @@ package import Config
 package import Execution
 package import SSH
 
-/// One file of a playbook on a node, before the work begins.
+/// A file of a playbook that was uploaded to a node before the maintenance.
 package struct PreUploadedFile: Hashable, Sendable, Codable {
     package enum Outcome: String, Hashable, Sendable, Codable {
         case sent
-        /// The rest of it was sent: the beginning was there.
+        /// An interrupted upload was completed.
         case resumed
-        /// It was there.
+        /// The file was already on the node.
         case present
     }
 
     package var step: String
-    /// The file on this machine.
+    /// The local path of the file.
     package var file: String
-    /// Where the step will put it.
+    /// The path on the node where the step will put the file.
     package var target: String
     package var bytes: UInt64
-    /// The SHA-256 digest that it was compared by, in lower-case hexadecimal digits.
+    /// The file's SHA-256 digest, in lower-case hexadecimal digits.
     package var sha256: String
     package var outcome: Outcome
 }
 
 extension SSHNodeShell {
-    /// Brings the files of some steps to a node, so that none is missing once the work begins.
+    /// Uploads the files of the steps to a node in advance, so that none is missing during the maintenance.
     ///
-    /// They wait in `.evenkeel` in the login user's folder: nothing that is in use on the node is touched. What is there
-    /// already, or in its place, is not sent again, and a broken upload is gone on with.
+    /// The files are stored in `.evenkeel` in the login user's folder, so no file in use is touched. A file that is
+    /// already staged or at its target is not sent again. An interrupted upload is resumed.
     ///
-    /// - Parameter progress: called now and then with a file's path and how much of it has arrived.
-    /// - Returns: the files in their order, and why one could not be brought there, or nil.
-    /// - Throws: ``SSHError`` where no connection can be had, or `CancellationError`.
+    /// - Parameter progress: called periodically with a file's path and its progress.
+    /// - Returns: the staged files in order, and the reason if a file could not be staged.
+    /// - Throws: ``SSHError`` if the node cannot be reached, or `CancellationError`.
     package func stage(
         _ steps: [PlaybookStep],
         on node: NodeSSHTarget,

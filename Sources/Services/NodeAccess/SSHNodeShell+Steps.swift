@@ -5,15 +5,15 @@ package import Rollout
 import SSH
 import Support
 
-/// A playbook step on a machine: check, upload, run, reboot, verify, and undo after a failure.
+/// Runs a playbook step on a node: check, upload, run, reboot, verify, and undo after a failure.
 extension SSHNodeShell {
-    /// Does the step as ``NodeShell`` says.
+    /// Runs the step, as ``NodeShell`` specifies.
     ///
-    /// The check is asked once, before the first attempt. Once a reboot has begun, further attempts neither run the
-    /// script again nor reboot a machine that has come back: they wait for it, and verify.
+    /// The step's `check` script runs once, before the first attempt. After a reboot has begun, a retry repeats neither
+    /// the `run` script nor a completed reboot. The retry only waits for the node and runs `verify`.
     ///
-    /// - Throws: ``SSHError`` where no connection can be had or nothing may run, `CancellationError`, what `pass` throws, and
-    ///   ``Ports/StepOvertaken``.
+    /// - Throws: ``SSHError`` if the node cannot be reached or refuses commands, `CancellationError`, the errors of
+    ///   `pass`, and `StepSupersededError`.
     package func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -57,8 +57,9 @@ extension SSHNodeShell {
         }
     }
 
-    /// Asks as ``NodeShell`` says: exit status 0 is yes, 1 is no, and anything else a failure, so that a broken script
-    /// leaves out no node.
+    /// Runs the playbook's `needed` script, as ``NodeShell`` specifies. Exit status 0 means that the node needs
+    /// maintenance, and 1 means that it does not. Any other status is a failure, so that a broken script never causes a
+    /// node to be skipped.
     package func checkNeeded(
         script: String,
         on node: NodeSSHTarget,
@@ -67,7 +68,10 @@ extension SSHNodeShell {
         try await ask(needed: script, on: node, variables: variables, takesLock: true)
     }
 
-    /// - Parameter takesLock: see ``StepWork/takesLock``.
+    /// Runs the playbook's `needed` script, which checks whether the node needs maintenance.
+    ///
+    /// - Parameter takesLock: true to take the lock that allows only one Evenkeel script on the node; see
+    ///   ``NodeStepContext/takesLock``.
     package func ask(
         needed script: String,
         on node: NodeSSHTarget,
@@ -86,14 +90,14 @@ extension SSHNodeShell {
         return StepReport(work, attempts: 1, output: tail.text, failure: end.failure(limit: step.timeout))
     }
 
-    /// 2 s after the first attempt, then twice as long each time, up to 30 s.
+    /// The pause before a retry: 2 s after the first attempt, then doubled each time, up to 30 s.
     static func pause(afterAttempt attempt: Int) -> Duration {
         .seconds(min(1 << min(attempt, 5), 30))
     }
 
-    /// One attempt at all but the check.
+    /// Makes one attempt: upload, run, reboot and verify.
     ///
-    /// - Returns: why it failed, or nil.
+    /// - Returns: the reason for a failure. Nil on success.
     private func runAttempt(
         _ work: inout NodeStepContext,
         _ tail: ScriptOutputTail,
@@ -105,7 +109,8 @@ extension SSHNodeShell {
         }
         if work.bootID == nil, let script = work.step.run {
             let end = try await execute(script, work, tail, by: pass)
-            // Only the first attempt can meet what an earlier process has left.
+            // The first attempt skips the script if the node has recorded that an earlier Evenkeel process ran it
+            // successfully. Later attempts must not use that record.
             work.hasRun = true
             if let failure = end.failure(limit: work.step.timeout) {
                 guard case .connectionLost = end else { return failure }
@@ -120,16 +125,16 @@ extension SSHNodeShell {
         return nil
     }
 
-    /// A reason may name a file whose path has a secret in it.
+    /// Masks secrets in a message. For example, a file path may contain a secret.
     func redacted(_ text: String) -> String {
         let tail = ScriptOutputTail(secrets: options.allSecrets)
         tail.append(Array(text.utf8))
         return tail.text
     }
 
-    /// Runs the step's undo, if it has one.
+    /// Runs the step's undo script, if it has one.
     ///
-    /// - Returns: the failed step's report: the reason, with what came of the undo.
+    /// - Returns: the report of the failed step, with the reason and the result of the undo.
     private func undoAndReport(
         _ work: NodeStepContext,
         _ attempts: Int,
@@ -163,7 +168,9 @@ extension SSHNodeShell {
         return end.failure(limit: work.step.timeout) == nil
     }
 
-    /// Asks the node, and else the step's check, whether a script did its work before its connection was lost.
+    /// Finds out whether a script succeeded although its SSH connection was lost. Reads the result that the node has
+    /// recorded, then runs the step's `check` script. Returns nil if the script succeeded, and otherwise the reason for
+    /// the failure.
     private func failureUnlessDone(_ work: NodeStepContext, _ failure: String) async throws -> String? {
         do {
             if let ticket = work.ticket {
@@ -181,7 +188,7 @@ extension SSHNodeShell {
         }
     }
 
-    /// For scripts that only look.
+    /// Runs a script, and runs it again if the connection was lost. Use it only for scripts that are safe to repeat.
     func executeRetryingOnce(
         _ script: String,
         _ work: NodeStepContext,
@@ -194,11 +201,12 @@ extension SSHNodeShell {
         return try await execute(script, work, tail, by: pass)
     }
 
-    /// Runs a script, once no other one of Evenkeel's runs on the node: one may have outlived the process or the
-    /// connection that started it. It ends with its own step's time limit at the latest.
+    /// Runs a script, but first waits until any other Evenkeel script on the node has ended. The other script may be
+    /// left over from a crashed process or a lost connection. That script ends at its step's timeout at the latest.
     ///
-    /// - Parameter pass: of a script that changes something, which is asked for before each try; nil for one that looks.
-    /// - Throws: ``Ports/StepOvertaken`` where the node has seen a later run.
+    /// - Parameter pass: confirms before each attempt that the run may still change the node. Nil for a read-only
+    ///   script.
+    /// - Throws: `StepSupersededError` if a later run has already worked on the node.
     func execute(
         _ script: String,
         _ work: NodeStepContext,
@@ -223,7 +231,8 @@ extension SSHNodeShell {
 
     private static let busyPause: Duration = .seconds(1)
 
-    /// The node enforces the script's time limit, and this side does with a margin.
+    /// Runs the script, unless another Evenkeel script is running on the node. The node enforces the script's timeout.
+    /// Evenkeel also enforces the timeout locally, with an added margin.
     private func executeUnlessBusy(
         _ script: String,
         _ work: NodeStepContext,
@@ -271,25 +280,27 @@ extension SSHNodeShell {
     }
 }
 
-/// One step on one machine.
+/// The inputs and the state of one playbook step on one node.
 struct NodeStepContext {
     var step: PlaybookStep
     var node: NodeSSHTarget
     var variables: [String: String]
     var rebootTimeout: Duration
-    /// The boot id from before the step's reboot, once that has begun.
+    /// The boot ID from before the step's reboot. Nil until the reboot has begun.
     var bootID: String?
-    /// What its scripts show the node.
+    /// The fencing token that identifies the run and the step. The node rejects the scripts of a run that has been
+    /// taken over.
     var ticket: ScriptFencingToken?
-    /// False for the scripts of a plan: they leave no lock file on the node, and never make a run wait.
+    /// True if the script takes the lock that allows only one Evenkeel script on the node. False for the scripts of
+    /// `evenkeel plan`, so that they leave no lock file and never delay a run.
     var takesLock = true
-    /// The script answers no with exit code 1.
+    /// True if exit code 1 means "no" instead of a failure.
     var isYesNoScript = false
-    /// This process has run the step's script.
+    /// True after this process has run the step's `run` script.
     var hasRun = false
-    /// Told what its scripts do, as they begin.
+    /// Called when the step starts a script, starts a reboot, or begins to wait for something.
     var reportActivity: @Sendable (StepActivity) -> Void = { _ in }
-    /// Told about files on their way, by their paths here.
+    /// Called with the local path and the progress of each upload.
     var progress: (@Sendable (String, SSHTransferProgress) -> Void)?
 }
 

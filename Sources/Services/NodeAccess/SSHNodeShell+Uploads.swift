@@ -3,9 +3,9 @@ import Execution
 import SSH
 import Support
 
-/// Putting a step's files on a machine.
+/// Uploads the files of a step to a node.
 extension SSHNodeShell {
-    /// - Returns: why a file of the step could not be put in its place, or nil.
+    /// - Returns: the reason why a file could not be uploaded. Nil on success.
     func upload(_ work: NodeStepContext) async throws -> String? {
         do {
             for transfer in try await transfers(of: work) {
@@ -55,8 +55,8 @@ extension SSHNodeShell {
         file.hasPrefix("/") ? file : "\(options.uploadFolder)/\(file)"
     }
 
-    /// A file that was staged is put in its place on the node. One that was not goes straight there where the user who
-    /// logs in may write, else by way of the staging folder.
+    /// Installs a file at its target path. Uses the copy that was uploaded in advance, if there is one. Otherwise
+    /// uploads the file now: directly to the target, or through the staging folder if the step uses sudo.
     private func put(_ file: SSHLocalFile, at target: String, mode: UInt32, _ work: NodeStepContext) async throws {
         let installContext = work.forInstalling(file, at: target, mode: mode)
         switch try await status(of: Self.installStagedScript, installContext) {
@@ -75,7 +75,7 @@ extension SSHNodeShell {
         if let failure = end.failure(limit: work.step.timeout) { throw UploadError("\(target): \(failure)\(detail)") }
     }
 
-    /// How a script that only looks, or can be done twice, ends.
+    /// Runs a script that is safe to repeat, and returns how it ended.
     func status(of script: String, _ work: NodeStepContext) async throws -> RemoteScriptResult {
         let end = try await executeRetryingOnce(script, work, ScriptOutputTail(secrets: []))
         if case .connectionLost(let error) = end { throw error }
@@ -84,7 +84,8 @@ extension SSHNodeShell {
 
     private static let notStagedExitCode = 69
 
-    /// In one step, from a copy beside the target; the staged file goes last, so that this can be done twice.
+    /// Copies the staged file next to the target and renames it atomically. Removes the staged file last, so the script
+    /// is safe to repeat.
     private static let installStagedScript = """
         holds() { test -f "$1" && test "$(sha256sum <"$1")" = "$DIGEST  -"; }
         if holds "$TARGET"; then
@@ -104,7 +105,7 @@ extension SSHNodeShell {
         rm -f "$STAGED"
         """
 
-    /// Goes on where it was when the connection breaks.
+    /// Uploads a file. If the connection breaks, reconnects and resumes.
     func send(
         _ file: SSHLocalFile,
         to target: String,
@@ -129,14 +130,14 @@ extension SSHNodeShell {
     private static let maxUploadAttempts = 5
 }
 
-/// A file on this machine, and where it belongs on the node.
+/// A local file, and its target path and mode on the node.
 struct FileTransfer {
     var file: SSHLocalFile
     var target: String
     var mode: UInt32
 }
 
-/// Why a file is not where it belongs.
+/// A file of a step could not be uploaded.
 struct UploadError: Error, CustomStringConvertible {
     let description: String
 
@@ -144,14 +145,15 @@ struct UploadError: Error, CustomStringConvertible {
 }
 
 extension NodeStepContext {
-    /// The files that have a name: an input without a value names none.
+    /// The step's uploads, without those whose file name is empty because an input has no value.
     var uploads: [PlaybookUpload] { step.uploads.filter { !$0.file.expanded(with: variables).isEmpty } }
 
-    /// Where files wait on the node, seen from the login folder.
-    /// A folder for each node, as nodes may share one login folder.
+    /// The path on the node at which an uploaded file is kept until a step installs it. The path is relative to the
+    /// login user's home folder. Each node has its own subfolder, because nodes may share a home folder.
     func stagingPath(_ file: SSHLocalFile) -> String { ".evenkeel/\(node.node)/\(file.sha256)" }
 
-    /// The same, told about one file.
+    /// A copy of this context, with environment variables that describe one uploaded file. The scripts that check and
+    /// install the file use these variables.
     func forInstalling(_ file: SSHLocalFile, at target: String, mode: UInt32) -> NodeStepContext {
         var work = self
         work.variables = [
@@ -162,7 +164,7 @@ extension NodeStepContext {
 }
 
 extension SSHError {
-    /// The connection is good, the files are not.
+    /// True if a file or its transfer failed while the connection is still good.
     var isFileError: Bool {
         switch self {
         case .fileUnreadable, .transferFailed, .transferStalled: true

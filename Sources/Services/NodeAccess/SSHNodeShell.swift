@@ -4,14 +4,14 @@ package import NIOCore
 import SSH
 package import Support
 
-/// Reaches the nodes over SSH; a node's connection lives on from step to step.
+/// Runs commands and playbook steps on nodes over SSH. A node's connection stays open between steps.
 package actor SSHNodeShell: NodeShell {
     let options: Options
     let time: any WallClock
     private let group: any EventLoopGroup
     private let loginSemaphore: LoginSemaphore
     var connections: [NodeSSHTarget: SSHConnection] = [:]
-    /// By the servers of the way.
+    /// Indexed by the chain of jump hosts.
     private var jumpPools: [[SSHEndpoint]: JumpHostConnectionPool] = [:]
     let files = LocalFileCache()
     private var isClosed = false
@@ -34,7 +34,7 @@ package actor SSHNodeShell: NodeShell {
         if !result.succeeded { throw SSHError.commandRefused(node.endpoint) }
     }
 
-    /// Closes every connection, for good: what still runs on one fails, and no new one is made.
+    /// Closes all connections permanently. Running commands fail, and no new connection is opened.
     package func close() async {
         isClosed = true
         let open = connections.values
@@ -47,10 +47,10 @@ package actor SSHNodeShell: NodeShell {
 
     // MARK: Connections
 
-    /// For commands that only look.
+    /// The timeout for short, read-only commands.
     static let shortCommandTimeout: Duration = .seconds(20)
 
-    /// The node's connection, made where there is none that stands.
+    /// Returns the node's open connection, or opens a new one.
     func connection(to node: NodeSSHTarget) async throws -> SSHConnection {
         if let existing = connections[node], existing.isOpen { return existing }
         let fresh = try await loginSemaphore.withSlot { try await dial(node) }
@@ -66,12 +66,13 @@ package actor SSHNodeShell: NodeShell {
         return fresh
     }
 
-    /// The node's connection, where one stands.
+    /// The node's open connection. Nil if there is none.
     func existingConnection(_ node: NodeSSHTarget) -> SSHConnection? {
         connections[node].flatMap { $0.isOpen ? $0 : nil }
     }
 
-    /// A connection takes a third of a mebibyte, and a big cluster has hundreds of nodes that are done.
+    /// Closes the connection to a node whose maintenance is finished, to save memory. Each connection uses about a
+    /// third of a MiB, and a large cluster has hundreds of nodes.
     package func disconnect(_ node: NodeSSHTarget) async { await closeConnection(node) }
 
     /// Closes and forgets the node's connection.
@@ -79,7 +80,8 @@ package actor SSHNodeShell: NodeShell {
         await connections.removeValue(forKey: node)?.close()
     }
 
-    /// Does something that can be done twice; a second time when the connection broke, as idle ones do.
+    /// Runs `body`. If the connection has broken, as idle connections often do, runs `body` once more on a new
+    /// connection. `body` must be safe to repeat.
     func reconnectingOnce<Value: Sendable>(
         _ node: NodeSSHTarget,
         _ body: (SSHConnection) async throws -> Value
@@ -123,7 +125,7 @@ extension NodeSSHTarget {
 }
 
 extension SSHError {
-    /// A connection stood and broke.
+    /// True if an established connection broke or was closed.
     var meansLostConnection: Bool {
         switch self {
         case .connectionLost, .connectionClosed: true

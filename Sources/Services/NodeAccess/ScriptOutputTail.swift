@@ -1,19 +1,20 @@
 import SSH
 import Synchronization
 
-/// Keeps the end of what scripts write, both streams in the order of their arrival, and shows it without secrets.
+/// Keeps the last part of a script's output, with both streams in arrival order, and masks secrets in it.
 final class ScriptOutputTail: Sendable {
     private struct Buffer {
         var bytes: [UInt8] = []
         var isTruncated = false
     }
 
-    /// The longest text of a report, in bytes.
+    /// The default maximum size of `text`, in bytes.
     static let limit = 16 * 1024
 
     private let limit: Int
     private let mask: SecretMask
-    /// Gets all output, also what is cut here; nil for scripts that cannot write notices.
+    /// Scans the complete output, before truncation, for lines with `evenkeel-notice: ` (messages for the user). Nil
+    /// for scripts that cannot send such messages.
     let notices: ScriptReportMessageScanner?
     private let buffer = Mutex(Buffer())
 
@@ -30,12 +31,14 @@ final class ScriptOutputTail: Sendable {
         }
     }
 
-    /// Keeps so much more than the limit that a secret which is cut in two lies before what is shown.
+    /// Appends output. Keeps some more bytes than `limit`, so that a secret is still recognized and masked if the
+    /// truncation cuts through it.
     func append(_ bytes: [UInt8]) {
         let capacity = limit + mask.maxSecretBytes
         buffer.withLock { kept in
             kept.bytes.append(contentsOf: bytes)
-            // Trimming only at twice the capacity keeps appending linear.
+            // Trim the buffer only when it has twice its capacity. Trimming after every append would copy the buffer
+            // too often.
             guard kept.bytes.count > 2 * capacity else { return }
             kept.bytes.removeFirst(kept.bytes.count - capacity)
             kept.isTruncated = true
@@ -45,14 +48,14 @@ final class ScriptOutputTail: Sendable {
     /// Whether ``text`` may lack the beginning of the output.
     var isTruncated: Bool { buffer.withLock { $0.isTruncated || $0.bytes.count > limit } }
 
-    /// The end of the output; bytes that are no UTF-8 are replaced.
+    /// The end of the output, with secrets masked. Invalid UTF-8 is replaced.
     var text: String {
         let kept = buffer.withLock { $0 }
         let start = kept.isTruncated ? max(mask.maxSecretBytes - 1, 0) : 0
         return truncatedToLimit(of: mask.text(of: kept.bytes, in: start..<kept.bytes.count))
     }
 
-    /// The last bytes of a text, from the start of a character.
+    /// The last `limit` bytes of a text, starting at a character boundary.
     private func truncatedToLimit(of text: String) -> String {
         if text.utf8.count <= limit { return text }
         let isContinuationByte = { (byte: UInt8) in byte & 0xC0 == 0x80 }

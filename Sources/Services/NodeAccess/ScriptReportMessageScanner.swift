@@ -1,18 +1,20 @@
 import SSH
 import Synchronization
 
-/// Finds the lines of a step's output that begin with `evenkeel-notice: `, and passes each on once, without secrets.
+/// Finds the lines of a step's output that begin with `evenkeel-notice: `. Reports each distinct notice once, with
+/// secrets masked.
 final class ScriptReportMessageScanner: Sendable {
     private struct State {
-        /// The beginning of the unfinished line of standard output, and of standard error.
+        /// The incomplete current line of standard output (index 0) and of standard error (index 1).
         var lines: [[UInt8]] = [[], []]
         var seen: Set<String> = []
     }
 
     private static let prefix = Array("evenkeel-notice: ".utf8)
-    /// One step on one node can write this many notices, over all its attempts.
+    /// The maximum number of `evenkeel-notice:` messages that are reported for one step on one node, over all attempts
+    /// of the step.
     static let maxCount = 20
-    /// A notice is cut after this many bytes. The prefix does not count.
+    /// An `evenkeel-notice:` message is cut after this many bytes. The prefix is not included in this length.
     static let maxLength = 500
 
     private let mask: SecretMask
@@ -20,7 +22,7 @@ final class ScriptReportMessageScanner: Sendable {
     private let state = Mutex(State())
 
     init(secrets: [String], notify: @escaping @Sendable (String) -> Void) {
-        // A notice is one line, so it can hold only a part of a secret that has several.
+        // Mask each line of a multi-line secret separately, because a notice is only one line.
         mask = SecretMask(secrets.flatMap { $0.split(whereSeparator: \.isNewline).map(String.init) })
         self.notify = notify
     }
@@ -32,11 +34,12 @@ final class ScriptReportMessageScanner: Sendable {
         }
     }
 
-    /// A script has ended, perhaps without a final newline.
+    /// Call this when a script has ended, to process a last line without a newline.
     func endScript() { for stream in 0...1 { append([UInt8(ascii: "\n")], to: stream) } }
 
     private func append(_ bytes: [UInt8], to stream: Int) {
-        // The extra bytes let the mask recognize a secret that crosses the limit.
+        // Keep more bytes of the line than `maxLength`, so that a secret is still recognized and masked if the cut goes
+        // through it.
         let capacity = Self.prefix.count + Self.maxLength + mask.maxSecretBytes + 1
         let notices = state.withLock { state in
             var notices: [String] = []

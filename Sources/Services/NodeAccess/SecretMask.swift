@@ -1,7 +1,6 @@
 /// Replaces secrets in the output of scripts.
 struct SecretMask: Sendable {
     private let secrets: [[UInt8]]
-    /// The length of the longest secret, in bytes.
     let maxSecretBytes: Int
 
     init(_ secrets: [String]) {

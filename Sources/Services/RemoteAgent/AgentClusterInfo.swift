@@ -1,14 +1,16 @@
 package import ClusterModel
 
-/// What an agent knows of its cluster. It keeps that, so it can take a revocation and report while the cluster is away.
+/// The information that `evenkeel agent` has about its cluster. The information is saved on disk, for times when the
+/// cluster is unreachable. The agent can then still send reports, and accept the revocation of a signed order (a work
+/// instruction).
 package struct AgentClusterInfo: Hashable, Sendable, Codable {
     package var name: String
-    /// What tells it from other clusters.
+    /// An ID that distinguishes this cluster from all others.
     package var identity: String
     var hasSnapshots: Bool
-    /// When the agent's client certificate ends; nil where it has none.
+    /// When the agent's client certificate expires. Nil if it has none.
     var certificateExpiry: Instant?
-    /// Why it cannot be reached now; nil where it can.
+    /// The reason why the cluster is unreachable. Nil if it is reachable.
     package var connectionError: String?
 
     package init(name: String, identity: String, hasSnapshots: Bool, certificateExpiry: Instant?) {
@@ -16,9 +18,9 @@ package struct AgentClusterInfo: Hashable, Sendable, Codable {
         (self.hasSnapshots, self.certificateExpiry) = (hasSnapshots, certificateExpiry)
     }
 
-    /// The cluster as the agent has seen it last; nil where it never has.
+    /// The last saved information. Nil if the agent has never reached the cluster.
     ///
-    /// - Parameter runs: the folder that runs are recorded in.
+    /// - Parameter runs: the state folder.
     package static func lastKnown(in runs: String) throws -> AgentClusterInfo? {
         try AgentState.read(from: SiteAgent.recordFile(in: runs)).cluster
     }

@@ -4,23 +4,23 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// This very program, as an agent starts it for the work that an order asks for.
+/// Starts Evenkeel commands as child processes of the agent, to do the work that a signed order (a work instruction)
+/// requests.
 package struct AgentCommandRunner: Sendable {
-    /// What came of a command.
+    /// The output and the error of a command.
     struct CommandResult: Sendable {
         var output: String
-        /// The last thing it complained of; nil where it succeeded.
+        /// The last line of the command's standard error. Nil if the command succeeded.
         var failure: String?
     }
 
-    /// How the commands reach the cluster.
+    /// The command-line options for reaching the cluster.
     let clusterOptions: [String]
-    /// Where they find the settings of reports.
+    /// The settings file to pass to `evenkeel report`.
     private let config: String?
-    /// The folder that runs are recorded in.
     package let stateFolder: String
     let selfUpdate: SelfUpdate
-    /// What the agent itself was started with.
+    /// The agent's own command-line arguments.
     let arguments: [String]
     private let log: @Sendable (String) -> Void
 
@@ -42,28 +42,32 @@ package struct AgentCommandRunner: Sendable {
 
     private static var currentExecutable: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
-    /// Whether this program is at work, or starts from now on.
+    /// True if the agent is running from this executable file, or will use the file when the agent next starts.
     func isInUse(_ file: AgentOrderAttachment) -> Bool {
         selfUpdate.selectedDigest == file.sha256 || file.matchesFile(at: Self.currentExecutable)
     }
 
-    /// Where a program with this digest lies, or will lie.
+    /// The path at which the executable with this digest is stored.
     func executablePath(of digest: String) -> String { selfUpdate.executablePath(of: digest) }
 
-    /// How a run comes to its halt where the agent has to end: what is being serviced ends first, and where that takes too
-    /// long, only the present steps. SIGUSR1 tells the run that its service has stopped it, and no person.
+    /// The signals that halt a run when the agent has to exit. SIGUSR1 comes first: the run finishes the nodes that are
+    /// in maintenance, and records that no user asked for the stop. If that takes too long, SIGINT makes the run stop
+    /// after its current playbook steps.
     private static let shutdownSequence: [TeardownStep] = [
         .send(signal: .userDefinedOne, allowedDurationToNextStep: .seconds(600)),
         .send(signal: .interrupt, allowedDurationToNextStep: .seconds(3600)),
     ]
 
-    /// - Parameter program: another program's file; by default this one's.
+    /// Runs an Evenkeel command as a child process.
+    ///
+    /// - Parameter program: the path of another Evenkeel executable. Nil to use the agent's own executable.
     func run(_ words: [String], of program: String? = nil) async throws -> CommandResult {
         let tell = log
         var platform = PlatformOptions()
         platform.teardownSequence = Self.shutdownSequence
         if program != nil {
-            // Whatever an unknown program starts ends with it.
+            // The other executable has not been tested yet. Give it its own process group, so that all its child
+            // processes can be killed with it.
             platform.processGroupID = 0
             platform.teardownSequence = [
                 .send(signal: .kill, toProcessGroup: true, allowedDurationToNextStep: .seconds(1))
@@ -101,7 +105,7 @@ package struct AgentCommandRunner: Sendable {
 }
 
 extension AgentCommandRunner {
-    /// What `evenkeel status --output json` says, as far as it matters here.
+    /// The fields of `evenkeel status --output json` that the agent uses.
     struct RunStatusOutput: Decodable {
         struct SessionEntry: Decodable {}
         struct Node: Decodable { var cordoned: Bool }
@@ -109,7 +113,7 @@ extension AgentCommandRunner {
         var run: String
         var state: String
         var reason: String?
-        /// Nil for a run that is at work or over.
+        /// The cause for which an unfinished run has stopped. Nil for a run that is still active or has ended.
         var stoppedBy: String?
         var terms: RunStartConditions?
         var nodesDone: Int
@@ -125,17 +129,17 @@ extension AgentCommandRunner {
         }
     }
 
-    /// How the last run stands; nil where none was ever begun here.
+    /// The status of the last run. Nil if no run was ever recorded in the agent's state folder.
     func status() async throws -> RunStatusOutput? {
         if !FileManager.default.fileExists(atPath: "\(stateFolder)/journal.sqlite") { return nil }
         let text = try await run(["status", "--output", "json"] + stateOptions).output
         return tryOrLog { try JSONDecoder().decode(RunStatusOutput.self, from: Data(text.utf8)) }
     }
 
-    /// It runs in a pod of the cluster that it services.
+    /// True if the agent runs in a Kubernetes pod.
     package static var isInCluster: Bool { ProcessInfo.processInfo.environment["KUBERNETES_SERVICE_HOST"] != nil }
     var isInCluster: Bool { Self.isInCluster }
 
-    /// The node of that pod, as its manifest passes it on.
+    /// The node of the agent's pod, from the `NODE_NAME` variable in its manifest.
     var ownNode: String? { isInCluster ? ProcessInfo.processInfo.environment["NODE_NAME"] : nil }
 }

@@ -1,12 +1,13 @@
 import Foundation
 import Support
 
-/// One agent at a time for one record, so that no order is taken twice. The kernel gives the lock back, however the agent ends.
+/// A file lock that allows only one agent for each state folder, so that no signed order (a work instruction) is
+/// executed twice. The kernel releases the lock when the agent exits.
 struct AgentLock: ~Copyable {
     private let descriptor: Int32
 
     init(in folder: String) throws {
-        // Where the folder cannot be made, the file cannot either.
+        // Ignore the error. If the folder cannot be created, opening the file fails below.
         tryOrLog {
             try FileManager.default.createDirectory(
                 atPath: folder,
@@ -16,7 +17,7 @@ struct AgentLock: ~Copyable {
         }
         descriptor = open("\(folder)/agent.lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw UserError("\(folder): cannot be written: name another --state-dir") }
-        // From here on, what is thrown closes the file.
+        // All properties are set now, so `deinit` closes the file if an error is thrown.
         guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
             throw UserError("\(folder): another agent is at work here: end it first")
         }

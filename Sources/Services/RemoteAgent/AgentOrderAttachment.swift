@@ -2,11 +2,11 @@ import Foundation
 import LibCrypto
 import Support
 
-/// A file that an order speaks of, known by its digest wherever it lies.
+/// A file that comes with an order, identified by its digest and size.
 package struct AgentOrderAttachment: Hashable, Sendable, Codable {
-    /// As the plan names it: the whole path, or one that is seen from the playbook's folder.
+    /// The path as in the plan: absolute, or relative to the playbook's folder.
     package var path: String
-    /// Lower-case hexadecimal digits.
+    /// The digest in lower-case hexadecimal digits.
     package var sha256: String
     package var bytes: Int
 
@@ -14,11 +14,11 @@ package struct AgentOrderAttachment: Hashable, Sendable, Codable {
         (self.path, self.sha256, self.bytes) = (path, sha256, bytes)
     }
 
-    /// Reads the whole file.
+    /// Reads and hashes the whole file.
     ///
     /// - Parameters:
-    ///   - path: as the plan names it.
-    ///   - place: where it lies on this machine.
+    ///   - path: the path as in the plan.
+    ///   - localPath: the path on this machine.
     package init(path: String, at localPath: String) throws {
         guard let input = FileHandle(forReadingAtPath: localPath) else {
             throw UserError("\(localPath): cannot be read: the order needs it")
@@ -35,13 +35,14 @@ package struct AgentOrderAttachment: Hashable, Sendable, Codable {
 
     static let chunkSize = 1 << 20
 
-    /// Whether it can lead nowhere but where it should.
+    /// True if the digest is well-formed and the path has no `..`. With `..`, unpacking could write the file outside
+    /// its target folder.
     var isValid: Bool {
         let isDigest = sha256.utf8.count == 64 && sha256.allSatisfy { $0.isHexDigit && !$0.isUppercase }
         return isDigest && bytes >= 0 && !path.isEmpty && !path.split(separator: "/").contains("..")
     }
 
-    /// Whether this very file lies there.
+    /// True if the file at this path has the same size and digest.
     func matchesFile(at localPath: String) -> Bool {
         let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: localPath) }?[.size] as? Int
         return size == bytes && tryOrLog { try AgentOrderAttachment(path: path, at: localPath) } == self

@@ -2,12 +2,12 @@ package import Foundation
 import LibCrypto
 import Support
 
-/// An order with its files, as one file to carry: a tar archive with `order` first, then `files/DIGEST`.
+/// An order and its files in one tar archive: first `order`, then `files/DIGEST` for each file.
 ///
-/// Only such archives are read. Links, folders and other names have no meaning here, so that nothing can lead elsewhere.
+/// Links, folders and other entry names are ignored, so an archive cannot write to other paths.
 package struct AgentOrderBundle: Sendable {
     package let path: String
-    /// A copy that is of no use once the files are out of it, or once it turns out to be a wrong one.
+    /// True if the archive is a temporary local copy. Such a copy is deleted after unpacking, even if unpacking fails.
     var isTemporaryCopy = false
 
     package init(path: String) { self.path = path }
@@ -17,10 +17,10 @@ package struct AgentOrderBundle: Sendable {
 
     // MARK: Writing
 
-    /// Puts an order and its files together.
+    /// Writes an order and its files into the archive.
     ///
-    /// - Parameter places: where each file lies on this machine.
-    /// - Throws: ``Ports/Objection`` for a file that is not the one that was signed.
+    /// - Parameter places: the local path of each file.
+    /// - Throws: `UserError` if a file differs from the one that was signed.
     package func write(_ order: Data, _ places: [(file: AgentOrderAttachment, place: String)]) throws {
         let unwritable = UserError("\(path): cannot be written: name another --file")
         guard let place = UserOutputFile(path).resolvedPath else { throw unwritable }
@@ -49,7 +49,7 @@ package struct AgentOrderBundle: Sendable {
 
     // MARK: Reading
 
-    /// The order's own bytes. Nothing of the files is looked at.
+    /// Reads only the order from the archive, without checking the files.
     func orderText() throws(AgentOrderRejectedError) -> Data {
         guard let input = FileHandle(forReadingAtPath: path) else { throw AgentOrderRejectedError("cannot be read") }
         defer { tryOrLog { try input.close() } }
@@ -60,9 +60,10 @@ package struct AgentOrderBundle: Sendable {
         return text
     }
 
-    /// Takes the files out. What is in its place already is not read again, and a wrong or broken file never gets there.
+    /// Extracts the files from the archive. Skips a file that already exists at its target path with the right content.
+    /// A file with a wrong digest is never put at its target path.
     ///
-    /// - Parameter places: where each file belongs.
+    /// - Parameter places: the target path of each file.
     func unpack(_ places: [(file: AgentOrderAttachment, place: String)]) throws {
         defer { if isTemporaryCopy { tryOrLog { try FileManager.default.removeItem(atPath: path) } } }
         let missing = places.filter { !$0.file.matchesFile(at: $0.place) }
@@ -109,7 +110,7 @@ package struct AgentOrderBundle: Sendable {
         AgentOrderRejectedError("its file \(file.path) is not the one that was signed", isTemporary: true)
     }
 
-    /// - Returns: whether it was the file that was meant.
+    /// - Returns: true if the copied data has the expected size and digest.
     private func copy(_ file: AgentOrderAttachment, from input: FileHandle, to output: FileHandle) throws -> Bool {
         var hash = SHA256()
         var remaining = file.bytes

@@ -1,16 +1,16 @@
 import Foundation
 import Support
 
-/// A file with an order in it.
+/// A file that contains an order.
 package struct AgentOrderFile {
     private let path: String
-    /// What the file holds, with its signatures.
+    /// The file's content, with its signatures.
     package var text: SignedDocument
 
-    /// Larger ones are no orders.
+    /// The maximum size of an order file. Larger files are ignored.
     static let maxBytes = 256 << 20
 
-    /// - Throws: ``Ports/Objection`` where there is no such file, or something else in it.
+    /// - Throws: `UserError` if the file does not exist or is not an order.
     package init(_ path: String) throws {
         guard let data = FileManager.default.contents(atPath: path) else {
             throw UserError("\(path): there is no such order: write one with `evenkeel order make`")
@@ -19,11 +19,11 @@ package struct AgentOrderFile {
         do { text = try SignedDocument(fileContents: data) } catch { throw UserError("\(path): \(error)") }
     }
 
-    /// What was signed.
+    /// Decodes the signed order.
     package func order() throws -> Order {
         do { return try text.read(Order.self) } catch { throw UserError("\(path): \(error)") }
     }
 
-    /// Writes the order back, with the signatures that it has by now.
+    /// Writes the order back to its file, with its current signatures.
     package func write() throws { try UserOutputFile(path).write(text.fileContents) }
 }

@@ -3,9 +3,11 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// Signatures of `ssh-keygen -Y`: people have the keys, and machines the program.
+/// Signs and verifies orders and reports with SSH signatures (`ssh-keygen -Y`), so that existing SSH keys and tools can
+/// be used.
 package enum AgentOrderSignatures {
-    /// What a signature is for; one for another purpose counts for nothing.
+    /// The SSH signature namespace: one for orders and one for reports. So a signature on a report cannot be used for
+    /// an order, or the reverse.
     package enum SignatureNamespace: String {
         case order = "order@evenkeel"
         case report = "report@evenkeel"
@@ -13,7 +15,7 @@ package enum AgentOrderSignatures {
 
     private static let maxOutputBytes = 1 << 20
 
-    /// - Parameter key: a private key's file, or a public one whose other half an agent has.
+    /// - Parameter key: the path of a private key, or of a public key whose private key an SSH agent holds.
     package static func sign(
         _ text: SignedDocument,
         as purpose: SignatureNamespace,
@@ -26,9 +28,9 @@ package enum AgentOrderSignatures {
         return signed
     }
 
-    /// Who has signed the text, each once, by the file of allowed signers (see ssh-keygen(1)).
+    /// The distinct names of the valid signers, according to an `allowed_signers` file (see ssh-keygen(1)).
     ///
-    /// Ed25519 keys in a plain file are checked here. `ssh-keygen` is asked about everything else.
+    /// A simple file with only Ed25519 keys is checked in this process. Any other file is passed to `ssh-keygen`.
     package static func signers(
         of text: SignedDocument,
         as purpose: SignatureNamespace,
@@ -41,13 +43,14 @@ package enum AgentOrderSignatures {
         }
         let plain = AllowedSignersFile(try String(contentsOfFile: file, encoding: .utf8))
         guard let plain else { return try await signersByKeygen(of: text, as: purpose, allowed: file) }
-        // Nobody in a plain file has a key of another kind.
+        // This `allowed_signers` file lists only Ed25519 keys, so signatures of other key types are ignored.
         let signatures = text.signatures.compactMap(SSHSignature.init(armour:))
         let valid = signatures.filter { $0.isValid(for: text.payload, as: purpose.rawValue) }
         return Set(valid.compactMap { plain.name(of: $0.signer, for: purpose.rawValue) }).sorted()
     }
 
-    /// Whose signatures count for nothing, where nobody who may sign has signed: people wonder why theirs is missing.
+    /// A hint for the error message when a document has no signature from an allowed signer. The hint lists the
+    /// fingerprints of the keys that have signed.
     static func unknownSignersHint(of text: SignedDocument) -> String {
         let keys = Set(text.signatures.compactMap(SSHSignature.fingerprint)).sorted()
         if keys.isEmpty { return "" }
@@ -55,13 +58,15 @@ package enum AgentOrderSignatures {
             "; signed with \(keys.joined(separator: ", ")), which is not among those who may sign, or for another text"
     }
 
-    /// Why these are too few, where several people may sign by one pattern: `ssh-keygen` tells the pattern, not who it was.
+    /// A hint for the error message when an order has too few signatures. All people who match one pattern in
+    /// `allowed_signers`, such as `*@example.com`, count as one signer. The reason is that `ssh-keygen` reports only
+    /// the pattern.
     package static func patternSignerHint(about signers: [String]) -> String {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
         return "; \(pattern) counts as one person: list each by name among those who may sign"
     }
 
-    /// The same, as `ssh-keygen` says.
+    /// The distinct names of the valid signers, as verified by `ssh-keygen`.
     static func signersByKeygen(
         of text: SignedDocument,
         as purpose: SignatureNamespace,
@@ -76,7 +81,7 @@ package enum AgentOrderSignatures {
             for name in names.output.split(whereSeparator: \.isNewline).map(String.init) where names.isDone {
                 let words = ["-Y", "verify", "-f", file, "-I", name, "-n", purpose.rawValue, "-s", signatureFile.path]
                 guard try await run(words, text.payload).isDone else { continue }
-                // One key is one person, whatever other names stand beside it.
+                // One key counts as one person, even if it is listed under several names.
                 found.insert(name)
                 break
             }
@@ -88,7 +93,7 @@ package enum AgentOrderSignatures {
         _ arguments: [String],
         _ input: Data
     ) async throws -> (isDone: Bool, output: String, words: String) {
-        // A pipe that nobody reads any more must not end this program.
+        // Ignore SIGPIPE, so that a closed pipe does not end this process.
         signal(SIGPIPE, SIG_IGN)
         let result = try await Subprocess.run(
             .name("ssh-keygen"),

@@ -2,18 +2,20 @@ import ClusterModel
 import Foundation
 import Support
 
-/// What an agent must not forget, kept before it acts.
+/// The agent's persistent state. It is saved before each action.
 ///
-/// Another release may read it after the agent was renewed: new values are optional, and none changes its meaning.
+/// Another Evenkeel version may read it after a self-update. So new fields must be optional, and no field may change
+/// its meaning.
 struct AgentState: Codable {
-    /// An order that was taken and has not come to its end.
+    /// An order (a signed instruction for the agent) that the agent has accepted and not yet finished.
     struct OrderInProgress: Codable {
-        /// The name of its file.
+        /// The name of the order's file.
         var name: String
         var order: Order
-        /// How the last run stood before.
+        /// Which run was the last one before this order started. A later difference shows that the order has started or
+        /// resumed a run.
         var runBefore: LastRunIDAndSessionCount?
-        /// Only older releases set it: the agent had to end, and the run came to its halt for that alone.
+        /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
         var isInterrupted: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -23,42 +25,45 @@ struct AgentState: Codable {
         }
     }
 
-    /// No orders were fetched yet.
+    /// True until the agent has fetched orders for the first time.
     var isNew: Bool?
-    /// Of the last order that was taken.
+    /// The serial number of the last accepted order.
     var serial = 0
-    /// The digest of what was signed in it.
+    /// The digest of the signed text of the last accepted order.
     var lastOrderDigest: String?
-    /// The serial number of the last order that has started work.
+    /// The serial number of the last accepted `run`, `resume` or `maintain` order. An older pause or abort order is
+    /// ignored.
     var lastStartSerial: Int?
-    /// The digests of what was signed in the orders that only stop, and that were taken.
+    /// The digests of the signed texts of all accepted pause, abort and revoke orders.
     var stopOrderDigests: Set<String>?
-    /// The last standing order that was revoked, until another one is taken.
+    /// The last revocation of a standing order (a signed order for recurring maintenance). Cleared when the agent
+    /// accepts a new standing order.
     var revocation: SiteReport.Revocation?
-    /// Of the last report.
+    /// The number of the last report.
     var reportNumber = 0
-    /// What the last report had in it.
+    /// The digests of the last report's content.
     var lastReportDigests: LastAgentReportHashes?
-    /// The cluster as it was at the last look.
+    /// What the agent knew about its cluster at the last poll for orders.
     var cluster: AgentClusterInfo?
-    /// Why the standing maintenance could not do all that was due at the last look.
+    /// The reason why the scheduled maintenance failed at the last poll.
     var maintenanceFailure: String?
-    /// The latest moment that was ever seen here.
+    /// The latest clock time that the agent has seen. The agent compares it with the current time to detect a clock
+    /// that was set back.
     var latestSeenTime = Instant(milliseconds: 0)
-    /// Digests of orders that were refused.
+    /// The digests of orders that were rejected permanently.
     var rejectedDigests: Set<String> = []
     var work: OrderInProgress?
-    /// What was refused or has failed since the last report.
+    /// The orders that were rejected or have failed since the last report.
     var failures: [SiteReport.OrderFailure]?
-    /// The cluster's findings, where an order asked for them since the last report.
+    /// The findings of `evenkeel doctor`, if an order requested them since the last report.
     var findings: [String]?
-    /// Orders that more people must sign.
+    /// Orders that need more signatures.
     var unsigned: [SiteReport.OrderFailure]?
-    /// Why no orders could be fetched at the last look.
+    /// The reason why the orders could not be fetched at the last poll.
     var fetchError: String?
-    /// A run could not even begin: a new plan needs the cluster as it is now.
+    /// True if the next report must include a snapshot, for example because a run could not start.
     var needsSnapshot: Bool?
-    /// The stopped run that the last snapshot was for, also where it could not be taken.
+    /// The last halted run for which the agent has tried to take a cluster snapshot.
     var lastSnapshotRun: LastRunIDAndSessionCount?
 
     static func read(from file: String) throws -> AgentState {
@@ -69,7 +74,8 @@ struct AgentState: Codable {
         }
         do {
             var record = try JSONDecoder().decode(AgentState.self, from: data)
-            // An older release has kept only its last order.
+            // Older Evenkeel versions saved only the serial number and digest of the last order. Fill the newer fields
+            // from those two values.
             record.lastStartSerial = record.lastStartSerial ?? record.serial
             record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
             return record
@@ -110,16 +116,17 @@ struct AgentState: Codable {
 }
 
 extension AgentState {
-    /// Whether the last order had this one's serial number, and was another: two people may have made them at once.
+    /// True if `order` has the same serial number as the last accepted order, but different content. This happens when
+    /// two people create an order at the same time.
     func hasSerialConflict(_ order: Order, _ text: SignedDocument) -> Bool {
         guard let lastOrderDigest, order.serial == serial else { return false }
         return lastOrderDigest != text.digest
     }
 
-    /// Whether an order that only stops is still to be followed. Each is followed once, also if its serial number was used,
-    /// but never against the work of a newer order.
+    /// True if a stop order (pause, abort or revoke) still has to be executed. Each stop order is executed once, even
+    /// if another order has used its serial number. It never stops work that a newer order has started.
     ///
-    /// - Parameter standing: the serial number of the standing order; nil for none.
+    /// - Parameter standing: the serial number of the active order for recurring maintenance. Nil if there is none.
     func isPending(stop order: Order, _ text: SignedDocument, standing: Int?) -> Bool {
         if stopOrderDigests?.contains(text.digest) == true { return false }
         if order.serial > serial { return true }
@@ -134,7 +141,8 @@ extension AgentState {
     }
 }
 
-/// The last run, and how many processes have worked on it. Another number says that it was resumed since.
+/// The ID of the last run, and the number of processes that have worked on it. A changed number means that the run was
+/// resumed.
 struct LastRunIDAndSessionCount: Codable, Equatable {
     var run: String
     var sessionCount: Int

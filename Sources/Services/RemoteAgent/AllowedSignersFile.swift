@@ -1,18 +1,18 @@
 import Foundation
 
-/// A file of allowed signers that says no more than who may sign what, each with a key of their own.
+/// Parses a simple `allowed_signers` file: one Ed25519 key for each line, with optional namespaces.
 ///
-/// Anything beyond that, such as patterns, dates or authorities, is left to `ssh-keygen`.
+/// Files with patterns, dates or certificate authorities are left to `ssh-keygen`.
 struct AllowedSignersFile {
     private struct Signer {
         var name: String
-        /// Nil for everything.
+        /// The allowed signature namespaces. Nil allows all.
         var purposes: [String]?
     }
 
     private var signers: [[UInt8]: Signer] = [:]
 
-    /// - Returns: nil where the file says more.
+    /// - Returns: nil if the file has more than plain Ed25519 keys and namespaces, for example patterns or dates.
     init?(_ text: String) {
         for line in text.split(whereSeparator: \.isNewline) {
             let fields = line.split(whereSeparator: { $0 == " " || $0 == "\t" }).map(String.init)
@@ -33,7 +33,7 @@ struct AllowedSignersFile {
         }
     }
 
-    /// Those of `namespaces="…"`, and nil for any other option.
+    /// Parses `namespaces="…"`. Nil for any other option.
     private static func purposes(_ option: String) -> [String]? {
         let start = "namespaces=\""
         guard option.hasPrefix(start), option.hasSuffix("\""), option.count > start.count + 1 else { return nil }
@@ -42,7 +42,7 @@ struct AllowedSignersFile {
         return list.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
 
-    /// Whose key it is; nil for a stranger, and for one who may not sign for this purpose.
+    /// The name of the key's owner. Nil if the key is unknown, or may not sign for this purpose.
     func name(of key: [UInt8], for purpose: String) -> String? {
         guard let signer = signers[key], signer.purposes?.contains(purpose) != false else { return nil }
         return signer.name

@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// A file that is there whole or not at all, also after a power failure.
+/// Writes a file atomically and durably: after a power failure it is complete or unchanged.
 enum AtomicFile {
     static func write(_ data: Data, to path: String) throws {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
@@ -14,7 +14,7 @@ enum AtomicFile {
         try file.synchronize()
         try file.close()
         guard rename(draft, path) == 0 else { throw UserError("\(path): \(String(cString: strerror(errno)))") }
-        // The name is kept by the folder.
+        // Sync the folder too, to make the rename durable.
         let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard descriptor >= 0 else { return }
         fsync(descriptor)

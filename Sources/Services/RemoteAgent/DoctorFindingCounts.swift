@@ -1,9 +1,10 @@
 import Foundation
 import Support
 
-/// What `evenkeel doctor --output json` finds, counted: its messages are full of names, which stay at the site.
+/// Counts the findings of `evenkeel doctor --output json`. Only counts are reported, because the messages contain names
+/// that must stay at the site.
 struct DoctorFindingCounts {
-    /// `2 warnings: unhealthy-pod`, the worst first.
+    /// Lines such as `2 warnings: unhealthy-pod`, the most severe first.
     let lines: [String]
 
     private struct DoctorOutput: Decodable { var findings: [Entry] }

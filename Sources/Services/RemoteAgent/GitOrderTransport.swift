@@ -4,27 +4,28 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// A Git repository. Files are read out of its objects: nothing is ever checked out, and no hook runs.
+/// Fetches orders from a Git repository and pushes reports to it. Reads Git objects directly, so nothing is checked out
+/// and no hook runs.
 struct GitOrderTransport: OrderTransport {
     let url: String
     let branch: String
     /// The branch for reports; nil for none.
     let reports: String?
-    /// A bare repository of our own.
+    /// The folder of the agent's own bare repository.
     let folder: String
 
     private var remote: GitRemote { GitRemote(url) }
 
-    /// No file that Git writes here may be longer, in bytes: a repository can be endless.
+    /// The size limit for each file that Git writes, because a server could send unlimited data.
     var maxFileBytes = 2 << 30
 
     private static let maxOutputBytes = 300 << 20
 
     func orders() async throws -> [UnverifiedAgentOrder] {
         try await prepare()
-        // Before the first order there is no such branch.
+        // The Git branch for orders does not exist until the first order is pushed.
         if try await gitLine(["ls-remote", "--heads", remote.url, "refs/heads/\(branch)"]).isEmpty { return [] }
-        // Without a plus sign Git refuses a branch whose history was rewritten.
+        // The refspec has no `+`, so Git refuses a branch whose history was rewritten.
         do {
             try await git(["fetch", "--quiet", "--no-tags", remote.url, "refs/heads/\(branch):refs/heads/\(branch)"])
         } catch let error as UserError where "\(error)".contains("non-fast-forward") {
@@ -36,7 +37,7 @@ struct GitOrderTransport: OrderTransport {
         let list = String(decoding: try await git(["ls-tree", "-l", "-z", "refs/heads/\(branch)"]), as: UTF8.self)
         var found: [UnverifiedAgentOrder] = []
         for entry in list.split(separator: "\0") {
-            // `MODE blob HASH SIZE<tab>NAME`; a link has another mode.
+            // Each entry is `MODE blob HASH SIZE<tab>NAME`. The mode check skips symbolic links.
             let parts = entry.split(separator: "\t", maxSplits: 1)
             let words = parts[0].split(separator: " ")
             guard parts.count == 2, words.count == 4, words[0] == "100644" || words[0] == "100755",
@@ -57,7 +58,8 @@ struct GitOrderTransport: OrderTransport {
 
     private var bundleFolder: String { "\(folder)-bundles" }
 
-    /// The order in a bundle, kept so that the bundle is not taken out again at each look.
+    /// Reads the signed order from a bundle (a tar archive with an order and its files). The text is cached, so that
+    /// the bundle is not extracted again at each poll.
     private func orderText(ofBundle blob: String) async throws -> Data? {
         let cachePath = "\(bundleFolder)/\(blob).order"
         if let text = FileManager.default.contents(atPath: cachePath) { return text }
@@ -81,7 +83,7 @@ struct GitOrderTransport: OrderTransport {
     func deliver(_ data: Data, as path: String) async throws {
         guard let reports else { return }
         try await prepare()
-        // Another site may have written in between.
+        // Retry, because another site may push between the fetch and the push.
         for attempt in 1...3 {
             let head = "refs/heads/\(reports)"
             await tryOrLog { try await git(["fetch", "--quiet", "--no-tags", remote.url, "+\(head):\(head)"]) }
@@ -102,12 +104,13 @@ struct GitOrderTransport: OrderTransport {
 
     private func prepare() async throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        // A Git that was killed leaves locks and half a pack behind. Nobody else works here: the agent has a lock of its own.
+        // Remove the lock files and partial packs that a killed Git process has left. This is safe, because the agent
+        // holds a lock that keeps other processes out of this folder.
         for path in try FileManager.default.subpathsOfDirectory(atPath: folder)
         where path.hasSuffix(".lock") || path.contains("/tmp_") {
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(path)") }
         }
-        // Does no harm to one that is there, and mends one that was never finished.
+        // `git init` is harmless in an existing repository, and repairs an incomplete one.
         try await git(["init", "--quiet", "--bare"])
     }
 
@@ -127,7 +130,7 @@ struct GitOrderTransport: OrderTransport {
         variables: [String: String] = [:],
         into file: String? = nil
     ) async throws -> Data {
-        // Nobody is there to be asked for a password.
+        // The agent runs unattended, so Git must not prompt for a password.
         var environment = Environment.inherit.updating([
             "GIT_DIR": folder, "GIT_TERMINAL_PROMPT": "0", "GIT_AUTHOR_NAME": "evenkeel",
             "GIT_AUTHOR_EMAIL": "agent@evenkeel",
@@ -138,7 +141,8 @@ struct GitOrderTransport: OrderTransport {
         for (name, value) in variables.merging(remote.variables, uniquingKeysWith: { $1 }) {
             environment = environment.updating([.init(stringLiteral: name): value])
         }
-        // A server may send without an end, or nothing any more. The shell counts in blocks of 512 bytes.
+        // Limit the file size and the time, because a server may send endlessly or stall. `ulimit -f` counts blocks of
+        // 512 bytes.
         let limits =
             "ulimit -f \(maxFileBytes / 512) && exec timeout 1h git \"$@\"" + (file == nil ? "" : " >\"$OUTPUT\"")
         var platform = PlatformOptions()

@@ -1,29 +1,32 @@
 import Foundation
 
-/// How Git is told of a repository. Everybody on a machine can read the arguments of its processes, so a password or token in
-/// the URL goes into Git's environment, which only its own user can read.
+/// The URL, options and environment for running Git against a remote. A password or token moves from the URL into the
+/// environment, because all local users can read process arguments.
 struct GitRemote {
-    /// Without a user or a password.
+    /// The URL without user name and password.
     private(set) var url: String
-    /// What `git` gets before its command.
+    /// The options that come before the Git subcommand.
     let options: [String]
     private(set) var variables: [String: String]
 
-    /// Answers as gitcredentials(7) asks for it.
+    /// A credential helper (gitcredentials(7)) that answers from the environment.
     private static let credentialHelper =
         #"!f() { test "$1" != get || printf 'username=%s\npassword=%s\n' "$EVENKEEL_USER" "$EVENKEEL_PASSWORD"; }; f"#
 
     init(_ rawURL: String) {
-        // A clean-up that Git leaves to the background would work on in the folder while the next look clears its locks.
+        // Do not let `git gc` run in the background. The agent removes leftover Git lock files at its next poll, and
+        // `git gc` could still be using them.
         var settings = ["core.hooksPath=/dev/null", "gc.autoDetach=false"]
         (url, variables) = (rawURL, [:])
         if var parts = URLComponents(string: rawURL), ["http", "https"].contains(parts.scheme), let user = parts.user {
             variables = ["EVENKEEL_USER": user, "EVENKEEL_PASSWORD": parts.password ?? ""]
             if parts.password == nil {
-                // The name is a token, or a user whose password one of the machine's own helpers has. Those are asked first.
+                // The URL has a user name but no password. Either the name is an access token, or a credential helper
+                // in the user's Git configuration has the password. Git tries those helpers before Evenkeel's own
+                // helper.
                 variables.merge(Self.setting("credential.username", user)) { $1 }
             } else {
-                // The empty one forgets those that the machine's own settings name.
+                // An empty value disables the helpers that are configured on this machine.
                 settings.append("credential.helper=")
             }
             settings.append("credential.helper=\(Self.credentialHelper)")
@@ -33,7 +36,7 @@ struct GitRemote {
         options = settings.flatMap { ["-c", $0] }
     }
 
-    /// A setting in the environment, after those that are there already (git-config(1), from Git 2.31 on).
+    /// Adds a Git setting through the environment, after any existing ones (git-config(1), since Git 2.31).
     private static func setting(_ key: String, _ value: String) -> [String: String] {
         let index = ProcessInfo.processInfo.environment["GIT_CONFIG_COUNT"].flatMap { Int($0) } ?? 0
         return ["GIT_CONFIG_COUNT": "\(index + 1)", "GIT_CONFIG_KEY_\(index)": key, "GIT_CONFIG_VALUE_\(index)": value]

@@ -4,22 +4,22 @@ import HTTP
 import Monitoring
 import Support
 
-/// A folder that any web server shows. Its file `orders.txt` names the orders and bundles in it, one a line. Reports are put
-/// there by PUT.
+/// Fetches signed orders from a folder on a web server, and uploads reports with PUT. The file `orders.txt` in that
+/// folder lists one file on each line: an order, or a bundle (an archive with an order and its files).
 struct HTTPOrderTransport: OrderTransport {
-    /// Ends with a slash.
+    /// The URL of the folder, with a trailing slash.
     let url: String
-    /// Where reports go, with a slash at its end; nil for none.
+    /// The URL for reports, with a trailing slash. Nil for no reports.
     let reports: String?
-    /// For bundles that are on their way, and orders that have not changed.
+    /// The local folder for partly downloaded bundles and cached orders.
     let folder: String
     let client: HTTPClient
 
     static let indexFileName = "orders.txt"
-    /// Of the index, in bytes.
     private static let maxIndexBytes = 1 << 20
     private static let requestTimeout = Duration.seconds(600)
-    /// One that takes longer is gone on with at the next look.
+    /// The timeout for downloading a bundle (an archive with an order and its files). After a timeout, the download
+    /// continues at the next poll.
     private static let bundleTimeout = Duration.seconds(3600)
 
     // MARK: Orders
@@ -39,7 +39,7 @@ struct HTTPOrderTransport: OrderTransport {
         return found
     }
 
-    /// No name leads out of the folder, or needs to be escaped.
+    /// True if the file name cannot point outside the orders folder, and needs no escaping in a URL.
     private static func isSafeName(_ name: String) -> Bool {
         !name.hasPrefix(".") && name.utf8.count <= 200
             && name.utf8.allSatisfy { byte in
@@ -49,7 +49,7 @@ struct HTTPOrderTransport: OrderTransport {
             }
     }
 
-    /// An order as the server has it, sent again only where it has changed.
+    /// Fetches an order. Uses its ETag to download it again only if it has changed.
     private func fetchCached(_ name: String) async throws -> Data {
         let (file, tagFile) = ("\(folder)/\(name)", "\(folder)/\(name).tag")
         let cached = FileManager.default.contents(atPath: file)
@@ -67,7 +67,7 @@ struct HTTPOrderTransport: OrderTransport {
         guard response.status == 200 else { throw statusError(name, response.status) }
         let text = Data(response.bytes)
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        // The tag goes first: an old file never stands beside a new tag.
+        // Remove the ETag first, so that a crash never leaves a file with the wrong ETag.
         tryOrLog { try FileManager.default.removeItem(atPath: tagFile) }
         try text.write(to: URL(fileURLWithPath: file), options: .atomic)
         if let new = response.head.headers["etag"] { try Data(new.utf8).write(to: URL(fileURLWithPath: tagFile)) }
@@ -100,7 +100,7 @@ struct HTTPOrderTransport: OrderTransport {
 
     // MARK: Bundles
 
-    /// The beginning of a bundle; the server's rest is not waited for. Nil where it is no bundle.
+    /// Reads the order at the start of a bundle, without downloading the rest. Nil if the file is not a bundle.
     private func orderText(of name: String) async throws -> Data? {
         try await withUserErrors(url + name) {
             try await client.stream(HTTPRequest(.GET, url + name, timeout: Self.requestTimeout)) { head, body in
@@ -120,14 +120,15 @@ struct HTTPOrderTransport: OrderTransport {
         }
     }
 
-    /// What a bundle with this order may have, in bytes.
+    /// The maximum size of a bundle that contains this order.
     private func maxBundleBytes(of text: Data) throws -> Int {
         let files = try SignedDocument(fileContents: text).read(Order.self).allFiles
-        // Each file has a header, and is filled up to whole blocks; some programs end an archive with 10 kB of nothing.
+        // In a tar archive, each file also needs a header and padding. Some tar programs also end the archive with 10
+        // kB of zeros.
         return files.reduce(text.count + (32 << 10)) { $0 + $1.bytes + 2 * TarHeader.size }
     }
 
-    /// Goes on where it was when the connection was lost.
+    /// Downloads a bundle. Resumes an interrupted download.
     private func download(_ name: String, size: Int) async throws -> AgentOrderBundle {
         let path = "\(folder)/\(name)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
@@ -141,7 +142,7 @@ struct HTTPOrderTransport: OrderTransport {
         let request = HTTPRequest(.GET, url + name, headers: range, timeout: Self.bundleTimeout)
         try await withUserErrors(url + name) {
             try await client.stream(request) { head, body in
-                // All of it was there.
+                // Status 416 means that the file is already complete.
                 if head.status == 416 { return }
                 guard [200, 206].contains(head.status) else { throw statusError(name, head.status) }
                 if head.status == 200 {

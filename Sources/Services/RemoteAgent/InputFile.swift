@@ -4,9 +4,10 @@ import Support
 import SystemPackage
 
 extension InputProtocol where Self == FileDescriptorInput {
-    /// What a program reads from its standard input, out of a file without a name.
+    /// Provides a child process's standard input from an unnamed temporary file.
     ///
-    /// Subprocess ends this process if the other one ends before it has read all from a pipe, as it does when a run is stopped.
+    /// A pipe is not safe here. If the child exits before it has read the whole pipe, the Subprocess library ends the
+    /// Evenkeel process. A child does exit early when a run is stopped.
     static func file(of data: Data) throws -> Self {
         let path = FileManager.default.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path
         let file = try FileDescriptor.open(

@@ -1,10 +1,12 @@
 import ClusterModel
 
-/// What an agent keeps of its last report, to know whether the next one needs a file of its own.
+/// Digests of the agent's last report. The agent compares them with those of the next report, to decide whether that
+/// report needs a new file.
 struct LastAgentReportHashes: Codable {
-    /// Of what the desk still needs when later reports are there: the order, the run, and what is told only once.
+    /// The digest of the parts that must not be overwritten by a later report: the order, the run, and one-time
+    /// messages.
     var historyDigest: String
-    /// Of all but the time and the figures of availability, which always change.
+    /// The digest of the whole report, except its number, its time and the availability figures, which always change.
     var contentDigest: String
     var at: Instant
 

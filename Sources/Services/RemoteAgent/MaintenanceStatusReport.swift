@@ -1,26 +1,28 @@
 package import ClusterModel
 import Execution
 
-/// How unattended maintenance stands at a site. Only its reasons can have names of nodes and workloads.
+/// The status of a site's scheduled maintenance, for the report that leaves the site. Names of nodes and workloads may
+/// appear only in the texts that give a reason.
 package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
-    /// One entry of the standing order.
+    /// The status of one of the scheduled maintenances that a signed order has set up at the site.
     package struct Entry: Hashable, Sendable, Codable {
         package var name: String
-        /// How its last window has ended, as `evenkeel status --output json` has it; nil before the first one.
+        /// The result of the last maintenance window, as in `evenkeel status --output json`. Nil before the first
+        /// window.
         package var outcome: String?
-        /// When that was.
+        /// When the last maintenance window ended.
         package var at: Instant?
-        /// Why that window has failed, or was only partly done.
+        /// The reason why the work in the last maintenance window failed or was only partly done.
         package var reason: String?
         package var nodesDone: Int?
         package var nodesLeft: Int?
-        /// How many of its last windows in a row had work, and did no node.
+        /// How many of the latest maintenance windows in a row had nodes to maintain, but finished none of them.
         package var windowsWithoutProgress = 0
-        /// When all of its nodes were up to date last.
+        /// The last time when all nodes of this maintenance were up to date.
         package var lastSuccess: Instant?
-        /// Why nothing is done in a window that is open now.
+        /// The reason why no maintenance runs although a maintenance window is open now.
         package var blockedReason: String?
-        /// That is because a person has paused the entry or its run.
+        /// True if nothing runs because a user paused the maintenance or its run.
         package var isPaused = false
 
         private enum CodingKeys: String, CodingKey {
@@ -31,14 +33,16 @@ package struct MaintenanceStatusReport: Hashable, Sendable, Codable {
     }
 
     package var entries: [Entry] = []
-    /// Notices that a hook has not taken yet. Their texts stay at the site.
+    /// The number of notifications that are not yet delivered to a hook (a webhook or command). The report has only the
+    /// number, and the texts stay at the site.
     package var undeliveredNotices = 0
-    /// Why the last look could not do all that was due.
+    /// The reason why the scheduler could not do all the maintenance that was due at its last check.
     package var failure: String?
 }
 
 extension MaintenanceStatusReport {
-    /// Entries that were removed or revoked are not in it: nothing could ever mend their last outcome.
+    /// Builds the report from the scheduler's record. Omits maintenances that were removed or revoked: they never run
+    /// again, so their last result would stay in the report forever.
     init(_ record: MaintenanceRecord) {
         entries = (record.accountedUntil ?? [:]).keys.sorted().map { Entry($0, in: record) }
         undeliveredNotices = record.notices?.count ?? 0

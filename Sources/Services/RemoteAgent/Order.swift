@@ -1,53 +1,57 @@
 package import ClusterModel
 import Foundation
 
-/// What a site is to do, written where nobody can reach that site from.
+/// An instruction for the Evenkeel agent at a closed site (a site that accepts no connections from outside). The order
+/// is written and signed outside the site.
 package struct Order: Hashable, Sendable, Codable {
     package enum Action: String, Hashable, Sendable, Codable, CaseIterable {
-        /// Carries the plan out.
+        /// Executes the plan.
         case run
         case pause, resume, abort
-        /// Looks at the cluster's health and reports it.
+        /// Checks the cluster's health and reports it.
         case check
-        /// Replaces the agent's program by the one that comes with the order.
+        /// Replaces the agent's executable with the one in the order.
         case renew
-        /// Does a maintenance in each window, until another order says otherwise.
+        /// Sets up recurring maintenance, called a standing order. The agent runs it in each maintenance window, until
+        /// a later order replaces or revokes it.
         case maintain
-        /// Ends what the last order to `maintain` has begun.
+        /// Ends the recurring maintenance that a `maintain` order has set up.
         case revoke
 
-        /// Such an order starts nothing, so it is followed also when it comes late.
+        /// True for pause, abort and revoke. Such an order starts nothing, so it is executed even if it arrives late.
         package var isStopOrder: Bool { stopsRun || self == .revoke }
 
         var stopsRun: Bool { self == .pause || self == .abort }
 
-        /// An earlier order to pause or abort cannot have meant the work of such an order.
+        /// True if the order starts work. An older pause or abort order does not apply to that work.
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
     }
 
     package var apiVersion = "evenkeel/v1"
     package var kind = "Order"
-    /// Rises from order to order: a site never takes one again.
+    /// The order's serial number, which increases with each order. A site never accepts the same number twice, except
+    /// for pause, abort and revoke orders.
     package var serial: Int
     package var action: Action
-    /// What tells the cluster from all others; see `identity` in a site's reports.
+    /// The ID of the target cluster. A site's reports show it as `identity`.
     package var cluster: String
-    /// A site takes the order only between these moments. One that only stops has no end.
+    /// A site accepts the order only between `notBefore` and `notAfter`. Pause, abort and revoke orders do not expire.
     package var notBefore: Instant?
     package var notAfter: Instant
-    /// The plan file's text, with its playbook in it; only to `run`.
+    /// The text of the plan file, including its playbook. Only for `run`.
     package var plan: String?
-    /// Only to `maintain`.
+    /// The scheduled maintenances. Only for `maintain`.
     package var standing: ScheduledMaintenanceAgentOrder?
-    /// Only to `maintain`: when the standing order ends by itself; nil for never.
+    /// When the recurring maintenance of a `maintain` order ends. Nil if it never ends, and for other actions.
     package private(set) var until: Instant?
-    /// What the plan's playbook brings to the nodes; to `renew`, the new program; nil for nothing.
+    /// The files that the plan's playbook uploads or, for `renew`, the new executable. Nil if there are none.
     package var files: [AgentOrderAttachment]?
-    /// Only to `run`: the release of Evenkeel that carries the plan out, where the site may not have it yet.
+    /// The Evenkeel executable that must execute the plan, in case the site does not have that version. Only for `run`.
     package var program: AgentOrderAttachment?
-    /// Seconds in which a new program must report.
+    /// For a self-update: the seconds that the new executable has to send its first report. Otherwise the agent keeps
+    /// the old executable.
     package var trialSeconds: Int?
-    /// Why, for people.
+    /// A free-text explanation for people.
     package var note: String?
 
     package init(
@@ -65,15 +69,16 @@ package struct Order: Hashable, Sendable, Codable {
         self.files = files
     }
 
-    /// Older agents would pass over `until` and never stop. They refuse this version.
+    /// The `apiVersion` of orders that have the field `until`. Older agents do not know `until`, and would repeat the
+    /// maintenance forever. The new `apiVersion` makes them reject the order.
     fileprivate static let versionWithEnd = "evenkeel/v2"
 
-    /// Gives a standing order its end.
+    /// Sets the time at which the recurring maintenance of a `maintain` order ends.
     package mutating func setExpiry(at moment: Instant) {
         (until, notAfter, apiVersion) = (moment, min(notAfter, moment), Self.versionWithEnd)
     }
 
-    /// How long the order counts, for people.
+    /// Describes how long the order is valid.
     package var validityText: String {
         if action.isStopOrder { return "valid until a later order starts work" }
         guard action == .maintain else { return "valid until \(notAfter)" }
@@ -81,30 +86,30 @@ package struct Order: Hashable, Sendable, Codable {
     }
 }
 
-/// Why a site does not follow an order, in one line.
+/// The reason why a site rejects an order, in one line.
 package struct AgentOrderRejectedError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String
-    /// The same order may be good at another time.
+    /// True if the same order may be accepted later.
     package var isTemporary: Bool
 
     package init(_ description: String, isTemporary: Bool = false) {
         (self.description, self.isTemporary) = (description, isTemporary)
     }
 
-    /// - Parameter last: that of the last order.
+    /// - Parameter last: the serial number of the last accepted order.
     init(usedSerial last: Int) {
         self.init("its serial number was used already: make the order again with `--serial \(last + 1)`")
     }
 }
 
 extension Order {
-    /// What a site knows when an order comes.
+    /// The state of a site against which an order is validated.
     package struct ValidationContext: Hashable, Sendable {
-        /// Of the last order that was taken; 0 before the first.
+        /// The serial number of the last accepted order. 0 before the first.
         package var lastSerial: Int
         package var cluster: String
         package var now: Instant
-        /// The latest moment that this site has ever seen.
+        /// The latest clock time that the site has seen.
         package var latestSeenTime: Instant
 
         package init(lastSerial: Int, cluster: String, now: Instant, latestSeenTime: Instant) {
@@ -114,15 +119,17 @@ extension Order {
 
     package static let defaultTrialSeconds = 600
 
-    /// All files that come with it.
+    /// All files that come with the order.
     package var allFiles: [AgentOrderAttachment] { (files ?? []) + [program].compactMap { $0 } }
 
-    /// So far a clock may be set back without being wrong.
+    /// How far the site's clock may be behind the latest time that the agent has seen. Beyond this, the clock counts as
+    /// wrong.
     private static let clockTolerance = Duration.seconds(300)
 
-    /// Of an order that only stops, the agent's record judges the serial number; see `AgentRecord.awaits`.
+    /// Checks that the site may accept the order. For pause, abort and revoke orders, the serial number is not checked
+    /// here: `AgentState.isPending` does that.
     ///
-    /// - Throws: `OrderRefusal`.
+    /// - Throws: `AgentOrderRejectedError`.
     package func validate(_ site: ValidationContext) throws(AgentOrderRejectedError) {
         guard ["evenkeel/v1", Self.versionWithEnd].contains(apiVersion), kind == "Order" else {
             throw AgentOrderRejectedError("is an order of a newer release: renew Evenkeel at the site")

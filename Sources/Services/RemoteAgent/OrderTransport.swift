@@ -3,34 +3,34 @@ import Foundation
 import HTTP
 import Support
 
-/// An order as it came, before anything of it is believed.
+/// A fetched order whose signatures are not yet verified.
 struct UnverifiedAgentOrder: Sendable {
-    /// Of its file.
+    /// The name of the order's file.
     var name: String
     /// The order with its signatures.
     var text: Data
-    /// The bundle that it came in; nil where it came alone.
+    /// The archive that contains the order and its files. Nil if the order came as a plain file.
     var bundle: IncomingAgentOrderBundle?
 }
 
-/// Files that came with an order, fetched only once the order is believed.
+/// The files of an order. They are fetched only after the order is verified.
 struct IncomingAgentOrderBundle: Sendable {
     var fetch: @Sendable () async throws -> AgentOrderBundle
 }
 
-/// Brings orders in, and reports out. Only this side ever connects.
+/// Fetches orders and delivers reports. All connections are outbound from the site.
 protocol OrderTransport: Sendable {
-    /// Every order that lies there.
+    /// Fetches all orders that the source has.
     func orders() async throws -> [UnverifiedAgentOrder]
-    /// Leaves a file where the other side finds it, under the site's own folder.
+    /// Delivers a file to the destination for reports. `path` starts with the site's folder.
     func deliver(_ data: Data, as path: String) async throws
 }
 
-/// Chooses the way by what `orders.from` names.
+/// Chooses the transport that matches `orders.from`.
 enum OrderTransportFactory {
     /// - Parameters:
-    ///   - folder: for the agent's own copies.
-    ///   - authorities: a file of certificate authorities that are trusted besides the machine's; nil for none.
+    ///   - folder: the folder for the agent's local copies.
+    ///   - authorities: a file with additional CA certificates. Nil for none.
     static func make(
         _ settings: RemoteAgentSettings,
         from: String,
@@ -61,7 +61,7 @@ enum OrderTransportFactory {
     }
 }
 
-/// A folder: a share, or a stick that somebody carries.
+/// Exchanges orders and reports through a folder, such as a network share or a USB drive.
 struct FolderOrderTransport: OrderTransport {
     let from: String
     let reports: String?
@@ -69,11 +69,11 @@ struct FolderOrderTransport: OrderTransport {
     func orders() async throws -> [UnverifiedAgentOrder] {
         let folder = URL(fileURLWithPath: from)
         let keys: [URLResourceKey] = [.isRegularFileKey, .fileSizeKey]
-        // A stick that is not there has no orders.
+        // A missing folder, such as an unplugged USB drive, has no orders.
         let files =
             tryOrLog { try FileManager.default.contentsOfDirectory(at: folder, includingPropertiesForKeys: keys) } ?? []
         return files.sorted { $0.path < $1.path }.compactMap { file in
-            // Links may lead anywhere.
+            // Skip symbolic links, because they could point anywhere.
             guard let values = tryOrLog({ try file.resourceValues(forKeys: Set(keys)) }), values.isRegularFile == true
             else {
                 return nil
@@ -91,7 +91,7 @@ struct FolderOrderTransport: OrderTransport {
             return UnverifiedAgentOrder(name: file.lastPathComponent, text: data)
         case "bundle":
             let bundle = AgentOrderBundle(path: file.path)
-            // One that is still being copied has no whole order yet, or will be read again.
+            // Skip a bundle that is still being copied. The next poll reads it again.
             guard let text = tryOrLog({ try bundle.orderText() }) else { return nil }
             return UnverifiedAgentOrder(
                 name: file.lastPathComponent,

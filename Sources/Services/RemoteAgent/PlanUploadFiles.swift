@@ -4,15 +4,15 @@ import Foundation
 package import Planning
 import Support
 
-/// The files that a plan's playbook brings to the nodes, as they are named before anybody has seen the cluster.
+/// The files that a plan's playbook uploads to the nodes, determined without access to the cluster.
 package struct PlanUploadFiles: Sendable {
-    /// Sorted, each once; whole paths, or seen from ``folder``.
+    /// Sorted and unique. Each path is absolute, or relative to ``folder``.
     package let paths: [String]
     /// The playbook's folder.
     package let folder: String
 
-    /// - Parameter folder: what relative paths are seen from.
-    /// - Throws: ``Ports/Objection`` for a file whose name only the site can know.
+    /// - Parameter folder: the folder against which relative paths are resolved.
+    /// - Throws: `UserError` for a file name that depends on a value known only at the site.
     package init(of plan: Plan, in folder: String) throws {
         self.folder = folder
         guard let attached = plan.playbook else {
@@ -42,18 +42,19 @@ package struct PlanUploadFiles: Sendable {
                 }
             }
         }
-        // An input without a value names no file.
+        // Drop the empty path. It appears when an upload path is a playbook input that has no value.
         paths = found.subtracting([""]).sorted()
     }
 
-    /// Where a file lies on this machine.
+    /// The path of a file on this machine.
     package func localPath(of path: String) -> String { Self.localPath(of: path, from: folder) }
 
     private static func localPath(of path: String, from folder: String) -> String {
         path.hasPrefix("/") ? path : "\(folder)/\(path)"
     }
 
-    /// A folder that is not on this machine stands for itself, like a file that only the site has.
+    /// Lists the files of a local folder. If the folder does not exist on this computer, returns just `path`, because
+    /// the folder may exist only at the remote site.
     private static func files(inFolder path: String, from folder: String) throws -> [String] {
         let resolved = localPath(of: path, from: folder)
         guard !path.isEmpty, LocalFolder.exists(at: resolved) else { return [path] }
@@ -62,7 +63,8 @@ package struct PlanUploadFiles: Sendable {
 }
 
 extension AttachedPlaybook {
-    /// The same playbook on a machine where its files were laid into a folder: those with whole paths under `root`.
+    /// A copy of the playbook whose upload paths point to the files that were unpacked in `folder`. An absolute path
+    /// such as `/opt/a` becomes `folder/root/opt/a`.
     func moved(to folder: String) throws -> AttachedPlaybook {
         let playbook = try Playbook.load(file: file, text: text)
         let leading = Set(playbook.distinctSteps.flatMap(\.uploads).compactMap { $0.file.variableNames?.first })
@@ -76,7 +78,7 @@ extension AttachedPlaybook {
         return moved
     }
 
-    /// Where ``moved(to:)`` looks for a file.
+    /// The path at which ``moved(to:)`` expects a file.
     static func unpackedPath(of path: String, in folder: String) -> String {
         path.hasPrefix("/") ? "\(folder)/root\(path)" : "\(folder)/\(path)"
     }

@@ -3,7 +3,7 @@ import LibCrypto
 
 /// A signature of `ssh-keygen -Y sign`, as OpenSSH's PROTOCOL.sshsig describes it, by an Ed25519 key.
 struct SSHSignature {
-    /// The whole public key in SSH's own form, by which it is found among those who may sign.
+    /// The signer's public key in SSH wire format, for the search in `allowed_signers`.
     let signer: [UInt8]
     private let key: Ed25519PublicKey
     private let namespace: [UInt8]
@@ -13,7 +13,7 @@ struct SSHSignature {
     private static let magic = Array("SSHSIG".utf8)
     private static let algorithm = Array("ssh-ed25519".utf8)
 
-    /// - Returns: nil for a broken signature, and for one by another kind of key.
+    /// - Returns: nil for a malformed signature, or one with another key type.
     init?(armour: String) {
         let lines = armour.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
@@ -30,7 +30,8 @@ struct SSHSignature {
         (self.signer, self.key, self.namespace, self.hash, self.signature) = (signer, key, namespace, hash, proof)
     }
 
-    /// The key of a signature as `ssh-keygen -l` names it, of whichever kind the key is; nil for a broken signature.
+    /// The fingerprint of the signing key, as `ssh-keygen -l` prints it, for any key type. Nil for a malformed
+    /// signature.
     static func fingerprint(armour: String) -> String? {
         let lines = armour.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("-----") }
         guard let data = Data(base64Encoded: lines.joined()) else { return nil }
@@ -40,7 +41,7 @@ struct SSHSignature {
         return "SHA256:\(digest.prefix { $0 != "=" })"
     }
 
-    /// Whether it is for these bytes, and for this purpose.
+    /// True if the signature is valid for this message and this namespace.
     func isValid(for message: Data, as purpose: String) -> Bool {
         let digest: [UInt8]
         switch String(decoding: hash, as: UTF8.self) {
@@ -54,7 +55,7 @@ struct SSHSignature {
     }
 }
 
-/// Numbers and strings as SSH writes them (RFC 4251, section 5).
+/// Reads numbers and strings in SSH wire format (RFC 4251, section 5).
 struct SSHSignatureWireReader {
     private var rest: ArraySlice<UInt8>
 

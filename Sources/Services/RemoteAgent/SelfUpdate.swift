@@ -1,27 +1,30 @@
 import Foundation
 import Support
 
-/// The program that an order has put in place of the installed one. The installed file is never touched: it starts the new
-/// one, and takes over again where that is gone, or where a person has installed another release since.
+/// Manages a newer Evenkeel executable that a signed order has delivered.
+///
+/// The executable that the user installed is never overwritten. At startup, it hands control to the delivered
+/// executable. It does not hand over if the delivered file is missing, or if the user has since installed another
+/// version.
 package struct SelfUpdate: Sendable {
-    /// Which program is in use.
+    /// Records which delivered executable is in use.
     private struct SelectedExecutable: Codable {
         var sha256: String
-        /// The release that was installed then.
+        /// The version of the user-installed Evenkeel at the time when the delivered executable was selected.
         var installed: String
     }
 
     private let folder: String
-    /// The installed release.
     private let installedVersion: String
-    /// The digest of the program that is at work; nil for the installed one.
+    /// The digest of the delivered executable that this process runs. Nil if the process runs the executable that the
+    /// user installed.
     private let runningDigest: String?
 
     private static let (ownName, installedName) = ("EVENKEEL_RENEWED", "EVENKEEL_INSTALLED")
 
     /// - Parameters:
-    ///   - folder: for programs that came with orders.
-    ///   - release: of this program.
+    ///   - folder: the folder for executables that came with orders.
+    ///   - release: the version of the running executable.
     package init(in folder: String, release: String) {
         self.folder = folder
         let variables = ProcessInfo.processInfo.environment
@@ -38,23 +41,26 @@ package struct SelfUpdate: Sendable {
         }
     }
 
-    /// The digest of the program that starts from now on; nil for the installed one.
+    /// The digest of the delivered executable to use at the next start. Nil if the executable that the user installed
+    /// is to be used.
     var selectedDigest: String? { selection.flatMap { $0.installed == installedVersion ? $0.sha256 : nil } }
 
-    /// From now on this program starts, even after a power failure amid this very step.
+    /// Selects this executable for all future starts. The change is atomic, even if the power fails.
     func select(_ digest: String) throws {
         try AtomicFile.write(
             try JSONEncoder().encode(SelectedExecutable(sha256: digest, installed: installedVersion)),
             to: selectionFile
         )
-        // The one that is at work now is still needed until it ends.
+        // Delete all other executables, but keep the one that this process runs. The process needs that file until it
+        // exits.
         let kept = [digest, runningDigest, URL(fileURLWithPath: selectionFile).lastPathComponent]
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where !kept.contains(name) {
             tryOrLog { try FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
         }
     }
 
-    /// Goes on as the program that is to be in use. Returns where that is this one already, or where it cannot be started.
+    /// Replaces this process with the selected executable. Returns only if none is selected, if this process already
+    /// runs it, or if it cannot be started.
     package func execSelected(_ arguments: [String]) {
         guard let selectedDigest, selectedDigest != runningDigest else { return }
         setenv(Self.ownName, selectedDigest, 1)

@@ -2,11 +2,11 @@ package import Foundation
 import LibCrypto
 import Support
 
-/// A JSON text with signatures below it, as `ssh-keygen -Y sign` makes them: one file that can be carried.
+/// A JSON document followed by its `ssh-keygen -Y sign` signatures, in one file.
 package struct SignedDocument: Hashable, Sendable {
     /// The bytes that were signed.
     package let payload: Data
-    /// Each in its armour.
+    /// The signatures, each with its BEGIN and END lines.
     package private(set) var signatures: [String]
 
     private static let begin = "-----BEGIN SSH SIGNATURE-----"
@@ -14,7 +14,7 @@ package struct SignedDocument: Hashable, Sendable {
 
     package init(payload: Data, signatures: [String] = []) { (self.payload, self.signatures) = (payload, signatures) }
 
-    /// - Throws: `OrderRefusal` where something else stands among the signatures.
+    /// - Throws: `AgentOrderRejectedError` if there is other text between the signatures.
     package init(fileContents: Data) throws(AgentOrderRejectedError) {
         guard let first = fileContents.range(of: Data(Self.begin.utf8)) else {
             self.init(payload: fileContents)
@@ -37,10 +37,10 @@ package struct SignedDocument: Hashable, Sendable {
 
     package var fileContents: Data { payload + Data(signatures.joined().utf8) }
 
-    /// The SHA-256 of the payload identifies the text. It does not depend on the signatures.
+    /// The SHA-256 digest of the payload, which identifies the document regardless of its signatures.
     var digest: String { SHA256.digest(of: payload).hexadecimal }
 
-    /// Reads what was signed.
+    /// Decodes the payload. Does not verify the signatures.
     package func read<Value: Decodable>(_ type: Value.Type) throws(AgentOrderRejectedError) -> Value {
         do { return try JSONDecoder().decode(type, from: payload) } catch {
             DebugLog.dropped(error)

@@ -10,8 +10,8 @@ extension SiteAgent {
 
     // MARK: Before an order is taken
 
-    /// Lays the order's files down here, each checked against the signed order, and brings them to the nodes: nothing has
-    /// left service yet, and everything can be done again.
+    /// Unpacks the order's files, verifies each file against the signed order, and uploads the files to the nodes. No
+    /// node is drained at this point, and the method is safe to repeat.
     func prepareFiles(of verified: VerifiedAgentOrder) async throws {
         let (order, files) = (verified.order, verified.order.files ?? [])
         if order.action == .renew {
@@ -47,14 +47,14 @@ extension SiteAgent {
         }
     }
 
-    /// The names that were replaced in each of this agent's snapshots.
+    /// The mappings between real and anonymous names, one for each snapshot that this agent took.
     func replacedNames() throws -> [AnonymizedNameMap] {
         try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasPrefix(Self.namesPrefix) }
             .compactMap { FileManager.default.contents(atPath: "\(folder)/\($0)") }
             .compactMap { AnonymizedNameMap(text: String(decoding: $0, as: UTF8.self)) }
     }
 
-    /// A plan that was made from one of this agent's snapshots gets the names back that were replaced there.
+    /// Restores the real names in a plan that was made from one of this agent's anonymous snapshots.
     private func restoringRealNames(_ source: LoadedPlan) throws -> LoadedPlan {
         guard let moment = source.plan.anonymizedAt else { return source }
         if let names = try replacedNames().first(where: { $0.at == moment }) { return try source.restored(with: names) }
@@ -70,7 +70,7 @@ extension SiteAgent {
 
     // MARK: Following
 
-    /// - Returns: whether the agent's program was replaced.
+    /// - Returns: true if the agent's executable was replaced.
     func execute(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws -> Bool {
         var result: AgentCommandRunner.CommandResult?
         switch work.order.action {
@@ -82,7 +82,8 @@ extension SiteAgent {
         case .pause: result = try await pause(by: work.order)
         case .resume: result = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
         case .abort:
-            // A person at the site may have started the process that is at work.
+            // A run is still active, for example one that a user at the site has started. Pause the run before aborting
+            // it.
             if try await status()?.state == "running" { _ = try await pause(by: work.order, waits: true) }
             result = try await program.run(["abort", "--quiet"] + program.options)
         case .check:
@@ -102,7 +103,8 @@ extension SiteAgent {
             record.revocation = nil
         case .revoke: _ = try await stopWork(by: work.order, &record)
         }
-        // How a run ended stands in its own record; one that could not even begin has none.
+        // A run records its own failure. So add the failure to the agent's report only if the command did not start or
+        // resume a run.
         if let failure = result?.failure, try await status()?.marker == work.runBefore {
             record.addFailure(work.name, failure)
             record.needsSnapshot = work.order.action == .run
@@ -110,38 +112,43 @@ extension SiteAgent {
         return false
     }
 
-    /// This process died amid an order. What a person has paused stays so.
+    /// Continues an order that the previous agent process was executing when it died. A run that a user has paused
+    /// stays paused.
     func resumeInterrupted(_ work: AgentState.OrderInProgress, _ record: inout AgentState) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Whoever pauses the run from here on is a person.
+        // Older agents set this flag when they paused a run in order to exit. Clear it, so that a later pause counts as
+        // a user's pause.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == "person"
         let mayResume = ["service", "crash"].contains(now?.stoppedBy) || wasInterrupted
         switch (work.order.action, now?.state) {
         case (.run, _) where hasBegun && mayResume, (.resume, _) where hasBegun && mayResume:
-            // An order to stop may have come while no agent was there.
+            // A pause or abort order may have arrived while the agent was down. In that case, do not resume the run.
             let stops = await stopOrders(among: await tryOrLog { try await transport.orders() } ?? [], record)
             if stops.contains(where: \.order.action.stopsRun) { return }
             _ = try await withStopOrderPolling(&record, ["resume", "--quiet"] + program.options)
         case (.run, "running") where hasBegun, (.resume, "running") where hasBegun:
-            // The run has outlived the agent.
+            // The agent has died, but the child process that executes the run is still alive. Wait until that process
+            // ends.
             _ = try await withStopOrderPolling(&record, ["status", "--wait"] + program.stateOptions)
-            // It may have died meanwhile.
+            // The run's process may have crashed during the wait. In that case, resume the run.
             if let work = record.work, try await status()?.stoppedBy == "crash" {
                 try await resumeInterrupted(work, &record)
             }
         case (.run, _) where hasBegun, (.resume, _) where hasBegun, (.abort, "aborted"), (.abort, "finished"): return
         default:
             _ = try await execute(work, &record)
-            // The process of the agent before may have begun the run only now, and has kept this one from it.
+            // The command above fails if a child process of the previous agent has just started the same run. In that
+            // case, follow that run.
             guard [.run, .resume].contains(work.order.action), let after = try await status() else { return }
             if after.state == "running", after.marker != work.runBefore { try await resumeInterrupted(work, &record) }
         }
     }
 
-    /// A run that has stopped may need its files once more.
+    /// Removes the unpacked files of orders, but only after the run has finished or was aborted. A halted run may need
+    /// them again.
     func removeFilesIfRunEnded() async throws {
         guard let state = try await status()?.state, ["finished", "aborted"].contains(state) else { return }
         for name in try FileManager.default.contentsOfDirectory(atPath: folder) where name.hasPrefix("files-") {

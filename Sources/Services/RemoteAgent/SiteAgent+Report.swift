@@ -9,12 +9,15 @@ import Support
 extension SiteAgent {
     func status() async throws -> AgentCommandRunner.RunStatusOutput? { try await program.status() }
 
-    /// Each report is a commit in a repository, so one without news is sent only this often.
+    /// The minimum interval between two reports with the same content, if reports go to a Git repository. Each report
+    /// creates a commit there.
     private static let commitInterval = Duration.seconds(1800)
 
-    /// Kept in a folder until it has gone out: a network that is away costs nothing.
+    /// Writes a report to the outbox folder and delivers it. A report stays in the outbox until it is delivered, so a
+    /// network outage loses nothing.
     ///
-    /// It replaces the report before, unless that one has something that the desk still needs.
+    /// The new report overwrites the previous report, unless the previous one has information that the receiver still
+    /// needs.
     func sendReport(_ record: inout AgentState) async throws {
         let outbox = "\(folder)/outbox"
         try FileManager.default.createDirectory(atPath: outbox, withIntermediateDirectories: true)
@@ -80,7 +83,8 @@ extension SiteAgent {
         return report
     }
 
-    /// - Parameter pause: a person's pause of a run that was waiting, which the run's own record does not have.
+    /// - Parameter pause: set if a user has paused a run that had already stopped, for example until its next
+    ///   maintenance window. The run's own status does not show such a pause.
     private static func runReport(
         _ status: AgentCommandRunner.RunStatusOutput,
         pause: MaintenanceRecord.IdleRunPauseRequest?
@@ -98,11 +102,12 @@ extension SiteAgent {
         return run
     }
 
-    /// A new plan needs the cluster as it is now.
+    /// Takes a cluster snapshot with anonymized names. People outside the site need it to make a new plan.
     ///
-    /// Where that fails, the report says why. Only an order asks again.
+    /// If the snapshot fails, the failure is reported. The agent tries again only if an order requests another
+    /// snapshot.
     ///
-    /// - Parameter report: the number of the report that it belongs to.
+    /// - Parameter report: the number of the report that the snapshot belongs to.
     private func takeSnapshot(
         of status: AgentCommandRunner.RunStatusOutput?,
         for report: Int,
@@ -113,17 +118,19 @@ extension SiteAgent {
         let file = "\(outbox)/\(Self.paddedNumber(report))\(SiteReportFolder.snapshotSuffix)"
         let arguments = ["snapshot", "--file", file] + names + program.clusterOptions
         if let failure = try await program.run(arguments).failure {
-            // It was ended with this process: the next one takes the snapshot.
+            // The agent is shutting down. The next agent process takes the snapshot.
             if Task.isCancelled { return }
             record.addFailure("snapshot", failure)
         }
         (record.lastSnapshotRun, record.needsSnapshot) = (status?.marker, nil)
     }
 
-    /// Of the files that say which names a snapshot does not have. They stay here, for plans that are made from it.
+    /// The name prefix of the files that map the anonymized names in a snapshot to the real names. These files stay at
+    /// the site. The agent uses them to restore the real names in a plan that was made from the snapshot.
     static let namesPrefix = "names-"
 
-    /// Reports go first: a snapshot is far larger, and one that the other side does not take must hold up no report.
+    /// Delivers reports before snapshots. A snapshot is much larger, and must not block reports if the receiver rejects
+    /// it.
     private func deliver(from outbox: String) async throws {
         let all = try FileManager.default.contentsOfDirectory(atPath: outbox).sorted()
         for fileName in all.filter({ $0.hasSuffix(".json") }) + all.filter({ !$0.hasSuffix(".json") }) {
@@ -133,16 +140,16 @@ extension SiteAgent {
         }
     }
 
-    /// So that reports sort by their names.
+    /// Pads the number with zeros, so that the file names sort in order.
     private static func paddedNumber(_ report: Int) -> String {
         String(repeating: "0", count: max(0, 8 - String(report).count)) + "\(report)"
     }
 
     // MARK: Availability
 
-    /// What users have had, over the last thirty days, without a name of theirs; nil where nobody has watched.
+    /// The availability of the last 30 days, without workload names. Nil if nothing was monitored.
     ///
-    /// Reckoned once an hour, as it reads everything that was seen.
+    /// The result is cached for an hour, because computing it reads all observations.
     private func availability() async throws -> SiteReport.AvailabilitySummary? {
         let file = "\(folder)/service.json"
         let url = URL(fileURLWithPath: file)
@@ -167,7 +174,7 @@ extension SiteAgent {
             }
         )
         service.coverage = report.totals.coverage
-        // There may be data soon, and where there is none it takes no time to look for it.
+        // Do not cache an empty result. Data may arrive soon, and computing without data is fast.
         if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
         return service
     }

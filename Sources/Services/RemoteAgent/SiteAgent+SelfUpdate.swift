@@ -3,17 +3,20 @@ import Foundation
 import Support
 
 extension SiteAgent {
-    /// An order may bring the program that is to carry it out. That one takes the order then, by its own rules.
+    /// Installs the Evenkeel executable that an order includes. The new executable then validates and executes the
+    /// order itself.
     ///
-    /// - Returns: whether another program is in use now.
-    /// - Throws: ``OrderRefusal`` for a program that does not report.
+    /// - Returns: true if another executable is in use now.
+    /// - Throws: ``AgentOrderRejectedError`` if the new executable fails its test, in which it must start and send a
+    ///   report.
     func installProgram(of verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool {
         guard verified.order.action == .run, let file = verified.order.program, !program.isInUse(file) else {
             return false
         }
         guard let bundle = verified.incoming.bundle else { throw Self.missingProgramError }
         try await bundle.fetch().unpack([(file, program.executablePath(of: file.sha256))])
-        // The new program reads what was refused until now.
+        // Save the agent's state first. The new executable reads that file, so its report includes the orders that were
+        // rejected so far.
         try record.write(to: recordFile)
         do { try await selfUpdate(by: file, of: verified.order, &record) } catch let error as UserError {
             throw AgentOrderRejectedError("\(error)")
@@ -26,12 +29,14 @@ extension SiteAgent {
         isTemporary: true
     )
 
-    /// Tries a new program, and uses it once it has reported. Until then the old one stays, so there is no way back to need.
+    /// Tests a new executable, and switches to it only after it has written a report. The old executable stays in use
+    /// during the test, so no rollback is needed.
     ///
-    /// - Throws: ``Ports/Objection`` where the old one stays.
+    /// - Throws: `UserError` if the test fails and the old executable stays in use.
     func selfUpdate(by file: AgentOrderAttachment, of order: Order, _ record: inout AgentState) async throws {
         let program = self.program
-        // Killed after the switch.
+        // The new executable is already selected: an earlier agent process made the switch, and was killed before it
+        // finished the order.
         if program.selfUpdate.selectedDigest == file.sha256 { return }
         let path = program.executablePath(of: file.sha256)
         let limit = Duration.seconds(order.trialSeconds ?? Order.defaultTrialSeconds)
@@ -42,7 +47,7 @@ extension SiteAgent {
             if let failure = release?.failure { throw UserError("the new program does not start: \(failure)") }
             let arguments = program.arguments.filter { $0 != "--once" } + ["--once", "--trial"]
             let trial = try await withTimeout(limit) { try await program.run(arguments, of: path) }
-            // It has written into the record.
+            // Reload the agent's state, because the new executable has changed the state file.
             record = try AgentState.read(from: recordFile)
             if let failure = trial?.failure { throw UserError("the new program failed: \(failure)") }
             guard release != nil, trial != nil, record.reportNumber > before else {
@@ -55,7 +60,7 @@ extension SiteAgent {
         note("evenkeel: the new program is in use")
     }
 
-    /// - Returns: nil where time was up; what was begun is killed then.
+    /// - Returns: nil after a timeout. The work is then cancelled, which kills its process.
     private func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ work: @escaping @Sendable () async throws -> Value

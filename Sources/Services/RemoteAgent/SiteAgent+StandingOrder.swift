@@ -5,15 +5,18 @@ import Foundation
 import Rollout
 import Support
 
-/// Maintenance under an order that holds until another one revokes it.
+/// Runs scheduled maintenance from a standing order: a signed order that stays in effect until another order revokes
+/// it.
 extension SiteAgent {
-    /// The standing order with its signatures, which are checked again at each look: who may not sign any more has no say here.
+    /// The file with the standing order (the order for recurring maintenance) and its signatures. The signatures are
+    /// verified again at each poll. So a signature stops counting when its signer is removed from the allowed signers.
     private var standingOrderFile: String { "\(folder)/standing.order" }
     private func pendingStandingOrderFile(_ serial: Int) -> String { "\(folder)/standing-\(serial).order" }
 
-    /// Keeps the signed text of an order that is about to be taken.
+    /// Validates an order for recurring maintenance, and saves its signed text in a pending file. Called before the
+    /// agent accepts the order.
     ///
-    /// - Throws: ``OrderRefusal`` where the site could not follow it.
+    /// - Throws: ``AgentOrderRejectedError`` if this site cannot execute the order.
     func savePendingStandingOrder(_ verified: VerifiedAgentOrder) throws {
         guard let standing = verified.order.standing else { throw AgentOrderRejectedError("has no maintenance in it") }
         do {
@@ -26,16 +29,17 @@ extension SiteAgent {
         try AtomicFile.write(verified.text.fileContents, to: pendingStandingOrderFile(verified.order.serial))
     }
 
-    /// Puts an order that was taken in the place of the one before.
+    /// Makes the newly accepted order for recurring maintenance the active one, in place of the previous order.
     func activate(standing order: Order) throws {
         let draft = pendingStandingOrderFile(order.serial)
-        // It is gone where this was done before.
+        // If the file of the pending order is missing, the order has already been activated.
         guard let text = FileManager.default.contents(atPath: draft) else { return }
         try AtomicFile.write(text, to: standingOrderFile)
         try FileManager.default.removeItem(atPath: draft)
     }
 
-    /// The record is written first, so the reports name the revocation also after a crash.
+    /// Revokes the standing order (the order for recurring maintenance). Saves the agent's state first, so that reports
+    /// show the revocation even after a crash.
     func revokeStandingOrder(by order: Order, _ record: inout AgentState) throws {
         guard FileManager.default.fileExists(atPath: standingOrderFile) else { return }
         record.revocation = standingSerial.map {
@@ -45,7 +49,7 @@ extension SiteAgent {
         try FileManager.default.removeItem(atPath: standingOrderFile)
     }
 
-    /// The standing order that was taken last and not revoked. It may have reached its end.
+    /// The last accepted order for recurring maintenance. Nil if it was revoked. An expired order is still returned.
     var standingOrder: Order? { tryOrLog { try readStandingOrder()?.order } }
     var standingSerial: Int? { standingOrder?.serial }
 
@@ -55,7 +59,8 @@ extension SiteAgent {
         return (text, try text.read(Order.self))
     }
 
-    /// What is to be done, each with its windows. The people at the site say when that may be.
+    /// The maintenances of the order, each with its maintenance windows. If the site's own settings define windows, the
+    /// order must not define any.
     private func schedule(_ standing: ScheduledMaintenanceAgentOrder, order: Int) throws -> [ScheduledMaintenance] {
         let entries = try standing.writePlaybooks(to: "\(folder)/standing")
         let site = try maintenance.settings()
@@ -65,9 +70,10 @@ extension SiteAgent {
         return try site.schedule(entries, of: "its settings", order: order, from: time.now)
     }
 
-    /// The entries of the standing order; none after its end or a revocation.
+    /// The maintenances of the standing order (the order for recurring maintenance). Empty if the order has expired or
+    /// was revoked.
     ///
-    /// - Throws: ``OrderRefusal`` where too few of its signers may still sign.
+    /// - Throws: ``AgentOrderRejectedError`` if too few of the order's signers are still allowed to sign.
     private func standingEntries() async throws -> [ScheduledMaintenance] {
         guard let (text, order) = try readStandingOrder(), let standing = order.standing else { return [] }
         if let until = order.until, time.now >= until { return [] }
@@ -81,7 +87,8 @@ extension SiteAgent {
         return try schedule(standing, order: order.serial)
     }
 
-    /// Does what the standing order asks for. It looks after a revocation too, as a run of that order may be left.
+    /// Runs the scheduled maintenances that are due. Also needed after their order was revoked, because a run that the
+    /// order started may be unfinished.
     func maintain(_ record: inout AgentState) async throws {
         guard try standingSerial != nil || ScheduledMaintenanceStateFiles(in: program.stateFolder).readRecord() != nil
         else { return }

@@ -4,7 +4,7 @@ import Execution
 import Rollout
 import Support
 
-/// While work goes on, the agent looks for orders that stop it.
+/// Polls for pause, abort and revoke orders while the agent is busy with a run.
 extension SiteAgent {
     func withStopOrderPolling(
         _ record: inout AgentState,
@@ -13,9 +13,10 @@ extension SiteAgent {
         try await withStopOrderPolling(&record) { [program] in try await program.run(command) }
     }
 
-    /// Does something that takes its time. Meanwhile looks for an order that stops the run, and gives signs of life.
+    /// Runs the long-running `work`. Meanwhile polls for pause, abort and revoke orders, and sends heartbeats and
+    /// reports.
     ///
-    /// Where the agent has to end, the run comes to its halt first, and goes on with the next agent.
+    /// If the agent has to exit, the run halts safely first, and the next agent process resumes the run.
     func withStopOrderPolling<Value: Sendable>(
         _ record: inout AgentState,
         _ work: @escaping @Sendable () async throws -> Value
@@ -34,7 +35,7 @@ extension SiteAgent {
             var (applied, lastReport) = (Set<String>(), time.now)
             while let next = try await nextResult(&group) {
                 if let result = next { return result }
-                // A network that is away stops nothing.
+                // A network outage must not stop the run.
                 let files = await tryOrLog { try await transport.orders() }
                 await applyStopOrders(in: files ?? [], except: &applied, &record)
                 if time.now.since(lastReport) >= settings.pollInterval {
@@ -57,7 +58,8 @@ extension SiteAgent {
         }
     }
 
-    /// The orders among these that stop something, that enough people have signed, and that are still to be followed.
+    /// The pause, abort and revoke orders among `files` that are valid, have enough signatures and are not yet
+    /// executed.
     func stopOrders(among files: [UnverifiedAgentOrder], _ record: AgentState) async -> [(order: Order, digest: String)]
     {
         var found: [(order: Order, digest: String)] = []
@@ -74,9 +76,10 @@ extension SiteAgent {
         return found
     }
 
-    /// The order itself is taken when the run has come to its halt, like any other. What goes wrong here does not end the run.
+    /// Applies pause, abort and revoke orders immediately. The agent records them as accepted only later, after the run
+    /// has halted. An error in this method does not end the run.
     ///
-    /// - Parameter followed: the digests of the orders that have had their effect on this work.
+    /// - Parameter applied: the digests of the orders that were already applied during the current work.
     private func applyStopOrders(
         in files: [UnverifiedAgentOrder],
         except applied: inout Set<String>,
@@ -90,30 +93,33 @@ extension SiteAgent {
         }
     }
 
-    /// Does that part of an order to pause, abort or revoke which needs no cluster. It can be done twice.
+    /// Executes the part of a pause, abort or revoke order that needs no cluster access. Safe to repeat.
     ///
-    /// - Returns: whether it has had its effect.
+    /// - Returns: true if the order took effect.
     func stopWork(by order: Order, _ record: inout AgentState) async throws -> Bool {
         guard order.action == .revoke else { return try await pause(by: order).failure == nil }
         try revokeStandingOrder(by: order, &record)
-        // The standing maintenance sees within seconds that its order is gone, and stops its run. It does not watch over a
-        // run that an order or a person has resumed.
+        // If the maintenance scheduler is executing the run, it notices the revocation within seconds and stops the
+        // run. If an order or a user has resumed the run, the scheduler does not watch it. Such a run must be paused
+        // here.
         guard record.work != nil, let status = try await status(), status.state == "running", status.terms?.order != nil
         else { return true }
         return try await pause(by: order).failure == nil
     }
 
-    /// - Parameter waits: returns only when the run has come to its halt.
+    /// - Parameter waits: if true, returns only after the run has halted.
     func pause(by order: Order, waits: Bool = false) async throws -> AgentCommandRunner.CommandResult {
         let requester = "order \(order.serial)"
         var result = try await program.run(
             ["pause", "--by", requester] + (waits ? ["--wait"] : []) + program.stateOptions
         )
         if result.failure == nil { return result }
-        // The run has stopped already, and only an order or a person continues it.
+        // The pause command failed because the run has already stopped. That counts as success: only an order or a user
+        // can resume the run.
         if try await status()?.stoppedBy != nil { return AgentCommandRunner.CommandResult(output: "") }
         guard standingSerial != nil else { return result }
-        // The standing maintenance may be about to start a run.
+        // No run is active, but the maintenance scheduler may be about to start one. Leave a pause request for the
+        // scheduler.
         try ScheduledMaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
         result.failure =
             "no run was at work, so only a window that is open now is skipped: to end the standing order, revoke it"

@@ -3,27 +3,28 @@ import Foundation
 import LibCrypto
 import Support
 
-/// An order that enough people have signed.
+/// An order with enough valid signatures.
 struct VerifiedAgentOrder {
     var incoming: UnverifiedAgentOrder
     var text: SignedDocument
     var order: Order
     var signers: [String]
 
-    /// For the log.
+    /// One line for the log.
     var summary: String {
         "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
     }
 
-    /// Among orders with one serial number, those that stop come last, so they hold. The same order may lie there alone and
-    /// with its files.
+    /// Sorts orders by serial number. With equal numbers, pause, abort and revoke orders come last, so that they
+    /// override the others. If an order arrives twice, the copy with attached files comes first.
     fileprivate var sortKey: (Int, Int, Int) {
         (order.serial, order.action.isStopOrder ? 1 : 0, incoming.bundle == nil ? 1 : 0)
     }
 }
 
 extension SiteAgent {
-    /// Those that enough people have signed, by their serial numbers. Old ones lie there for good and are no news.
+    /// Returns the new orders that have enough signatures, sorted by serial number. Processed orders are never deleted
+    /// from the folder or repository, so this method skips them.
     func verifiedOrders(
         _ files: [UnverifiedAgentOrder],
         _ record: inout AgentState
@@ -34,7 +35,7 @@ extension SiteAgent {
             do {
                 let text = try SignedDocument(fileContents: file.text)
                 let signers = try await signers(of: text)
-                // Nothing in it is believed before.
+                // Do not parse the order before at least one signature is verified.
                 guard !signers.isEmpty else {
                     throw AgentOrderRejectedError(
                         "0 of \(settings.approvals) people have signed it\(AgentOrderSignatures.unknownSignersHint(of: text))"
@@ -67,7 +68,7 @@ extension SiteAgent {
         return try await AgentOrderSignatures.signers(of: text, as: .order, allowed: signers)
     }
 
-    /// More people may still sign it.
+    /// Records that an order has too few signatures. More people may still sign it.
     private func recordMissingSignatures(_ file: UnverifiedAgentOrder, _ signers: [String], _ record: inout AgentState)
     {
         let hint = AgentOrderSignatures.patternSignerHint(about: signers)
@@ -76,7 +77,7 @@ extension SiteAgent {
         record.unsigned?.append(SiteReport.OrderFailure(order: file.name, reason: reason))
     }
 
-    /// Told once; an order that may be good at another time is looked at again.
+    /// Logs and reports the rejection. The order is checked again later only if the rejection is temporary.
     func reject(_ file: UnverifiedAgentOrder, _ rejection: AgentOrderRejectedError, _ record: inout AgentState) {
         note("evenkeel: \(file.name): refused: \(rejection)")
         record.addFailure(file.name, "\(rejection)")

@@ -2,9 +2,10 @@ package import Config
 import Foundation
 package import Support
 
-/// Follows signed orders at a closed site, and reports back.
+/// Executes signed orders at a closed site (a site that accepts no connections from outside), and sends reports back.
 ///
-/// It may be killed at any point: what it is about to do stands in its record first, and each step can be done twice.
+/// The agent may be killed at any time. So it saves each action in its state file before it acts, and every step is
+/// safe to repeat.
 package struct SiteAgent: Sendable {
     let settings: RemoteAgentSettings
     let transport: any OrderTransport
@@ -19,11 +20,11 @@ package struct SiteAgent: Sendable {
 
     /// - Parameters:
     ///   - from: the folder, repository or server that has the orders.
-    ///   - program: this very program, for the commands that it starts. The agent has a folder among its runs.
-    ///   - maintenance: what holds here for a standing order.
-    ///   - release: of this program, for reports.
-    ///   - authorities: a file of certificate authorities that are trusted besides the machine's; nil for none.
-    ///   - note: tells a person what the agent does.
+    ///   - program: starts Evenkeel commands. The agent's folder is inside its state folder.
+    ///   - maintenance: the site's settings for a standing order.
+    ///   - release: the Evenkeel version, for reports.
+    ///   - authorities: a file with additional CA certificates. Nil for none.
+    ///   - note: logs what the agent does.
     package init(
         _ settings: RemoteAgentSettings,
         from: String,
@@ -47,7 +48,7 @@ package struct SiteAgent: Sendable {
     var recordFile: String { Self.recordFile(in: program.stateFolder) }
     var site: String { settings.site ?? cluster.name }
 
-    /// Looks once: takes what has come, in the order of the serial numbers, and reports.
+    /// Polls once: processes the new orders by serial number, then sends a report.
     package func poll() async throws {
         let lock = try AgentLock(in: folder)
         var record = try AgentState.read(from: recordFile)
@@ -61,7 +62,7 @@ package struct SiteAgent: Sendable {
         if record.isNew == true { rejectOrdersOlderThanAgent(&orders, &record) }
         rejectStoppedOrders(&orders, &record)
         for verified in orders {
-            // The new program has reported already.
+            // Stop here if the order has replaced the agent's executable. The new executable has already sent a report.
             if try await process(verified, &record) { return }
         }
         try await maintain(&record)
@@ -70,9 +71,9 @@ package struct SiteAgent: Sendable {
         _ = consume lock
     }
 
-    /// Follows an order, or refuses it.
+    /// Executes or rejects an order.
     ///
-    /// - Returns: whether the agent's program was replaced.
+    /// - Returns: true if the agent's executable was replaced.
     private func process(_ verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool {
         let (name, order) = (verified.incoming.name, verified.order)
         if order.action.isStopOrder, !record.isPending(stop: order, verified.text, standing: standingSerial) {
@@ -99,7 +100,8 @@ package struct SiteAgent: Sendable {
         return isUpdated
     }
 
-    /// Each order waits until the cluster is back, as it would be used up by a failure now. What stops takes effect at once.
+    /// Postpones an order while the cluster is unreachable. An order can be executed only once, so an attempt that must
+    /// fail would waste it. Pause, abort and revoke orders still take effect immediately.
     private func processWithoutCluster(_ verified: VerifiedAgentOrder, _ record: inout AgentState) async throws -> Bool
     {
         if verified.order.action.isStopOrder { _ = try await stopWork(by: verified.order, &record) }
@@ -107,7 +109,8 @@ package struct SiteAgent: Sendable {
         return false
     }
 
-    /// Another agent may have followed them, whose record is lost. A revocation of the present standing order still counts.
+    /// Rejects all orders that exist at the agent's first poll. An earlier agent may have executed them before its
+    /// state file was lost. The exception is an order that revokes the active recurring maintenance.
     private func rejectOrdersOlderThanAgent(_ orders: inout [VerifiedAgentOrder], _ record: inout AgentState) {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.isNew) = (record.serial + 1, nil)
@@ -122,7 +125,8 @@ package struct SiteAgent: Sendable {
         orders = orders.filter(revokes)
     }
 
-    /// No node leaves service for an order that has come together with the one that stops it.
+    /// Rejects `run` and `resume` orders if the same poll also fetched a later pause or abort order. So no node is
+    /// drained needlessly.
     private func rejectStoppedOrders(_ orders: inout [VerifiedAgentOrder], _ record: inout AgentState) {
         let valid = orders.map(\.order).filter { order in
             tryOrLog { try order.validate(validationContext(record)) } != nil
@@ -140,7 +144,7 @@ package struct SiteAgent: Sendable {
         orders.removeAll(where: isStopped)
     }
 
-    /// Reports still go out where only the orders cannot be fetched, and the hooks hear that no maintenance starts.
+    /// Fetches the orders. After a failure, still sends a report and notifies the hooks that no maintenance can start.
     private func fetchOrders(_ record: inout AgentState) async throws -> [UnverifiedAgentOrder] {
         do {
             let orders = try await transport.orders()
@@ -156,18 +160,20 @@ package struct SiteAgent: Sendable {
 
     func sendHeartbeat() async { await maintenance.sendHeartbeat(of: "evenkeel agent", at: time.now) }
 
-    /// Forgets that the clock was ahead of now before, as a person at the site knows that it was wrong then.
+    /// Accepts the current clock time as correct. The agent distrusts a clock that has gone backwards. So the user
+    /// needs this after correcting a clock that was ahead.
     package func trustClock() throws {
         var record = try AgentState.read(from: recordFile)
         record.latestSeenTime = time.now
         try record.write(to: recordFile)
     }
 
-    /// Shows that this program can do an agent's work, while the old one waits for its report.
+    /// The test that a new executable must pass during a self-update: it fetches the orders and sends a report. The old
+    /// executable waits for that report.
     package func runTrial() async throws {
         var record = try AgentState.read(from: recordFile)
         _ = try await transport.orders()
-        // The old program waits for a report with a higher number.
+        // Force a new report number. The old executable accepts the test only if the report number has increased.
         record.lastReportDigests = nil
         try await sendReport(&record)
     }

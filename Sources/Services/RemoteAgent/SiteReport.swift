@@ -1,6 +1,6 @@
 package import ClusterModel
 
-/// What a site tells those who may not enter it.
+/// The status report that the agent sends from a closed site (a site that accepts no connections from outside).
 package struct SiteReport: Hashable, Sendable, Codable {
     package struct OrderFailure: Hashable, Sendable, Codable {
         package var order: String
@@ -9,18 +9,18 @@ package struct SiteReport: Hashable, Sendable, Codable {
         package init(order: String, reason: String) { (self.order, self.reason) = (order, reason) }
     }
 
-    /// How the last run stands, as `evenkeel status --output json` has it.
+    /// The status of the last run, as in `evenkeel status --output json`.
     package struct Run: Hashable, Sendable, Codable {
         package var run: String
         package var state: String
         package var reason: String?
         package var nodesDone: Int
         package var nodesTotal: Int
-        /// Nodes that it has cordoned and not given back; nil in reports of older releases.
+        /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
         package var nodesCordoned: Int?
-        /// Why no process is at work on it: `window`, `service`, `crash`, `person` or `failure`.
+        /// The reason why the run has stopped: `window`, `service`, `crash`, `person` or `failure`.
         package var stoppedBy: String?
-        /// The entry of the standing order that has started it.
+        /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
 
         package init(run: String, state: String, reason: String?, nodesDone: Int, nodesTotal: Int) {
@@ -30,7 +30,6 @@ package struct SiteReport: Hashable, Sendable, Codable {
     }
 
     package struct Revocation: Hashable, Sendable, Codable {
-        /// The serial numbers of the standing order, and of the order that has revoked it.
         package var standingOrderSerial: Int
         package var revokeOrderSerial: Int
 
@@ -40,13 +39,14 @@ package struct SiteReport: Hashable, Sendable, Codable {
         }
     }
 
-    /// What the users of the workloads have had over the last thirty days.
+    /// The availability of the workloads over the last 30 days.
     package struct AvailabilitySummary: Hashable, Sendable, Codable {
         package var at: Instant
-        /// Of all workloads together, 0 to 1; nil where nobody has looked.
+        /// The availability of all workloads together, from 0 to 1. Nil if nothing was observed.
         package var availability: Double?
         package var objectives: [ObjectiveResult]
-        /// How much of the time somebody looked, 0 to 1; nil in reports of older releases.
+        /// The fraction of the reported period in which availability was measured, from 0 to 1. Nil in reports of older
+        /// versions.
         package var coverage: Double?
 
         package init(at: Instant, availability: Double?, objectives: [ObjectiveResult]) {
@@ -54,11 +54,11 @@ package struct SiteReport: Hashable, Sendable, Codable {
         }
     }
 
-    /// One promise of the site's settings; names of workloads stay at the site.
+    /// The result of one availability objective. Workload names stay at the site.
     package struct ObjectiveResult: Hashable, Sendable, Codable {
         package var target: Double
         package var availability: Double?
-        /// Nil where nothing was observed.
+        /// Whether the availability objective is met. Nil if there are no measurements.
         package var isMet: Bool?
 
         package init(target: Double, availability: Double?, isMet: Bool?) {
@@ -74,38 +74,39 @@ package struct SiteReport: Hashable, Sendable, Codable {
     package var apiVersion = "evenkeel/v1"
     package var kind = "SiteReport"
     package var site: String
-    /// A report replaces the one with the same number. A gap is a report that was lost.
+    /// The report's sequence number. A report replaces an earlier one with the same number. A gap in the numbers means
+    /// a lost report.
     package var number: Int
     package var at: Instant
     package var release: String
     package var clusterName: String
-    /// What orders name as `cluster`.
+    /// The cluster ID that orders must have in their `cluster` field.
     package var identity: String
-    /// Of the last order that was taken.
+    /// The serial number of the last accepted order.
     package var serial: Int
-    /// Of the order by which the site maintains itself; nil for none.
+    /// The serial number of the active order for recurring maintenance. Nil if there is none.
     package var standingOrderSerial: Int?
-    /// When that order ends, or has ended; nil for never.
+    /// When the order for recurring maintenance expires or has expired. Nil if it never expires.
     package var standingOrderExpiry: Instant?
-    /// The last standing order was revoked.
+    /// Set if the last order for recurring maintenance was revoked.
     package var revocation: Revocation?
-    /// Nil where the site has never maintained itself.
+    /// Nil if the site has never run a scheduled maintenance.
     package var maintenance: MaintenanceStatusReport?
-    /// When the agent's client certificate ends; nil where it has none.
+    /// When the agent's client certificate expires. Nil if it has none.
     package var certificateExpiry: Instant?
-    /// Why the agent cannot reach its cluster at the moment.
+    /// The reason why the agent cannot reach its cluster now.
     package var clusterError: String?
     package var run: Run?
     package var availability: AvailabilitySummary?
-    /// What was refused or has failed since the report before.
+    /// The rejected and failed orders since the previous report.
     package var failures: [OrderFailure] = []
-    /// What is good to know, and needs nobody.
+    /// Information that needs no action.
     package var notes: [String]?
-    /// Orders that more people must sign.
+    /// Orders that need more signatures.
     package var unsigned: [OrderFailure]?
-    /// Why the site gets no orders at the moment.
+    /// The reason why the agent cannot fetch orders now.
     package var fetchError: String?
-    /// The cluster's health, without names: how often each check has found something.
+    /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
     package var findings: [String]?
 
     package init(

@@ -2,28 +2,29 @@ package import ClusterModel
 import Foundation
 import Support
 
-/// Reports as they lie in a folder: `SITE/NUMBER.json`.
+/// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct SiteReportFolder {
-    /// Those that are believed, in no order.
+    /// The trusted reports, unsorted.
     package private(set) var reports: [SiteReport] = []
-    /// By site: the file of its last report, if that is not signed by the site.
+    /// The sites whose last report lacks the site's own signature. Maps each site name to the path of that report.
     package private(set) var unsigned: [String: String] = [:]
 
     static let snapshotSuffix = "-snapshot.json.gz"
 
-    /// Those of one site, whose name the folder has.
+    /// Loads the reports of one site. The folder has the site's name.
     ///
-    /// - Parameter signers: a file with the key of each site under its name; nil believes every report.
+    /// - Parameter signers: an `allowed_signers` file with each site's key under the site's name. Nil trusts every
+    ///   report.
     package init(ofSiteIn folder: String, signers: String?, now: Instant) async throws {
         try await add(folder, signers: signers, now: now)
     }
 
-    /// Those of all sites, each of which has a folder of its own.
+    /// Loads the reports of all sites. Each site has its own subfolder.
     package init(ofSitesIn folder: String, signers: String?, now: Instant) async throws {
         for path in Self.paths(in: folder) { try await add(path, signers: signers, now: now) }
     }
 
-    /// The last one; nil where there is none.
+    /// The newest report. Nil if there is none.
     package func latest(now: Instant) -> SiteReport? { Self.sortedByTime(reports, now: now).last }
 
     /// The files of a site's anonymous snapshots, the newest first.
@@ -31,12 +32,12 @@ package struct SiteReportFolder {
         paths(in: folder).filter { $0.hasSuffix(snapshotSuffix) }.reversed()
     }
 
-    /// Those of one site, by the time of their writing: an agent that has lost its record counts from 1 again.
+    /// Sorts the reports of one site by time, not by number: an agent that has lost its state counts from 1 again.
     static func sortedByTime(_ reports: [SiteReport], now: Instant) -> [SiteReport] {
         reports.sorted { sortKey(of: $0, now: now) < sortKey(of: $1, now: now) }
     }
 
-    /// A report from the future was written by a clock that was ahead.
+    /// A report with a time in the future sorts as the oldest, because the site's clock was wrong when it was written.
     private static func sortKey(of report: SiteReport, now: Instant) -> (Instant, Int) {
         (report.at > now + .seconds(300) ? Instant(milliseconds: 0) : report.at, report.number)
     }
@@ -47,7 +48,7 @@ package struct SiteReportFolder {
         }
     }
 
-    /// Unsigned reports from the time before a site had its key are passed over.
+    /// Loads one site's folder. Skips unsigned reports, such as those from before the site had a key.
     private mutating func add(_ folder: String, signers: String?, now: Instant) async throws {
         let site = URL(fileURLWithPath: folder).standardizedFileURL.lastPathComponent
         var last: (rank: (Instant, Int), unsigned: String?)?
@@ -58,7 +59,7 @@ package struct SiteReportFolder {
             else { continue }
             var isTrusted = true
             if let signers {
-                // The key of one site must not speak for another one.
+                // A site's key is valid only for that site's own reports.
                 let names = try await AgentOrderSignatures.signers(of: text, as: .report, allowed: signers)
                 isTrusted = report.site == site && names.contains(site)
             }
@@ -69,7 +70,7 @@ package struct SiteReportFolder {
         unsigned[site] = last?.unsigned
     }
 
-    /// - Throws: ``Ports/Objection`` if the last report of a site is not signed by it.
+    /// - Throws: `UserError` if the last report of a site is not signed by that site.
     package func requireSignatures() throws {
         if unsigned.isEmpty { return }
         let lines = unsigned.sorted { $0.key < $1.key }.map { "\($0.value) is not signed by \($0.key)" }

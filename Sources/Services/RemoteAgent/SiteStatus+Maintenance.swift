@@ -1,9 +1,10 @@
 import ClusterModel
 import Execution
 
-/// What a site's last report says of its standing order and its windows.
+/// Adds the state of the site's recurring maintenance, and the results of its maintenance windows, from the site's last
+/// report.
 extension SiteStatus {
-    /// A run that does no node in this many windows in a row will not end by waiting.
+    /// After this many maintenance windows in a row without a finished node, the status asks for a person's attention.
     private static let maxWindowsWithoutProgress = 2
 
     mutating func addStandingOrder(of report: SiteReport, now: Instant) {
@@ -32,7 +33,7 @@ extension SiteStatus {
             let text = "\(entry.name): its window is open, but \(reason)"
             if entry.isPaused || report.run?.state == "running" { waiting.append(text) } else { problems.append(text) }
         }
-        // A site that gets no orders, or cannot reach its cluster, has said so already.
+        // Skip a failure that is already listed, such as a fetch error or an unreachable cluster.
         if let failure = maintenance.failure, report.fetchError == nil, report.clusterError == nil,
             !maintenance.entries.contains(where: { $0.blockedReason == failure })
         {
@@ -45,7 +46,8 @@ extension SiteStatus {
 
     private mutating func addLastWindow(of entry: MaintenanceStatusReport.Entry, run: SiteReport.Run?) {
         guard let outcome = entry.outcome else { return }
-        // An outcome that only a newer release knows is no success.
+        // A newer Evenkeel version may report a result that this version does not know. Such a result is shown as a
+        // problem.
         let result = MaintenanceWindowOutcome.Result(rawValue: outcome)
         let success = entry.lastSuccess.map { "\($0)" } ?? "never"
         let text = "\(entry.name): last window: \(result?.text ?? outcome); last success: \(success)"

@@ -1,43 +1,43 @@
 package import ClusterModel
 import Reporting
 
-/// One site as its reports tell it: the same facts for the table, the page and programs.
+/// The status of one site, summarized from its reports. Used for the table, the HTML page and the JSON output.
 package struct SiteStatus: Hashable, Sendable, Encodable {
     package var site: String
     package var cluster: String
-    /// What orders name as `cluster`.
+    /// The cluster ID that orders must have in their `cluster` field.
     package var identity: String
-    /// When the last report was written.
     package var lastReportAt: Instant
-    /// No report for so long that somebody should look.
+    /// True if the last report is more than two hours old.
     package var isSilent: Bool
     package var release: String
-    /// Of the last order that was taken.
+    /// The serial number of the last accepted order.
     package var serial: Int
-    /// What users have had, against what was promised to them.
+    /// The measured availability, compared with the objectives.
     package var availability: SiteReport.AvailabilitySummary?
-    /// The last window and the last success of each entry of its standing order.
+    /// For each scheduled maintenance of the site: the result of its last maintenance window, and its last success.
     package var maintenance: MaintenanceStatusReport?
-    /// Until the agent's client certificate ends; negative after that.
+    /// The days until the agent's client certificate expires. Negative if it has expired.
     package var certificateDaysLeft: Int?
-    /// The last ones, the newest first.
+    /// The most recent runs, newest first.
     package var runs: [SiteReport.Run]
-    /// What goes on only once a person agrees, or a time comes.
+    /// What the site is waiting for, as text lines: orders that need more signatures, and the reason why the current
+    /// run waits.
     package var waiting: [String]
-    /// What stands in the way, the worst first.
+    /// Problems that need a person, the most severe first.
     package var problems: [String]
-    /// What is good to know of the last order, and needs nobody.
+    /// Information about the last order that needs no action.
     package var notes: [String]
-    /// The cluster's health, where an order asked for it last.
+    /// The findings of the last health check that an order requested.
     package var findings: [String]?
 
-    /// Who says nothing for so long needs a look.
+    /// A site without a report for this long counts as silent.
     private static let silenceThreshold = Duration.seconds(2 * 3600)
     private static let maxShownRuns = 5
-    /// As `evenkeel doctor` has it.
+    /// Warn when the certificate expires within this many days. `evenkeel doctor` uses the same threshold.
     private static let certificateWarningDays = 30
 
-    /// - Parameter reports: those of one site, in any order.
+    /// - Parameter reports: the reports of one site, in any order.
     package init?(_ reports: [SiteReport], now: Instant) {
         let reports = SiteReportFolder.sortedByTime(reports, now: now)
         guard let last = reports.last else { return nil }
@@ -61,7 +61,7 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
             )
             problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
         }
-        // A later order is the answer to what was refused before.
+        // List only the orders that were rejected since the last accepted order. Earlier rejections no longer matter.
         let unsigned = Set((last.unsigned ?? []).map(\.order))
         var seen: Set<String> = []
         for failure in reports.filter({ $0.serial == last.serial }).reversed().flatMap({ $0.failures.reversed() })
@@ -75,7 +75,7 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
             if let reason = run.reason { waiting.append("\(run.run): \(reason)") }
             return
         }
-        // Only a standing order continues its run by itself.
+        // A stopped run resumes automatically only if a scheduled maintenance has started it.
         if run.maintenance != nil, run.stoppedBy == "window" {
             waiting.append("\(run.run) waits for its next window")
         } else if run.maintenance != nil, run.stoppedBy == "service" {
@@ -108,9 +108,9 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
         return Array(runs.prefix(maxShownRuns))
     }
 
-    /// Those of all sites, by their names.
+    /// The status of all sites, sorted by name.
     ///
-    /// - Parameter unsigned: the sites whose last report is not believed.
+    /// - Parameter unsigned: the sites whose last report has no valid signature.
     package static func all(_ reports: [SiteReport], unsigned: Set<String> = [], now: Instant) -> [SiteStatus] {
         var entries = Dictionary(grouping: reports, by: \.site).values.compactMap { SiteStatus($0, now: now) }
         for index in entries.indices where unsigned.contains(entries[index].site) {
@@ -131,14 +131,14 @@ package struct SiteStatus: Hashable, Sendable, Encodable {
 }
 
 extension SiteStatus {
-    /// Whether the site needs a person, as every form says it.
+    /// The site's overall state and its display style, for all output formats.
     var state: (word: String, style: String) {
         problems.isEmpty ? waiting.isEmpty ? ("good", "good") : ("waits", "warn") : ("needs you", "bad")
     }
 }
 
 extension [SiteStatus] {
-    /// Those that need a person, those that wait, and the others.
+    /// Sites that need a person come first, then sites that wait, then the rest.
     var sortedByUrgency: [SiteStatus] {
         let ranks = ["needs you": 0, "waits": 1]
         return enumerated().sorted {
@@ -148,22 +148,22 @@ extension [SiteStatus] {
 }
 
 extension SiteReport.Run {
-    /// `finished, 4 of 4 nodes`
+    /// For example `finished, 4 of 4 nodes`.
     var summaryText: String { "\(state == "brokenOff" ? "crashed" : state), \(nodesDone) of \(nodesTotal) nodes" }
 }
 
 extension SiteReport.AvailabilitySummary {
-    /// No percentage stands for a time of which too little was seen.
+    /// The availability as a percentage, or "not known" if too little of the time was observed.
     var availabilityText: String {
         guard let availability else { return "no data" }
         if let coverage, !MonitoringCoverageThreshold.isEnough(coverage) { return "not known" }
         return ReportNumberFormatter.percent(availability)
     }
 
-    /// Whether every promise was kept.
+    /// True if no objective was missed.
     var areObjectivesMet: Bool { objectives.allSatisfy { $0.isMet != false } }
 
-    /// `2 of 3 kept`; empty where nothing was promised.
+    /// For example `2 of 3 kept`. Empty if there are no objectives.
     var objectivesText: String {
         let known = objectives.compactMap(\.isMet)
         if known.isEmpty { return objectives.isEmpty ? "" : "no data" }

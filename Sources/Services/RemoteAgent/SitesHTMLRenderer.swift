@@ -1,7 +1,7 @@
 package import ClusterModel
 package import Reporting
 
-/// All sites as one HTML file, those first that need a person.
+/// Renders the status of all sites as one HTML file. Sites that need a person come first.
 package struct SitesHTMLRenderer {
     private let entries: [SiteStatus]
     private let now: Instant
@@ -57,7 +57,7 @@ package struct SitesHTMLRenderer {
             """
     }
 
-    /// Each promise with what came of it.
+    /// Each objective, with the measured availability.
     private func objectives(_ service: SiteReport.AvailabilitySummary) -> HTMLMarkup {
         if service.objectives.isEmpty { return "\(page.localize("none"))" }
         return service.objectives.map { objective -> HTMLMarkup in

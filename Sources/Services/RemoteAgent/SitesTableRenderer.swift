@@ -1,7 +1,7 @@
 package import ClusterModel
 import Reporting
 
-/// All sites at a glance.
+/// Renders the status of all sites as a table for the terminal.
 package struct SitesTableRenderer {
     private let entries: [SiteStatus]
     private let now: Instant
@@ -30,7 +30,7 @@ package struct SitesTableRenderer {
                 .init(entry.state.word, ["bad": .bad, "good": .good][entry.state.style] ?? .plain),
             ])
         }
-        // In full, as each names its fix.
+        // Print the problems in full below the table, because each text also says how to solve the problem.
         let needs = entries.flatMap { entry in
             entry.problems.map { "\(entry.site) needs you: \($0)" } + entry.waiting.map { "\(entry.site) waits: \($0)" }
                 + entry.notes.map { "\(entry.site): \($0)" }

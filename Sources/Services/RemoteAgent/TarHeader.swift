@@ -1,20 +1,20 @@
 import Foundation
 import Support
 
-/// What stands before each file in a tar archive (POSIX.1-1988, `ustar`): the few fields that a bundle needs.
+/// The header of a file in a tar archive (POSIX.1-1988, `ustar`), with only the fields that a bundle needs.
 struct TarHeader {
     var name: String
-    /// Of the file, in bytes.
+    /// The file's size in bytes.
     var size: Int
 
-    /// A header's own, and what files are filled up to.
+    /// The tar block size. A header is one block, and files are padded to whole blocks.
     static let size = 512
-    /// No file has more; larger numbers could not be reckoned with.
+    /// Larger sizes are rejected, so that arithmetic on them cannot overflow.
     private static let maxFileBytes = 1 << 50
 
     init(name: String, size: Int) { (self.name, self.size) = (name, size) }
 
-    /// - Returns: nil at the archive's end, and for anything that is no plain file.
+    /// - Returns: nil at the end of the archive, and for an entry that is not a regular file.
     init?(reading input: FileHandle) {
         guard let block = tryOrLog({ try input.read(upToCount: Self.size) }), block.count == Self.size else {
             return nil
@@ -44,7 +44,7 @@ struct TarHeader {
         if size < 1 << 33 {
             put(Self.octal(size, 11), at: 124)
         } else {
-            // GNU tar and others take eight gigabytes and more as a binary number with the highest bit set.
+            // Sizes of 8 GiB or more use the GNU tar format: a binary number, with the highest bit of the field set.
             for index in 0..<8 { block[135 - index] = UInt8(truncatingIfNeeded: size >> (8 * index)) }
             block[124] = 0x80
         }
@@ -52,12 +52,12 @@ struct TarHeader {
         return Data(block)
     }
 
-    /// What makes a file's last block whole.
+    /// The zero bytes that complete a file's last block.
     static func padding(after count: Int) -> Data { Data(count: (size - count % size) % size) }
 
     static func padded(_ data: Data) -> Data { data + padding(after: data.count) }
 
-    /// Of all bytes, with the sum's own place taken for spaces.
+    /// The sum of all bytes of the header, with the checksum field counted as spaces.
     private static func checksum(_ block: [UInt8]) -> Int {
         block.indices.reduce(0) { $0 + ((148..<156).contains($1) ? 32 : Int(block[$1])) }
     }
@@ -69,7 +69,7 @@ struct TarHeader {
 
     private static func number(_ field: ArraySlice<UInt8>) -> Int? {
         if field.first == 0x80 {
-            // The highest bit of the number itself would make it negative.
+            // Reject a number that does not fit into a non-negative `Int`.
             guard field.dropFirst().prefix(3).allSatisfy({ $0 == 0 }), field.suffix(8).first.map({ $0 < 0x80 }) == true
             else { return nil }
             return field.suffix(8).reduce(0) { $0 << 8 | Int($1) }

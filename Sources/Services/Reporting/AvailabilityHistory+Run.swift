@@ -1,9 +1,10 @@
 import Availability
 import ClusterModel
 
-/// What the run and a watcher beside it saw of each workload in the run's time, for the JSON of a run.
+/// The health of each workload during a run, as recorded by the run and by `evenkeel watch`. Used for the run's JSON
+/// report.
 extension AvailabilityHistory {
-    /// Those that felt something first, the most down leading.
+    /// Returns a summary of each workload, sorted by downtime, the longest first.
     func workloads(in window: Interval) -> [SingleRunReport.Workload] {
         relevantWorkloads(in: window).map { summary(of: $0, in: window) }.enumerated().sorted { left, right in
             (-left.element.secondsDown, -left.element.secondsBelowBudget, left.offset)
@@ -15,7 +16,7 @@ extension AvailabilityHistory {
         relevantWorkloads(in: window).flatMap { workloads[$0]?.outages(in: window) ?? [] }
     }
 
-    /// What had begun by this moment, for as long as it went on.
+    /// Sums the full length of the outages and PDB violations that had already begun at `instant`.
     func preexistingDowntime(since instant: Instant, in window: Interval) -> SingleRunReport.PreexistingDowntime {
         var before = SingleRunReport.PreexistingDowntime(workloads: [], secondsBelowBudget: 0, secondsDown: 0)
         var down: [(length: Double, workload: String)] = []
@@ -31,7 +32,8 @@ extension AvailabilityHistory {
         return before
     }
 
-    /// What a watcher alone knows, and was not there in this time, is not the run's concern.
+    /// Returns the workloads that belong in the run's report. A workload is omitted if only `evenkeel watch` has
+    /// recorded it, and it did not exist during `window`.
     private func relevantWorkloads(in window: Interval) -> [WorkloadID] {
         knownWorkloads.filter { id in
             let isSeen = workloads[id].map { runs[0].workloads[id] != nil || $0.isPresent(in: window) } ?? false
@@ -65,6 +67,6 @@ extension AvailabilityHistory {
 }
 
 extension HealthTimeline {
-    /// Somebody looked at it in the window, and it wanted something then.
+    /// True if the object was observed in the window and had desired pods then.
     fileprivate func isPresent(in window: Interval) -> Bool { !observed(in: window).isEmpty && isWanted(in: window) }
 }

@@ -1,27 +1,29 @@
 package import ClusterModel
 package import Planning
 
-/// What a drain would do, pod by pod, and why.
+/// Predicts what a drain would do with each pod of a node, and why.
 package struct DrainForecast: Encodable, Sendable {
     enum PodOutcome: String, Encodable, Sendable {
-        /// Is not touched.
+        /// The drain does not touch the pod.
         case stays
         case evicted
-        /// Past its budgets, as a waiver has it.
+        /// The pod is deleted regardless of its PDBs, because the user has allowed that with a waiver (an accepted
+        /// finding).
         case deleted
-        /// Nobody makes it again, as a waiver has it.
+        /// The pod is removed, and no controller recreates it. The user has allowed that with a waiver (an accepted
+        /// finding).
         case lost
-        /// Has no other place and comes back with its node.
+        /// The pod fits on no other node, and stays Pending until its own node is back.
         case waits
         case blocked
-        /// Nothing leaves while other pods are blocked.
+        /// The pod is not evicted, because other pods block the drain.
         case held
     }
 
     struct PodEntry: Encodable, Sendable {
         var pod: String
         var fate: PodOutcome
-        /// A node where it fits.
+        /// The name of a node on which the pod fits.
         var to: String?
         var why: String
         var fix: String?
@@ -43,17 +45,18 @@ package struct DrainForecast: Encodable, Sendable {
     var rounds: Int
     var pods: [PodEntry]
     var findings: [FindingEntry]
-    /// What the readers call things.
+    /// The orchestrator's own words for pods, PDBs and cordons.
     private let wording: OrchestratorWording
 
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, node, cordon, rounds, pods, findings
     }
 
-    /// Something stands against the drain.
+    /// True if a finding blocks the drain. Such a finding has the severity `obstacle`.
     package var isBlocked: Bool { findings.contains { $0.severity == Finding.Severity.obstacle.rawValue } }
 
-    /// - Parameter cluster: as it is; the plan was made with the node open to the scheduler.
+    /// - Parameter cluster: the current state of the cluster, in which the node may already be cordoned. `plan` was
+    ///   made as if the node were schedulable.
     package init(_ plan: Plan, for node: String, in cluster: Cluster) {
         self.node = node
         wording = cluster.wording
@@ -77,7 +80,7 @@ package struct DrainForecast: Encodable, Sendable {
     }
 }
 
-/// Says of one pod what would happen.
+/// Predicts what the drain would do with one pod.
 private struct PodOutcomePredictor {
     private let plan: Plan
     private let node: String
@@ -139,7 +142,7 @@ private struct PodOutcomePredictor {
         pod.toleratesCordon ? "comes back at once, as it tolerates a cordon" : "is away until \(node) is uncordoned"
     }
 
-    /// Why the budget is no obstacle, also where it allows nothing as it stands.
+    /// Explains why the PDB does not block the pod, even if it allows no disruption now.
     private func reason(_ budget: DisruptionBudget, allows pod: Pod) -> String {
         guard let allowed = budget.status?.disruptionsAllowed else {
             return "within \(cluster.wording.limit) \(budget.id)"
@@ -181,11 +184,12 @@ private struct PodOutcomePredictor {
 }
 
 extension DrainForecast {
-    /// A table for people, and what it comes to.
+    /// The forecast as a table, followed by advice on how to resolve the findings, and a summary line.
     package var text: String {
         var table = TextTable([.left(wording.pod.uppercased()), .left("WOULD BE"), .left("TO"), .left("WHY")])
         for pod in pods {
-            // A waiver needs the name of the finding.
+            // Show the name of the finding's rule. The user needs this name to accept the finding with a waiver in the
+            // settings.
             let finding = pod.fate == .blocked ? findings.first { $0.message == pod.why } : nil
             let why = pod.why + (finding.map { " [\($0.rule)]" } ?? "")
             table.add([pod.pod, wording.translate(pod.fate.label), pod.to ?? "-", why].map { TextTable.Cell($0) })
@@ -202,7 +206,8 @@ extension DrainForecast {
         let blocked = pods.count { $0.fate == .blocked }
         if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s cannot leave." }
         if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
-        // Pods that wait for this node have no replacements until it is back.
+        // Mention rounds of evictions only if some pods get a replacement on another node. A pod that fits on no other
+        // node stays Pending until this node is back.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
             rounds > 1 && isReplaced ? " in \(rounds) rounds, each awaiting the replacements of the one before" : ""

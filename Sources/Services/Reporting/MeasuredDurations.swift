@@ -3,7 +3,7 @@ import Rollout
 
 /// How long earlier runs took for the steps of a wave.
 package struct MeasuredDurations: Sendable {
-    /// How many nodes' services were measured.
+    /// The number of node maintenances that were measured.
     package private(set) var maintenanceCount = 0
 
     private var maintenanceSeconds: [Double] = []
@@ -11,25 +11,26 @@ package struct MeasuredDurations: Sendable {
     private var drainSeconds: [Double] = []
     private var recoverySeconds: [Double] = []
 
-    /// Fewer measurements than these are no range.
+    /// The minimum number of measurements from which a range of durations is estimated.
     package static let minSamples = 5
     private static let minSamplesPerNode = 2
 
-    /// - Parameter nodes: of runs that did the same to them as the one that is planned.
+    /// - Parameter nodes: the nodes of earlier runs that did the same work as the planned run.
     package init(_ nodes: [SingleRunReport.Node]) {
         for node in nodes where node.state == .recovered && node.service > 0 {
             maintenanceCount += 1
             maintenanceSeconds.append(node.service)
             maintenanceSecondsByNode[node.node, default: []].append(node.service)
-            // One that carried nothing had nothing to move, or to recover.
+            // A node without evictions gives no measurement of drain time or recovery time.
             guard node.evictions > 0 else { continue }
             recoverySeconds.append(node.recovery)
             drainSeconds.append(node.drain)
         }
     }
 
-    /// The range from the 10th to the 90th of a hundred measurements, where there are five or more; a node that was
-    /// measured twice or more has a range of its own. For the rest, `defaults` hold.
+    /// Estimates each duration as the range from the 10th to the 90th percentile, if there are at least five
+    /// measurements. A node whose maintenance was measured at least twice gets its own range of maintenance times.
+    /// Durations with too few measurements come from `defaults`.
     package func estimates(over defaults: DurationEstimates = DurationEstimates()) -> DurationEstimates {
         var estimates = defaults
         if maintenanceSeconds.count >= Self.minSamples { estimates.maintenance = Self.range(of: maintenanceSeconds) }
@@ -44,9 +45,11 @@ package struct MeasuredDurations: Sendable {
         return estimates
     }
 
-    /// What a node's service takes, as a share of what its other ones took on average; nil where too few tell.
+    /// How much the maintenance time of one node varies between runs, as a range of factors. Each factor is one
+    /// measurement, divided by the mean of the same node's other measurements. Nil if there are too few measurements.
     ///
-    /// Two or three measurements of one node lie closer together than its next service will lie to them.
+    /// The factors of all nodes are combined, because two or three measurements of one node would give too narrow a
+    /// range.
     private var relativeSpread: TimeEstimate? {
         let shares = maintenanceSecondsByNode.values.flatMap { seconds in
             let (sum, others) = (seconds.reduce(0, +), Double(seconds.count - 1))

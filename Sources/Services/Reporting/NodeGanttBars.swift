@@ -3,9 +3,9 @@ package import ClusterModel
 package import Planning
 package import Rollout
 
-/// The times that the nodes of a run were out of service, part by part, while the run goes on.
+/// Tracks the maintenance phases of each node during a run, for a live Gantt chart.
 package struct NodeGanttBars: Sendable {
-    /// A part of a node's time out of service; one that goes on ends at the moment that was asked for.
+    /// One maintenance phase of a node. If the phase is unfinished, its bar ends at the time passed to `bars(at:)`.
     package struct Bar: Hashable, Sendable {
         package var part: PeriodReport.PhaseSpan.MaintenancePhase
         package var interval: Interval
@@ -19,7 +19,7 @@ package struct NodeGanttBars: Sendable {
         for entry in events { timelines.apply(entry.event, at: entry.at) }
     }
 
-    /// By node, without those that have not left service.
+    /// Returns the bars by node name. Nodes whose maintenance has not begun are omitted.
     package func bars(at now: Instant) -> [String: [Bar]] {
         var timelines = timelines
         timelines.close(at: now)

@@ -2,22 +2,22 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// A node's way out of service and back, as far as a run's events tell it.
+/// The maintenance phases of one node, reconstructed from the events of a run.
 struct NodeTimeline {
     typealias Part = PeriodReport.PhaseSpan.MaintenancePhase
 
-    /// One attempt after another at a step, from its begin to its end.
+    /// One execution of a playbook step, including its retries.
     struct StepTiming {
         var step: Int
         var report: StepReport
         var interval: Interval
     }
 
-    /// A time out of service.
+    /// A period in which the node was out of service.
     struct OutOfServicePeriod {
         var interval: Interval
         var failed = false
-        /// Somebody has uncordoned the node, or it has left for good.
+        /// True if the node was uncordoned, or has left the cluster permanently.
         var isOver = true
     }
 
@@ -35,16 +35,18 @@ struct NodeTimeline {
     private var part: (kind: Part, since: Instant)?
     private var failedIn = NodePhase.pending
     private var hasFailed = false
-    /// When the step that is at work can have begun at the earliest.
+    /// The earliest time at which the current step can have begun.
     private var stepSince: Instant?
     private var recoveringSince: Instant?
-    /// When the run had to do with it last.
+    /// The time of the run's last event about this node.
     private var lastEventAt: Instant?
-    /// Up to when it is known to have been out, where it was found in service.
+    /// The last time at which the node was known to be cordoned. Set only if the run later found the node uncordoned,
+    /// without knowing when that happened.
     private var lastKnownCordonedAt: Instant?
     private var evictedPodUIDs: Set<String> = []
     private(set) var wasCordoned = false
-    /// The node had no probe pod, and no other pod has started on it since its maintenance.
+    /// True if it is still unknown whether the node can start pods after its maintenance. No test pod (probe pod) was
+    /// run on the node, and no other pod has started there yet.
     var awaitsFirstPod = false
 
     init(name: String, wave: Int) {
@@ -52,27 +54,30 @@ struct NodeTimeline {
         self.wave = wave
     }
 
-    /// A node that comes again in another wave, for a further version, starts anew; its times add up. After a pause its own
-    /// wave is admitted once more, and what is done there stays done.
+    /// Records that the node's wave starts. A node that is upgraded again in a later wave goes through all phases
+    /// again, and its durations are added up. A resumed run starts the same wave a second time; a node that is already
+    /// finished then stays finished.
     mutating func admit(to wave: Int) {
         guard state == .pending || state == .recovered && wave != self.wave else { return }
         self.wave = wave
         state = .admitted
     }
 
-    /// What the nodes of its wave had carried is as healthy as before.
+    /// Records that the workloads of the node's wave are as healthy as before.
     mutating func recover(at instant: Instant) {
-        // The end of a wave says nothing of those that were left out, failed, or are still out.
+        // The end of a wave does not change nodes that were skipped, have failed or are still out of service.
         if state == .returned { state = .recovered }
         closeRecovery(at: instant)
     }
 
-    /// A pod was asked to leave; one that is asked twice moves once. From a node that is back, it moves for another reason.
+    /// Counts an evicted pod, once for each UID. Evictions after the node has recovered have another cause and are not
+    /// counted.
     mutating func recordEviction(_ uid: String) { if state != .recovered { evictedPodUIDs.insert(uid) } }
 
     mutating func reboot(at instant: Instant) { enter(.reboot, state, at: instant) }
 
-    /// Nobody saw it come back: what is certain ends with the last word on it.
+    /// Records that the node was found uncordoned. The time of the uncordon is unknown, so the last event about the
+    /// node is used.
     mutating func markFoundUncordoned() { lastKnownCordonedAt = lastEventAt }
 
     mutating func touch(at instant: Instant) { lastEventAt = instant }
@@ -80,7 +85,8 @@ struct NodeTimeline {
     mutating func cordon(at instant: Instant) {
         if let lastKnownCordonedAt { close(at: lastKnownCordonedAt) }
         lastKnownCordonedAt = nil
-        // A node that failed after its uncordon is cordoned again, and stays failed.
+        // If a node fails its checks after the uncordon, the run cordons the node again. That cordon starts no new
+        // drain, so the node keeps the state `failed`.
         let isIsolated = state == .failed && failedIn == .verifying
         if !isIsolated { state = .draining }
         wasCordoned = true
@@ -95,13 +101,15 @@ struct NodeTimeline {
         stepSince = instant
     }
 
-    /// What came after the last step was waiting for the node to be Ready, and at its version.
+    /// Records that the node passed the checks after its maintenance. The time since the last playbook step is booked
+    /// as the `verify` phase. In that time, the run waited for the node to be Ready with the right version.
     mutating func verified(at instant: Instant) {
         if part?.kind == .service, let ended = stepSince { enter(.verify, state, at: ended) }
         enter(.return, .returning, at: instant)
     }
 
-    /// One that was serviced is back; one that was not waits for its turn again.
+    /// Records an uncordon. If the node's maintenance was complete, its state becomes `returned`. Otherwise the node
+    /// becomes `pending` again, unless it has failed.
     mutating func uncordon(at instant: Instant) {
         close(at: lastKnownCordonedAt ?? instant)
         lastKnownCordonedAt = nil
@@ -109,13 +117,13 @@ struct NodeTimeline {
         if state != .failed { state = state == .returning ? .returned : .pending }
     }
 
-    /// It left for good: from then on it is not missed.
+    /// Records that the node has left the cluster permanently. The node no longer counts as out of service.
     mutating func retire(at instant: Instant) {
         close(at: instant)
         state = .returned
     }
 
-    /// The campaign goes on without it.
+    /// Records that the run continues without this node.
     mutating func skip(at instant: Instant) {
         close(at: instant)
         state = .skipped
@@ -127,7 +135,8 @@ struct NodeTimeline {
         state = .failed
     }
 
-    /// What failed is tried again from where it stood; what was given back waits.
+    /// Resets a failed node when the run is resumed. A node that is still cordoned returns to the phase in which it
+    /// failed. Any other failed node becomes `pending`.
     mutating func resume() { if state == .failed { state = cordonedAt == nil ? .pending : failedIn } }
 
     mutating func add(_ report: StepReport, as step: Int, at instant: Instant) {
@@ -145,14 +154,14 @@ struct NodeTimeline {
         )
     }
 
-    /// The run does nothing more with the node, which may still be cordoned.
+    /// Records that the run does no more work on the node. The node may still be cordoned.
     mutating func endWork(at instant: Instant, as state: NodePhase? = nil) {
         closePart(at: instant)
         closeRecovery(at: instant)
         self.state = state ?? self.state
     }
 
-    /// Counts what has not ended up to `instant`.
+    /// Ends the current phase and the out-of-service period at `instant`.
     mutating func close(at instant: Instant, isOver: Bool = true) {
         closePart(at: instant)
         if let since = cordonedAt {
@@ -164,7 +173,8 @@ struct NodeTimeline {
         cordonedAt = nil
     }
 
-    /// Counts a recovery that has not ended up to `instant`.
+    /// Stops measuring the recovery time at `instant`. The recovery time is how long the workloads take to become
+    /// healthy again after the node's uncordon.
     mutating func closeRecovery(at instant: Instant) {
         guard let since = recoveringSince else { return }
         recoveringSince = nil
@@ -210,7 +220,7 @@ struct NodeTimeline {
 }
 
 extension [NodeTimeline] {
-    /// Nodes that are back in service although no pod has started on them; nil if there is none.
+    /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
     var unprovenNodes: [String]? {
         let names = filter { $0.awaitsFirstPod && [.returned, .recovered].contains($0.state) }.map(\.name)
         return names.isEmpty ? nil : names

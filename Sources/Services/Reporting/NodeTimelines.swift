@@ -2,21 +2,21 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// The stories of all nodes of a plan, folded over the run's events in one pass.
+/// The timelines of all nodes of a plan, built from the run's events in one pass.
 struct NodeTimelines {
-    /// In the plan's order.
+    /// The timelines of all nodes, in the order of the nodes in the plan.
     private(set) var all: [NodeTimeline] = []
     private var wavesDone = 0
     private var isOver = false
-    /// A drain by hand ends with the node out of service, and waits for somebody to uncordon it.
+    /// True for a manual drain, which ends with the node cordoned until the user uncordons it.
     private let awaitsUncordon: Bool
-    /// The number of the wave that was admitted last.
+    /// The number of the wave that the run has started most recently.
     private var currentWave = 1
     private var indexByNode: [String: Int] = [:]
     /// The nodes of each wave by its number.
     private var waves: [Int: [String]]
 
-    /// What has not ended at `end` counts up to it; a node that is still cordoned is out of service up to `now`.
+    /// Unfinished phases count until `end`. A node that is still cordoned counts as out of service until `now`.
     init(of plan: Plan, events: [RecordedEvent], until end: Instant, now: Instant) {
         self.init(of: plan)
         for entry in events { apply(entry.event, at: entry.at) }
@@ -35,7 +35,7 @@ struct NodeTimelines {
         }
     }
 
-    /// Counts what has not ended up to `end`.
+    /// Ends all unfinished phases at `end`.
     mutating func close(at end: Instant) {
         updateAll {
             $0.close(at: end, isOver: false)
@@ -46,7 +46,7 @@ struct NodeTimelines {
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         if event.isReadinessChange { return }
         if isOver {
-            // A node that was left cordoned is out of service until somebody uncordons it.
+            // After the run, a cordoned node stays out of service until it is uncordoned.
             if case .uncordoned(let node) = event { updateNode(node) { $0.close(at: instant) } }
             return
         }
@@ -62,7 +62,8 @@ struct NodeTimelines {
         case .replanned(_, let waves): renumber(waves)
         case .waveFinished(let wave):
             wavesDone = wave
-            // Whoever is back by then belongs to it, be it from a plan before this one.
+            // The wave is finished, so mark all nodes that are back in service as recovered. This includes nodes that
+            // were maintained before the remaining waves were planned again.
             updateAll { $0.recover(at: instant) }
         case .cordoned(let node): updateNode(node) { $0.cordon(at: instant) }
         case .drained(let node), .evacuated(let node): updateNode(node) { $0.drained(at: instant) }
@@ -88,14 +89,16 @@ struct NodeTimelines {
 
     private mutating func startEarly(_ node: String) {
         let present = currentWave
-        // For a further version it comes once more, in a wave after that.
+        // The node starts earlier than planned, so move it from its planned wave to the current wave. Remove it only
+        // from its next wave: a later wave may upgrade the node again, to a further version.
         let plannedWave = waves.filter { $0.key > present && $0.value.contains(node) }.keys.min()
         if let plannedWave { waves[plannedWave]?.removeAll { $0 == node } }
         waves[present, default: []].append(node)
         updateNode(node) { $0.admit(to: present) }
     }
 
-    /// The first wave that is not done keeps its number: all nodes of one before it may have joined others.
+    /// Numbers the new waves after the rest of the run was planned again. Numbering starts at the first unfinished wave
+    /// that still has nodes. An earlier wave may be empty, because all its nodes started ahead of their wave.
     private mutating func renumber(_ waves: [PlannedWave]) {
         let open = self.waves.filter { $0.key > wavesDone && !$0.value.isEmpty }.keys
         let first = open.min() ?? wavesDone + 1

@@ -5,9 +5,9 @@ import Rollout
 package struct NotReadyPeriod: Hashable, Sendable, Codable {
     package var node: String
     package var from: String
-    /// Absent if the run did not see the node Ready again.
+    /// The time when the node was Ready again. Nil if the run did not see the node Ready again.
     package var to: String?
-    /// Counts up to the end of the run if `to` is absent.
+    /// How long the node was NotReady, in seconds. If `to` is nil, the time is counted up to the end of the run.
     package var seconds: Double
     /// The message of the node's Ready condition.
     package var message: String?
@@ -16,7 +16,7 @@ package struct NotReadyPeriod: Hashable, Sendable, Codable {
 }
 
 extension NotReadyPeriod {
-    /// The periods of a run, the earliest first.
+    /// Returns all periods in which the run saw a node as NotReady, the earliest first.
     static func all(in events: [RecordedEvent], until end: Instant) -> [NotReadyPeriod] {
         var periods: [NotReadyPeriod] = []
         var open: [String: (index: Int, start: Instant)] = [:]
@@ -45,7 +45,8 @@ extension NotReadyPeriod {
 }
 
 extension [NotReadyPeriod] {
-    /// Names the nodes of one kind with their total time, the longest first. Nil if there is none.
+    /// Lists the nodes that were NotReady, each with its total NotReady time, the longest first. `inMaintenance`
+    /// selects either the periods during a node's maintenance, or those outside it. Nil if there are no such periods.
     func summary(inMaintenance: Bool) -> String? {
         let byNode = Dictionary(grouping: filter { $0.inMaintenance == inMaintenance }, by: \.node)
         if byNode.isEmpty { return nil }

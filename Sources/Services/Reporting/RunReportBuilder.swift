@@ -3,7 +3,7 @@ package import ClusterModel
 package import Foundation
 import Rollout
 
-/// A run as its record and a watcher beside it tell it: a period like any other, and for programs a report of its own.
+/// Builds the reports of one run from its journal and the records of `evenkeel watch`.
 package struct RunReportBuilder: Sendable {
     private let entry: AvailabilityHistory.RunEntry
     private let watch: RecordedClusterHealth
@@ -19,7 +19,7 @@ package struct RunReportBuilder: Sendable {
         (self.entry, self.watch, self.probes, self.now) = (entry, watch, probes, now)
     }
 
-    /// What `evenkeel report --output json` prints of a run.
+    /// The report that `evenkeel report --output json` prints for a run.
     package var jsonReport: SingleRunReport {
         SingleRunReport(
             run: entry.run,
@@ -33,7 +33,9 @@ package struct RunReportBuilder: Sendable {
         )
     }
 
-    /// - Parameter zone: in which its times are shown.
+    /// Builds a period report that covers exactly this run.
+    ///
+    /// - Parameter zone: the time zone in which times are shown.
     package func period(in zone: TimeZone) -> PeriodReport {
         AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
             .showing(onlyRun: entry.run.id)

@@ -2,20 +2,21 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// The time a report speaks of, and how the run stands at the end of it.
+/// The time interval of a run, and the run's state at the end of it.
 struct RunTimeSpan {
     var interval: Interval
     var state = SingleRunReport.Run.State.running
     var reason: String?
-    /// From when on nobody looked, because no process ran; each lasts until something is looked at again.
+    /// The start times of the pauses, in which no process executed the run. A pause lasts until the next health sample.
     private(set) var pauses: [Instant] = []
-    /// The first look of all, where the run had begun before it: another machine had it then, and what that saw stayed there.
+    /// The time of the first health sample in the local journal. Set only if the run began on another computer, which
+    /// keeps the earlier samples.
     private var firstLocalSampleAt: Instant?
 
     private var interruptedFirst = false
     private var failedFirst = false
 
-    /// - Parameter isAtWork: false where no process goes on with it: a run without an end then ends with its last entry.
+    /// - Parameter isActive: false if no process is executing the run. An unfinished run then ends with its last entry.
     init(of run: RunRecord, events: [RecordedEvent], samples: [RunHealthSample], now: Instant, isActive: Bool = true) {
         let start = min(run.startedAt, events.first?.at ?? run.startedAt)
         interval = Interval(from: start, to: max(start, now))
@@ -23,7 +24,8 @@ struct RunTimeSpan {
         var followsTakeUp = false
         for entry in events {
             let isTakenUp = if case .takenUp = entry.event { true } else { false }
-            // A process that goes on with the run says first who has started it.
+            // A process that resumes the run records two events: `takenUp`, and then `resumed`. Count only one pause
+            // for both events.
             if isTakenUp || entry.event == .resumed && !followsTakeUp {
                 pauses.append(max(lastSeen, Self.lastSampleTime(samples, before: entry.at) ?? lastSeen))
             }
@@ -45,7 +47,8 @@ struct RunTimeSpan {
 
     var endedAt: Instant? { state == .running ? nil : interval.end }
 
-    /// What the run saw of one thing, and when it did not look.
+    /// Converts the health samples of one object to timeline entries. Adds an "unobserved" entry for each pause, in
+    /// which no process executed the run.
     private func steps(_ samples: [RunHealthSample]) -> [HealthTimeline.Step] {
         let seen = samples.map {
             HealthTimeline.Step(at: $0.at, healthy: $0.healthy, wanted: $0.wanted, observed: $0.observed)
@@ -55,7 +58,7 @@ struct RunTimeSpan {
         return seen + gaps.map { HealthTimeline.Step(at: $0, healthy: 0, wanted: 0, observed: false) }
     }
 
-    /// The same as a timeline: once the run is over it looks no more.
+    /// Builds the health timeline of one object. The time after the run's end is unobserved.
     func timeline(_ samples: [RunHealthSample]) -> HealthTimeline {
         let end = HealthTimeline.Step(at: interval.end, healthy: 0, wanted: 0, observed: false)
         return HealthTimeline(steps(samples).filter { $0.at < interval.end } + [end])

@@ -1,15 +1,15 @@
 import Rollout
 
-/// A line that a playbook step wrote for the report, with all nodes on which it did.
+/// A line that a playbook step wrote for the report, with all nodes on which the step wrote it.
 package struct ScriptReportMessage: Hashable, Sendable, Codable {
     package var step: String
     package var text: String
-    /// Sorted by name.
+    /// The nodes on which the step wrote the line, sorted by name.
     package var nodes: [String]
 }
 
 extension ScriptReportMessage {
-    /// In the order in which they first appeared.
+    /// Returns the notices in the order in which they first appeared.
     static func all(in events: [RecordedEvent]) -> [ScriptReportMessage] {
         var order: [ScriptReportMessage] = []
         var nodes: [ScriptReportMessage: Set<String>] = [:]

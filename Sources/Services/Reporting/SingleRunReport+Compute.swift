@@ -4,13 +4,15 @@ package import Planning
 package import Rollout
 
 extension SingleRunReport {
-    /// Draws up a run's report from what its journal holds.
+    /// Builds a run's report from its journal.
     ///
-    /// What has not ended counts up to `now` while the run goes on, and up to the run's end afterwards.
+    /// Intervals without an end are counted until `now` while the run is in progress, and otherwise until the run's
+    /// end.
     ///
     /// - Parameters:
-    ///   - watch: What a watcher saw in that time.
-    ///   - isAtWork: false where no process goes on with it: nobody has looked since its last entry.
+    ///   - watch: the records of `evenkeel watch` for the time of the run.
+    ///   - isActive: false if no process is executing the run. The run then counts as unobserved after its last journal
+    ///     entry.
     package init(
         run: RunRecord,
         plan: Plan,
@@ -61,7 +63,7 @@ extension SingleRunReport {
         )
     }
 
-    /// Pods, not calls: a resumed run may ask a second time for one that is leaving already.
+    /// Counts evicted pods, not requests: a resumed run may evict a terminating pod a second time.
     static func evictions(_ events: [RecordedEvent]) -> Int {
         var uids: Set<String> = []
         for entry in events {
@@ -86,7 +88,7 @@ extension SingleRunReport {
         return waves.count
     }
 
-    /// In whole milliseconds, so that no rounding adds up.
+    /// Sums whole milliseconds, so that rounding errors do not accumulate.
     private static func sum(_ workloads: [Workload], _ seconds: KeyPath<Workload, Double>) -> Double {
         let milliseconds = workloads.reduce(0.0) { $0 + ($1[keyPath: seconds] * 1000).rounded() }
         return milliseconds / 1000

@@ -1,54 +1,58 @@
 package import Planning
 package import Rollout
 
-/// What a run did and what was felt of it: the result of `report`, also as JSON.
+/// The report of one run: its work, and the effect on the workloads. `evenkeel report` prints this as JSON.
 ///
-/// `docs/report.schema.json` describes the JSON, `docs/metrics.md` each figure. Times of day are RFC 3339 in UTC,
-/// lengths are seconds.
+/// `docs/report.schema.json` describes the JSON, and `docs/metrics.md` each figure. Timestamps are RFC 3339 in UTC, and
+/// durations are seconds.
 package struct SingleRunReport: Hashable, Sendable, Codable {
     package var run: Run
-    /// In the plan's order.
+    /// The nodes of the run, in the order in which the plan lists them.
     package var nodes: [Node]
-    /// Those that felt something first, the most down leading; then by namespace and name.
+    /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
-    /// Nodes that the campaign was about and that were not served.
+    /// The requested nodes that were skipped.
     package var leftOut: [SkippedNodeEntry]
     /// Every node that turned NotReady during the run.
     package var nodesNotReady: [NotReadyPeriod]
-    /// Nodes that are back in service although no pod has started on them.
+    /// The nodes that are back in service, but have not yet shown that they can start a pod.
     package var nodesUnproven: [String]
-    /// What playbook steps wrote for the report.
+    /// The lines that playbook steps wrote for the report.
     package var notices: [ScriptReportMessage]
-    /// Pods that the API server let go.
+    /// The number of pods whose eviction or deletion the API server accepted.
     package var evictions: Int
-    /// Evictions that it refused for the moment.
+    /// The number of eviction requests that the API server refused temporarily.
     package var refusals: Int
-    /// Mean length of the outages that ended in the run, with their part before it; nil where none did.
+    /// MTTR: the mean length in seconds of the outages that ended during the run. An outage that began before the run
+    /// is counted with its full length. Nil if no outage ended.
     package var mttr: Double?
-    /// Evictions for each pod that the plan moves; nil before the run has finished, and where it moves none.
+    /// The mean number of evictions per pod that the plan moves. Nil before the run has finished, or if it moves no
+    /// pod.
     package var movesPerPod: Double?
-    /// Mean time a node was out of service; nil where none was.
+    /// The mean time in seconds for which a node was out of service. Nil if no node was.
     package var nodeMeanTimeOut: Double?
-    /// What moves to emptier nodes have brought after the last wave; nil where there were to be none, or before their end.
+    /// The result of the rebalancing after the last wave, which moves pods to emptier nodes. Nil if the run did no
+    /// rebalancing, or if the rebalancing has not ended.
     package var rebalance: RebalanceSummary?
     package var totals: Totals
-    /// What was in trouble already when the first node was cordoned.
+    /// The outages and PDB violations that had already begun when the first node was cordoned.
     package var before: PreexistingDowntime
-    /// What workloads looked like from outside; by workload and name.
+    /// The results of external probes, sorted by workload and name.
     package var probes: [PeriodReport.Probe]
 
     package struct Run: Hashable, Sendable, Codable {
         package enum State: String, Hashable, Sendable, Codable, CaseIterable {
             case finished
-            /// It stopped by itself.
+            /// The run stopped by itself.
             case halted
             case running
-            /// Its process ended without a word: killed, a crash, a power failure. Nobody has resumed it.
+            /// The run's process ended without recording why, because of a kill, a crash or a power failure. The run
+            /// has not been resumed.
             case crashed
-            /// A person paused or aborted it.
+            /// The user paused or aborted the run.
             case interrupted
 
-            /// The reason of a run that was aborted.
+            /// The text of `reason` for a run that the user has aborted.
             static let aborted = "aborted"
         }
 
@@ -58,7 +62,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var startedBy: String
         package var endedAt: String?
         package var state: State
-        /// Why it stopped before its end.
+        /// The reason why the run stopped early.
         package var reason: String?
     }
 
@@ -66,83 +70,84 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var node: String
         package var wave: Int
         package var state: NodePhase
-        /// From cordon to uncordon.
+        /// Seconds from the cordon to the uncordon.
         package var outOfService: Double
-        /// From cordon to drained.
+        /// Seconds from the cordon to the end of the drain.
         package var drain: Double
-        /// From drained to verified, with the next two in it.
+        /// Seconds from the end of the drain until the node was verified. Includes `reboot` and `verify`.
         package var service: Double
-        /// From the order to reboot to the end of its step.
+        /// Seconds from the reboot command to the end of its step.
         package var reboot: Double
-        /// From the end of the last step to verified.
+        /// Seconds from the end of the last step until the node was verified.
         package var verify: Double
-        /// From verified to uncordon.
+        /// Seconds from the verification to the uncordon.
         package var `return`: Double
-        /// From uncordon until what its wave had carried is as healthy as before; no part of `outOfService`.
+        /// Seconds from the uncordon until the wave's workloads were as healthy as before. Not included in
+        /// `outOfService`.
         package var recovery: Double
-        /// Pods that it was emptied of.
+        /// The number of pods that were evicted from the node.
         package var evictions: Int
         package var steps: [Step]
     }
 
     package struct Step: Hashable, Sendable, Codable {
         package var name: String
-        /// How it ended the last time.
+        /// The outcome of the step's last execution.
         package var outcome: StepReport.Outcome
-        /// Over all times it was begun.
+        /// The total number of attempts over all executions of the step.
         package var attempts: Int
-        /// Of all times together.
+        /// The total duration of all executions of the step.
         package var seconds: Double
     }
 
     package struct Workload: Hashable, Sendable, Codable {
-        /// `NAMESPACE/NAME`
+        /// The workload, as `NAMESPACE/NAME`.
         package var workload: String
         package var kind: String
         package var hasBudget: Bool
-        /// `NAMESPACE/NAME` of the budgets that select pods of it, sorted.
+        /// The PDBs that select pods of the workload, as sorted `NAMESPACE/NAME`.
         package var budgets: [String]
-        /// While any of its budgets had fewer healthy pods than it is to keep.
+        /// The time in which any PDB of the workload had fewer healthy pods than it requires.
         package var secondsBelowBudget: Double
-        /// While it had no healthy pod though it wants some.
+        /// The time in which the workload wanted pods but had no healthy one.
         package var secondsDown: Double
-        /// While nobody could look, from the first look on.
+        /// The time in which the workload could not be observed, counted from its first observation.
         package var secondsUnobserved: Double
         package var outages: Int
-        /// Its last outage was not seen to end.
+        /// True if the end of the workload's last outage was not observed.
         package var stillDown: Bool
 
         package var wasAffected: Bool { secondsBelowBudget > 0 || secondsDown > 0 }
     }
 
-    /// Trouble that began before the first cordon, and so is none of the run's; the figures of workloads and the totals have it
-    /// too.
+    /// Outages and PDB violations that began before the run's first cordon, so the run did not cause them. Their time
+    /// is still included in the report's figures for each workload, and in the totals.
     package struct PreexistingDowntime: Hashable, Sendable, Codable {
-        /// `NAMESPACE/NAME` of those that were down, in the order of `workloads`.
+        /// The workloads that were down, as `NAMESPACE/NAME`, by descending downtime.
         package var workloads: [String]
-        /// Summed over the workloads.
+        /// The seconds of the PDB violations that began before the run's first cordon, summed over all workloads.
         package var secondsBelowBudget: Double
-        /// Summed over the workloads.
+        /// The seconds of the outages that began before the run's first cordon, summed over all workloads.
         package var secondsDown: Double
     }
 
     package struct Totals: Hashable, Sendable, Codable {
-        /// That the plan takes out of service.
+        /// The number of nodes that the plan takes out of service.
         package var nodes: Int
-        /// Back in service, and serviced.
+        /// The number of nodes that are back in service after their maintenance.
         package var returned: Int
         package var failed: Int
-        /// Waves that were finished.
+        /// The number of finished waves.
         package var waves: Int
         package var evictions: Int
-        /// Summed over the workloads.
+        /// The seconds in which a workload had fewer healthy pods than its PDB requires, summed over all workloads.
         package var secondsBelowBudget: Double
-        /// Summed over the workloads.
+        /// The seconds in which a workload had no healthy pod, summed over all workloads.
         package var secondsDown: Double
         package var duration: Double
     }
 
-    /// Writes null for a mean of nothing, where a synthesised encoding would leave the key out.
+    /// Encodes nil values as `null`. The synthesized encoding would omit their keys.
     package func encode(to encoder: any Encoder) throws {
         var container = encoder.container(keyedBy: CodingKeys.self)
         try container.encode(run, forKey: .run)

@@ -1,16 +1,16 @@
 package import Planning
 package import Rollout
 
-/// A node that a campaign was about and that it has not served.
+/// A requested node that got no maintenance, because the plan or the run skipped it.
 package struct SkippedNodeEntry: Hashable, Sendable, Codable {
     package var node: String
-    /// Why, in one line.
+    /// The reason why the node was skipped, in one line.
     package var reason: String
 }
 
 extension SkippedNodeEntry {
-    /// Nodes that the plan left out for an obstacle, then those that the run skipped. A node that is gone, or was there
-    /// already, is none of them: nothing is left to do on it.
+    /// Returns the nodes that the plan skipped because of a blocking finding, followed by the nodes that the run
+    /// skipped. Nodes that are gone or already up to date are not included.
     package static func all(of plan: Plan, _ events: [RecordedEvent]) -> [SkippedNodeEntry] {
         let planned = Set(plan.nodes)
         var found: [SkippedNodeEntry] = []
@@ -19,7 +19,7 @@ extension SkippedNodeEntry {
             guard let node = finding.node, !planned.contains(node), named.insert(node).inserted else { continue }
             found.append(SkippedNodeEntry(node: node, reason: finding.message))
         }
-        // One that a resumed run has served after all is not left out.
+        // A node does not count as skipped if a resumed run has completed it later.
         var skipped: [String: String] = [:]
         for entry in events {
             switch entry.event {
@@ -37,7 +37,7 @@ extension SkippedNodeEntry {
 }
 
 extension [SkippedNodeEntry] {
-    /// For people: every name, and the reasons of the first ones. Nil where there is none.
+    /// A text that names all skipped nodes, and gives the reasons for the first few. Nil if no node was skipped.
     package var words: String? {
         if isEmpty { return nil }
         let maxReasons = 5

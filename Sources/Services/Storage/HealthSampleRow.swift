@@ -2,7 +2,8 @@ import ClusterModel
 import GRDB
 import Rollout
 
-/// A sample as a row: plain columns, as there are many of them.
+/// Converts health samples to and from database rows. Each field has its own column instead of being stored as JSON,
+/// because there are many samples.
 enum HealthSampleRow {
     static let insertion = """
         INSERT INTO samples (run, at, kind, subject, healthy, wanted, workloads, observed) VALUES (?, ?, ?, ?, ?, ?, ?, ?)
@@ -10,14 +11,14 @@ enum HealthSampleRow {
 
     static func arguments(_ sample: RunHealthSample, run: String) -> StatementArguments {
         let (kind, subject) = names(sample.subject)
-        // Neither kinds nor names hold a comma.
+        // A comma is a safe separator: kinds and names never contain one.
         let workloads = sample.workloads.map(\.description).joined(separator: ",")
         return [
             run, sample.at.milliseconds, kind, subject, sample.healthy, sample.wanted, workloads, sample.observed,
         ]
     }
 
-    /// Nil where the row's names cannot be read.
+    /// Decodes a row. Nil if its names cannot be parsed.
     static func sample(_ row: Row) -> RunHealthSample? {
         guard let subject = subject(kind: row["kind"], name: row["subject"]) else { return nil }
         let names = (row["workloads"] as String).split(separator: ",")

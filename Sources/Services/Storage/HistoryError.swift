@@ -1,26 +1,25 @@
 import GRDB
 
-/// Why the record of runs cannot be read or written.
+/// The reason why a journal, or the database of health observations, cannot be read or written.
 package enum HistoryError: Error, Hashable, Sendable {
     /// There is no file to read.
     case noRuns(file: String)
-    /// A later release of this program has written the file.
+    /// A newer release of Evenkeel has written the file.
     case newerSchema(file: String)
-    /// A SQLite file, but another program's.
+    /// The SQLite file belongs to another program.
     case foreignFile(file: String)
-    /// No SQLite file, or one with damaged pages.
+    /// The file is not an SQLite file, or has damaged pages.
     case damaged(file: String)
-    /// The folder or the file cannot be made or opened.
+    /// The folder or the file cannot be created or opened.
     case cannotOpen(file: String, reason: String)
-    /// A statement failed: disk full, no permission, locked for too long.
+    /// An SQL statement failed, for example because of a full disk, a missing permission, or a lock timeout.
     case failed(file: String, reason: String)
-    /// A line of the record that this release cannot read.
+    /// The journal has an entry that this release cannot read.
     case unreadable(file: String, run: String, sequence: Int64)
-    /// An entry that is not as it was written, or whose predecessor is missing.
+    /// The checksum of an entry is wrong: the entry was changed, or the one before it is missing.
     case checksumMismatch(file: String, run: String, sequence: Int64)
-    /// Another run has this id.
+    /// Another run has the same ID.
     case runExists(file: String, run: String)
-    /// There is no such run.
     case noSuchRun(file: String, run: String)
 }
 
@@ -53,7 +52,7 @@ extension HistoryError: CustomStringConvertible {
 }
 
 extension HistoryError {
-    /// What SQLite says, in our words.
+    /// Converts an SQLite error.
     init(_ error: DatabaseError, file: String) {
         switch error.resultCode {
         case .SQLITE_NOTADB, .SQLITE_CORRUPT: self = .damaged(file: file)

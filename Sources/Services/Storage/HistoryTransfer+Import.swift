@@ -6,13 +6,14 @@ import Rollout
 import Support
 
 extension HistoryTransfer {
-    /// Why lines cannot be taken in.
+    /// The reason why an exported history cannot be imported.
     package enum ImportError: Error, Hashable, Sendable, CustomStringConvertible {
         case noHistory
         case newer(version: Int)
         case badLine(Int)
         case truncated(after: Int)
-        /// Two machines had the run, and an earlier release exported it.
+        /// The run cannot be merged with the journal's own entries. Two computers executed the run, and the export of
+        /// an older release does not show which computer wrote which entry.
         case mixed(run: String)
 
         package var description: String {
@@ -32,10 +33,11 @@ extension HistoryTransfer {
         }
     }
 
-    /// Takes lines in, all or none of each file; what is there already stays as it is.
+    /// Imports an exported history into the journal and the database of health observations, with one transaction for
+    /// each. Existing data is kept.
     ///
-    /// Neither file is opened before every line was read.
-    /// - Parameter check: hears of the cluster's identity before anything is written, where the lines have it.
+    /// Neither database is opened until all lines have been read.
+    /// - Parameter check: receives the cluster's identity, if the export has one, before anything is written.
     package static func `import`(
         _ lines: some Sequence<String>,
         journal: @autoclosure () throws -> SQLiteJournal,
@@ -110,7 +112,7 @@ extension HistoryTransfer {
 }
 
 extension HistoryTransfer {
-    /// A line of any type.
+    /// One line of an export, of any type.
     struct ExportLine: Decodable, Sendable {
         var type: String
         var version: Int?
@@ -121,11 +123,11 @@ extension HistoryTransfer {
         var observed: Int?
     }
 
-    /// An exported history, sorted out.
+    /// Parses the lines of an export, and groups them by type.
     struct ExportParser: Sendable {
         private var hasHeader = false
         private var hasEnd = false
-        /// The cluster's identity; nil where the lines do not have it.
+        /// The cluster's identity. Nil if the export does not have it.
         private(set) var cluster: String?
         private(set) var records: [ExportLine] = []
         private(set) var runs: [ExportLine] = []
@@ -158,7 +160,7 @@ extension HistoryTransfer {
             guard version <= HistoryTransfer.version else { throw ImportError.newer(version: version) }
             hasHeader = true
             cluster = line.cluster
-            // Older releases wrote no end.
+            // Exports before version 3 have no line that marks the end, so do not require one.
             hasEnd = version < 3
         }
 
@@ -190,7 +192,7 @@ extension HistoryTransfer {
             }
         }
 
-        /// One entry that cannot be read would make the whole record unreadable.
+        /// True if the body of the line can be decoded. One unreadable entry would make the whole journal unreadable.
         private func canDecode<Value: Decodable>(_ type: Value.Type, _ line: ExportLine) -> Bool {
             tryOrLog { try JSONDecoder().decode(type, from: Data((line.body ?? "").utf8)) } != nil
         }

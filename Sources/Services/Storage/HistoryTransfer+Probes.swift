@@ -1,6 +1,7 @@
 import GRDB
 
-/// What was probed, what was promised, and the labels of workloads. A probe's line comes before those of its times and looks.
+/// Exports and imports availability probes, service level objectives and workload labels. In an export, a probe's line
+/// comes before the lines with its up and down periods and its result counts.
 extension HistoryTransfer {
     static func probes(_ db: Database, _ write: (String) throws -> Void) throws {
         let probes = "SELECT id, workload, name, source, interval, started FROM probes ORDER BY started, id"
@@ -41,7 +42,8 @@ extension HistoryTransfer {
         }
     }
 
-    /// One process's looks through one probe are known by its name and when they began.
+    /// Imports availability probes, service level objectives and workload labels. An imported probe is the same as a
+    /// stored one if workload, name and start time are equal.
     static func store(_ history: ExportParser, probesIn db: Database) throws {
         for probe in history.probes {
             let line = probe.line
@@ -56,7 +58,8 @@ extension HistoryTransfer {
             }
             let id = known ?? db.lastInsertedRowID
             for span in probe.spans {
-                // The same time may have been exported before it ended.
+                // An earlier export may have contained the same up or down period while it was still going on. Keep the
+                // later end time.
                 try db.execute(
                     sql: """
                         INSERT INTO probe_spans VALUES (?, ?, ?, ?, ?)

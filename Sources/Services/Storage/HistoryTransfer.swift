@@ -1,13 +1,14 @@
 import FoundationEssentials
 import GRDB
 
-/// Carries what was recorded out of a closed site and into another file, as JSON Lines.
+/// Exports and imports the recorded history as JSON Lines, for example to take the history out of an air-gapped site.
 ///
-/// Each line is an object with a `type`; the first is the header, the last the end. Taking the same lines in twice changes nothing.
+/// Each line is an object with a `type`. The first line is the header, and the last one marks the end. Importing the
+/// same lines twice changes nothing.
 package enum HistoryTransfer {
     static let version = 4
 
-    /// How much was carried.
+    /// The number of items that were exported or imported.
     package struct Counts: Hashable, Sendable, Codable {
         package var runs = 0
         package var entries = 0
@@ -17,9 +18,9 @@ package enum HistoryTransfer {
         package init() {}
     }
 
-    /// Writes everything, line by line.
+    /// Writes the whole history, line by line.
     ///
-    /// - Parameter cluster: the cluster's identity, where it is known.
+    /// - Parameter cluster: the cluster's identity, if known.
     package static func export(
         journal: SQLiteJournal?,
         observations: ObservationDatabase?,
@@ -140,7 +141,7 @@ package enum HistoryTransfer {
         return count
     }
 
-    /// A line with its keys in order; what is absent is left out.
+    /// Encodes one line with sorted keys. Nil values are omitted.
     static func line(_ type: String, _ values: [String: (any DatabaseValueConvertible)?]) throws -> String {
         var text = #"{"type":"\#(type)""#
         for (key, value) in values.sorted(by: { $0.key < $1.key }) {

@@ -3,9 +3,9 @@ import GRDB
 import Support
 import Synchronization
 
-/// Room that is kept beside a record, so that a full disk does not cost the outcome of what has already happened.
+/// Disk space that is reserved next to a journal, so that outcomes can still be recorded when the disk is full.
 ///
-/// The reserve is a file. It is removed at the first write that finds no room, and made again as soon as it fits.
+/// The reserve is a file. It is deleted when a write finds the disk full, and created again as soon as it fits.
 final class JournalDiskSpaceReserveFile: Sendable {
     private static let size = 1 << 20
     private static let suffix = ".reserve"
@@ -13,13 +13,13 @@ final class JournalDiskSpaceReserveFile: Sendable {
     private let file: String
     private let isComplete = Mutex(false)
 
-    /// - Parameter record: the file that the room is kept for.
+    /// - Parameter record: the file that the space is reserved for.
     init(for record: String) { file = record + Self.suffix }
 
-    /// Whether the disk had no room for the reserve when it was last needed or made.
+    /// True if no disk space is reserved now, because the reserve file was deleted or did not fit on the disk.
     var isSpent: Bool { isComplete.withLock { !$0 } }
 
-    /// Makes the reserve where it is missing. A disk without room for it is no error.
+    /// Creates the file that reserves the disk space, if the file is missing. A full disk is not an error.
     func fill() {
         isComplete.withLock { isComplete in
             if isComplete { return }
@@ -27,7 +27,7 @@ final class JournalDiskSpaceReserveFile: Sendable {
         }
     }
 
-    /// Gives the room to others; false where there was nothing to give.
+    /// Frees the reserved space. Returns false if there was no reserve.
     func release() -> Bool {
         isComplete.withLock { isComplete in
             isComplete = false
@@ -35,7 +35,8 @@ final class JournalDiskSpaceReserveFile: Sendable {
         }
     }
 
-    /// The bytes are random: a file system that compresses would keep no room for others.
+    /// Writes the reserve file. The bytes are random, because a compressing file system would otherwise reserve no
+    /// space.
     private func make() -> Bool {
         do {
             let random = try FileHandle(forReadingFrom: URL(filePath: "/dev/urandom"))
@@ -59,8 +60,8 @@ final class JournalDiskSpaceReserveFile: Sendable {
 }
 
 extension DatabaseError {
-    /// Whether room on the disk may help. SQLite reports a spent quota, and a missing page beside the log, as errors of
-    /// the disk.
+    /// True if the error may be caused by a full disk. Includes I/O errors: SQLite reports an exceeded quota, and a
+    /// failure to grow its shared-memory file, as I/O errors.
     var mayBeDiskFull: Bool {
         switch extendedResultCode {
         case .SQLITE_FULL, .SQLITE_IOERR_WRITE, .SQLITE_IOERR_FSYNC, .SQLITE_IOERR_SHMSIZE: true

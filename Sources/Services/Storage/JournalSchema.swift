@@ -1,8 +1,8 @@
 import GRDB
 
-/// The tables, and how older files come to have them. A migration that was ever released is never changed.
+/// The SQLite schema of the journal, with its migrations. Never change a migration that has been released.
 enum JournalSchema {
-    /// `EVKL`, in the file's header, tells these files from other SQLite files.
+    /// `EVKL` in the file's header distinguishes these files from other SQLite files.
     private static let applicationID: Int32 = 0x4556_4B4C
 
     static var migrator: DatabaseMigrator {
@@ -13,23 +13,24 @@ enum JournalSchema {
         return migrator
     }
 
-    /// Refuses other programs' files and those of later releases.
+    /// Rejects files of other programs and of newer releases.
     static func check(_ db: Database, file: String) throws {
         let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
-        // A process that died early may have left the list of migrations and nothing else.
+        // A process that crashed early may have created only the table of migrations.
         let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
         let tables = try Int.fetchOne(db, sql: others) ?? 0
         guard id == applicationID || (id == 0 && tables == 0) else { throw HistoryError.foreignFile(file: file) }
         if try migrator.hasBeenSuperseded(db) { throw HistoryError.newerSchema(file: file) }
     }
 
-    /// Entries of earlier releases have none.
+    /// Adds the checksum column. Entries of older releases have no checksum.
     private static func addChecksums(_ db: Database) throws {
         try db.execute(sql: "ALTER TABLE events ADD COLUMN seal INTEGER")
     }
 
-    /// Who had a run, and when. A record has an identity of its own, and counts its terms, so that a run which somebody
-    /// removes is missed.
+    /// Creates the tables that record which journal executed a run in which period. Each journal has its own ID and
+    /// counts the periods that it has begun. If the count is higher than the number of stored periods, a run was
+    /// deleted.
     private static func createOwnerships(_ db: Database) throws {
         try db.execute(
             sql: """
@@ -47,7 +48,8 @@ enum JournalSchema {
         )
     }
 
-    /// An entry's sequence counts a run's intents and events together, from 1, so that their order is known.
+    /// Creates the tables. A run's intended actions and its events share one sequence of numbers, from 1, so that their
+    /// order is known.
     private static func createTables(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -27,7 +27,8 @@ extension ObservationDatabase: WatchedHealthSampleLog {
 
     package func spans(endingAfter instant: Instant) async throws -> [Interval] {
         try await read { db in
-            // Something may have been seen at the very end of a span.
+            // Add one millisecond to the end of each observed period, so that the period includes an observation made
+            // at its very end.
             let sql = "SELECT started, ended + 1 FROM spans WHERE ended > ?"
             return try Row.fetchAll(db, sql: sql, arguments: [instant.milliseconds]).map { row in
                 Interval(from: Instant(milliseconds: row[0]), to: Instant(milliseconds: row[1]))
@@ -110,7 +111,7 @@ extension ObservationDatabase: WatchedHealthSampleLog {
 }
 
 extension WatchedHealthSample.Subject {
-    /// How the file names it.
+    /// The values of the `kind` and `name` columns for this observed object, such as a workload or a node.
     package var columns: (kind: String, name: String) {
         switch self {
         case .workload(let id): ("workload", id.description)

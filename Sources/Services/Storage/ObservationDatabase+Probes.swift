@@ -31,7 +31,7 @@ extension ObservationDatabase: ProbeLog {
         }
     }
 
-    /// What was measured in the window, by everybody who probed; by workload and name.
+    /// Returns the measurements of all availability probes in the time range `window`, sorted by workload and name.
     package func probes(in window: Interval) async throws -> [ProbeRecord] {
         try await read { db in
             guard try db.tableExists("probes") else { return [] }
@@ -43,7 +43,8 @@ extension ObservationDatabase: ProbeLog {
                 var spans = try rows.map { try Self.spans(of: $0[0], in: window, db) }.filter { !$0.isEmpty }
                 let looks = try rows.flatMap { try Self.resultCounts(of: $0[0], in: window, db) }
                 if spans.isEmpty, looks.isEmpty { return nil }
-                // Only so it shows that the window begins in a gap.
+                // Add the last measured period before the requested time range. Without that period, missing
+                // measurements at the start of the range would not appear as a gap.
                 let before = try rows.compactMap { try Self.lastSpan(of: $0[0], before: window.start, db) }
                 if !spans.isEmpty, let last = before.max(by: { $0.end < $1.end }) { spans.append([last]) }
                 let sum = looks.dropFirst().reduce(looks.first) { sum, next in sum.map { $0 + next } }
@@ -61,7 +62,8 @@ extension ObservationDatabase: ProbeLog {
         )
     }
 
-    /// After a time down that reaches beyond the window also the next one, which ends it.
+    /// Returns the up and down periods that one execution of a probe measured in the time range `window`. If a downtime
+    /// lasts beyond the range, also returns the period after that downtime.
     private static func spans(of session: Int64, in window: Interval, _ db: Database) throws -> [ProbeUpOrDownPeriod] {
         let sql = """
             SELECT started, ended, up, lead FROM probe_spans WHERE session = ?1 AND ended >= ?2 AND started < coalesce(
@@ -83,7 +85,8 @@ extension ObservationDatabase: ProbeLog {
         return try Row.fetchOne(db, sql: sql, arguments: [session, instant.milliseconds]).map(ProbeUpOrDownPeriod.init)
     }
 
-    /// Minutes belong to the time in which they begin.
+    /// Returns the counts of good, failed and missed probe results, for the periods that begin in the time range
+    /// `window`.
     private static func resultCounts(
         of session: Int64,
         in window: Interval,
@@ -106,12 +109,12 @@ extension ObservationDatabase: ProbeLog {
 
     // MARK: Promises
 
-    /// Writes down what the site's settings promise; what was noted later stays.
+    /// Stores the service level objectives from the settings, unless newer ones are already stored.
     package func save(objectives text: String, at instant: Instant) async throws {
         try await write { db in try Self.insert(objectives: text, at: instant.milliseconds, db) }
     }
 
-    /// What was noted last; nil where nobody promised anything.
+    /// Returns the service level objectives that were stored last. Nil if there are none.
     package func objectives() async throws -> String? {
         try await read { db in
             try db.tableExists("promises") ? try String.fetchOne(db, sql: "SELECT text FROM promises") : nil
@@ -130,7 +133,8 @@ extension ObservationDatabase: ProbeLog {
 
     // MARK: Labels
 
-    /// Writes down what the pods of each workload have in common, for objectives that choose by label.
+    /// Stores the labels that the pods of each workload have in common. Service level objectives can select workloads
+    /// by these labels.
     package func note(labels: [WorkloadID: Labels]) async throws {
         try await write { db in
             for (workload, labels) in labels {

@@ -3,15 +3,18 @@ package import ClusterModel
 import GRDB
 
 extension ObservationDatabase {
-    /// What was seen in the window, and what held when it began; of an outage that reaches beyond it, all.
+    /// Returns the health data for the time range `window`, including the values at the start of the range. An outage
+    /// that begins before the range or ends after it is included completely.
     package func record(in window: Interval) async throws -> RecordedClusterHealth {
         try await read { db in
             var record = RecordedClusterHealth()
             let all = try Self.spans(db)
             record.spans = all.filter { $0.end > window.start && $0.start < window.end }
-            // Where nobody looked in the window, nothing is known of it.
+            // If nothing was observed during the requested time range, do not use the observations before and after the
+            // range either.
             let around = record.spans.isEmpty ? [] : all
-            // With the last one before: what was there then was there too in a gap in which the window begins.
+            // Include the last observed period before the requested time range. If the range starts with a gap in the
+            // observations, objects from that period are assumed to exist during the gap.
             let before = all.filter { !$0.isEmpty && $0.end <= window.start }.max { $0.end < $1.end }
             let near = record.spans.isEmpty ? [] : [before].compactMap(\.self) + record.spans
             let shared = all.overlaps
@@ -38,7 +41,7 @@ extension ObservationDatabase {
         }
     }
 
-    /// Everything that was ever seen of these workloads.
+    /// Returns the complete recorded timelines of these workloads.
     package func history(of workloads: Set<WorkloadID>) async throws -> [WorkloadID: HealthTimeline] {
         try await read { db in
             let spans = try Self.spans(db)
@@ -53,21 +56,22 @@ extension ObservationDatabase {
         }
     }
 
-    /// The earliest first.
+    /// Returns all observed periods, the earliest first.
     static func spans(_ db: Database) throws -> [Interval] {
         try Row.fetchAll(db, sql: "SELECT started, ended FROM spans ORDER BY started").map { row in
             Interval(from: Instant(milliseconds: row[0]), to: Instant(milliseconds: row[1]))
         }
     }
 
-    /// Everything that was seen of the thing.
+    /// Returns all recorded health changes of one observed object, such as a workload or a node.
     static func steps(of subject: Int64, _ db: Database) throws -> [HealthTimeline.Step] {
         let sql = "SELECT at, healthy, wanted FROM observations WHERE subject = ? ORDER BY at"
         return try Row.fetchAll(db, sql: sql, arguments: [subject]).map(HealthTimeline.Step.init)
     }
 
-    /// From the last one before the window on in which the thing was wanted and healthy: only so it shows whether one that is
-    /// away is missed, and since when one is down. One that is down at the window's end is followed until it is not.
+    /// Returns the health changes of one observed object in the time range `window`. Starts with the last healthy value
+    /// before the range, to show since when the object has been down or absent. An outage at the end of the range is
+    /// included until it ends.
     private static func steps(of subject: Int64, in window: Interval, _ db: Database) throws -> [HealthTimeline.Step] {
         let statement = try db.cachedStatement(
             sql: """
@@ -94,7 +98,7 @@ extension HealthTimeline.Step {
 }
 
 extension HealthTimeline {
-    /// Whether an outage reaches beyond the window.
+    /// True if the observed object is down at the start or the end of the time range `window`.
     fileprivate func isDown(atBorderOf window: Interval) -> Bool {
         [window.start, window.end + .milliseconds(-1)].contains { step(at: $0)?.isDown ?? false }
     }

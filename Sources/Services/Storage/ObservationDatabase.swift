@@ -1,8 +1,9 @@
 import GRDB
 
-/// What a long-running observer saw, in one SQLite file beside the record of runs.
+/// The SQLite file with the health data that a long-running observer records. The file is next to the journal.
 ///
-/// It has a file of its own, so that neither waits for the other to write and either may be thrown away.
+/// The file is separate from the journal, so that writes to one never wait for the other. Either file can be deleted on
+/// its own.
 package final class ObservationDatabase: Sendable {
     package let file: String
     let database: any DatabaseWriter
@@ -12,13 +13,13 @@ package final class ObservationDatabase: Sendable {
         self.database = database
     }
 
-    /// The observations that belong to the record of runs at this path.
+    /// Returns the path of the observation file that belongs to this journal.
     package static func path(beside journal: String) -> String {
         let folder = journal.lastIndex(of: "/").map { String(journal[...$0]) } ?? ""
         return folder + "observations.sqlite"
     }
 
-    /// Opens the file for writing; makes it, and its folder, where they are missing.
+    /// Opens the file for writing. Creates the file and its folder if they are missing.
     package static func open(path: String) throws -> ObservationDatabase {
         try StateFile.prepare(path)
         return try mappingErrors(path) {
@@ -32,7 +33,7 @@ package final class ObservationDatabase: Sendable {
         }
     }
 
-    /// Opens the file for reading, and changes nothing in it; nil where there is none.
+    /// Opens the file read-only. Nil if there is none.
     package static func openForReading(path: String) throws -> ObservationDatabase? {
         guard StateFile.exists(path) else { return nil }
         return try mappingErrors(path) {

@@ -1,17 +1,19 @@
 import Availability
 import ClusterModel
 
-/// Lets what two machines saw stand beside each other.
+/// Merges the health observations of two computers. Without extra rows, the last value from one computer would seem to
+/// last into a period that the other computer observed.
 ///
-/// Where its own last value still holds, a watcher writes no row when it begins to look again. In a common history the last
-/// row before may be the other machine's, and would be carried on instead.
+/// When an observer starts again, it writes no row if the value equals its own last value. In the merged history, the
+/// previous row may come from the other computer and have a different value. So an extra row is needed at that start.
 struct ObservationMerger {
-    /// The earliest first. Where the other machine looked too, it saw the same: such begins are left out.
+    /// The start times of all observed periods, the earliest first. A start is omitted if the other computer was
+    /// already observing at that time, because both saw the same values.
     private let begins: [(at: Instant, isKept: Bool)]
 
     /// - Parameters:
-    ///   - kept: the times of observation that the file has already.
-    ///   - taken: the times of observation in the history that is imported.
+    ///   - existing: the observed periods that the file already has.
+    ///   - imported: the observed periods of the imported history.
     init(existing: [Interval], imported: [Interval]) {
         guard !existing.isEmpty, !imported.isEmpty else {
             begins = []
@@ -31,18 +33,19 @@ struct ObservationMerger {
         }
     }
 
-    /// Only one of them looked at all.
+    /// True if no extra rows are needed for the merge, because only one of the two computers has observed anything.
     var isEmpty: Bool { begins.isEmpty }
 
-    /// The rows about one thing that the common history needs besides those of both.
+    /// Returns the extra rows that the merged history needs for one observed object, such as a workload or a node.
     func extraRows(existing: HealthTimeline, imported: HealthTimeline) -> [HealthTimeline.Step] {
-        // Of two rows of the same moment the kept one stays.
+        // Of two rows with the same time, the existing one wins.
         let common = HealthTimeline(imported.steps + existing.steps)
         var rows: [HealthTimeline.Step] = []
         for begin in begins {
             guard var present = common.step(at: begin.at) else { continue }
             if let last = rows.last, last.at > present.at { present = last }
-            // Each span begins with a look at everything: what that machine has never seen was not there.
+            // Each observed period begins with a list of all objects. So if the observing computer has no row for this
+            // object, the object did not exist at that time.
             let own = (begin.isKept ? existing : imported).step(at: begin.at)
             let (healthy, wanted) = (own?.healthy ?? 0, own?.wanted ?? 0)
             if present.at == begin.at || present.healthy == healthy && present.wanted == wanted { continue }

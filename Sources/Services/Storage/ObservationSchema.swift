@@ -1,8 +1,8 @@
 import GRDB
 
-/// The tables of the observations. A migration that was ever released is never changed.
+/// The SQLite schema of the observation file. Never change a migration that has been released.
 enum ObservationSchema {
-    /// `EVKO`, in the file's header, tells these files from other SQLite files.
+    /// `EVKO` in the file's header distinguishes these files from other SQLite files.
     private static let applicationID: Int32 = 0x4556_4B4F
 
     private static let first = "1 subjects, spans, observations"
@@ -15,7 +15,8 @@ enum ObservationSchema {
         return migrator
     }
 
-    /// A file of an earlier release, which nobody has written since, can be read as well.
+    /// True if the first schema migration is applied. That is enough for reading, so a file of an older release needs
+    /// no later migrations.
     static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
 
     static func check(_ db: Database, file: String) throws {
@@ -26,8 +27,8 @@ enum ObservationSchema {
         if try migrator.hasBeenSuperseded(db) { throw HistoryError.newerSchema(file: file) }
     }
 
-    /// Numbers stand for names, and rows lie by thing and time, so that a year takes little room and a month is found
-    /// without reading the year.
+    /// Creates the tables. Rows refer to observed objects by number instead of by name, so a year of data takes little
+    /// space. Rows are ordered by object and time, so the data of one month is found quickly.
     private static func createTables(_ db: Database) throws {
         try db.execute(
             sql: """
@@ -47,7 +48,8 @@ enum ObservationSchema {
         )
     }
 
-    /// One row: what the site's settings promise, as a settings file has it.
+    /// Creates the table for the service level objectives. The table has one row, which holds all objectives in the
+    /// format of the settings file.
     private static func createObjectives(_ db: Database) throws {
         try db.execute(
             sql:
@@ -55,7 +57,8 @@ enum ObservationSchema {
         )
     }
 
-    /// A row for each change and for each five minutes of looks, however often it is looked.
+    /// Creates the tables for availability probes. A probe adds one row when it changes between up and down, and one
+    /// row every five minutes. So the size does not depend on how often the probe runs.
     private static func createProbes(_ db: Database) throws {
         try db.execute(
             sql: """

@@ -2,12 +2,13 @@ import Foundation
 import GRDB
 import Support
 
-/// Opens a record for reading, and changes nothing in it: it may be an archive, another user's, or one that an earlier
-/// release still writes.
+/// Opens an SQLite file without changing it. The file may be an archive, belong to another user, or be in use by an
+/// older release.
 enum ReadOnlySQLite {
-    /// What the file says now and later on.
+    /// Opens the file read-only and in place, so that later writes of other processes are visible.
     ///
-    /// Beside a file with a log SQLite needs one more. Where it cannot be made, the record is read from a copy in memory.
+    /// To read a database with a write-ahead log (WAL), SQLite must create one more file in the same folder. If SQLite
+    /// cannot create that file, the data is read from a copy in memory.
     static func open(_ path: String, _ configuration: Configuration) throws -> DatabaseQueue {
         var reading = configuration
         reading.readonly = true
@@ -21,14 +22,14 @@ enum ReadOnlySQLite {
         }
     }
 
-    /// What the file says now, in memory, where it can be brought up to date.
+    /// Copies the current content into memory, where it can be migrated.
     static func copy(_ queue: DatabaseQueue, _ configuration: Configuration) throws -> DatabaseQueue {
         let copy = try DatabaseQueue(configuration: configuration)
         try queue.backup(to: copy)
         return copy
     }
 
-    /// The file and its log are read in a folder of this user.
+    /// Copies the file and its WAL to a private temporary folder, and loads them into memory from there.
     private static func duplicate(of path: String, _ configuration: Configuration) throws -> DatabaseQueue {
         let files = FileManager.default
         let folder = files.temporaryDirectory.appending(path: "evenkeel-\(UUID().uuidString)").path

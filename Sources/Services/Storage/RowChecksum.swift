@@ -1,8 +1,9 @@
 import GRDB
 
-/// What an event's row carries so that a flipped bit, or a row that went missing, is noticed when the run is read.
+/// The checksum of an event's row, which reveals a flipped bit or a missing row when the run is read.
 ///
-/// FNV-1a of 64 bits (Fowler, Noll, Vo) over the row and the seal before it: against accidents, not against people.
+/// It is the 64-bit FNV-1a hash of the row and the previous checksum. It protects against accidents, not against
+/// tampering.
 enum RowChecksum {
     static func of(sequence: Int64, at milliseconds: Int64, text: String, after previous: Int64) -> Int64 {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325
@@ -18,15 +19,15 @@ enum RowChecksum {
     }
 }
 
-/// Writes events one after another, each with its seal.
+/// Inserts events in order, each with its checksum.
 struct EventRowWriter {
-    /// The last event's; 0 before the first.
+    /// The sequence number of the last event. 0 before the first.
     private(set) var sequence: Int64 = 0
     private var checksum: Int64 = 0
 
     init() {}
 
-    /// Goes on behind what is there.
+    /// Continues after the last stored event of the run.
     init(after run: String, _ db: Database) throws {
         let last = "SELECT sequence, seal FROM events WHERE run = ? ORDER BY sequence DESC LIMIT 1"
         guard let row = try Row.fetchOne(db, sql: last, arguments: [run]) else { return }

@@ -1,9 +1,9 @@
 import GRDB
 
-/// The runs of an exported history on their way into a record.
+/// Imports the runs of an exported history into a journal.
 ///
-/// Each machine's term of a run comes in as a whole or not at all: what one has written is never mixed with what another
-/// has.
+/// Several computers may have executed one run in turn. Each computer's entries are imported completely or not at all,
+/// and are never mixed with another computer's entries.
 struct RunImporter {
     private let history: HistoryTransfer.ExportParser
     private let entries: [String?: [HistoryTransfer.ExportLine]]
@@ -35,7 +35,8 @@ struct RunImporter {
         (ownership.adopted, ownership.adoptedAt, ownership.adoptedFrom) = (run.sequence ?? 0, run.ended, run.from)
         let known = try RunOwnership.all(of: id, db)
         if run.term == nil, let present = known.first(where: { $0.key == id }) {
-            // What an earlier release has exported may be this very term.
+            // An export of an older release does not say which computer wrote the run's entries. The entries may be the
+            // same ones that the journal already has, so compare them.
             guard try isSame(lines, as: present.key, db) else { throw HistoryTransfer.ImportError.mixed(run: id) }
             ownership.id = present.id
         }
@@ -66,7 +67,8 @@ struct RunImporter {
         }
     }
 
-    /// Terms of exports that do not name them.
+    /// The prefix for made-up `RunOwnership` IDs. Exports of older releases have no such IDs, which identify the period
+    /// in which one computer executed a run.
     private static let legacyPrefix = "earlier"
 
     private func insert(_ lines: [HistoryTransfer.ExportLine], under key: String, _ db: Database) throws {
@@ -84,7 +86,8 @@ struct RunImporter {
         }
     }
 
-    /// Whether these lines and the entries under the key are the same as far as both go.
+    /// True if the exported events equal the journal's events under `key`. Only sequence numbers that both have are
+    /// compared.
     private func isSame(_ lines: [HistoryTransfer.ExportLine], as key: String, _ db: Database) throws -> Bool {
         let rows = try Row.fetchAll(db, sql: "SELECT sequence, event FROM events WHERE run = ?", arguments: [key])
         let known = Dictionary(uniqueKeysWithValues: rows.map { ($0[0] as Int64, $0[1] as String) })
@@ -93,7 +96,8 @@ struct RunImporter {
         }
     }
 
-    /// Whether the lines know more of the term than this record does, which may hold what the cluster has kept of it only.
+    /// True if the export has more entries than the journal for the period in which one computer executed the run. The
+    /// journal may have only the shortened events that were stored in the cluster.
     private func hasMoreEntries(
         _ lines: [HistoryTransfer.ExportLine],
         than ownership: RunOwnership,
@@ -107,7 +111,7 @@ struct RunImporter {
     }
 }
 
-/// `false` before `true`.
+/// Compares two pairs in order, with `false` before `true`.
 private func > (left: (Bool, Int64), right: (Bool, Int64)) -> Bool {
     left.0 == right.0 ? left.1 > right.1 : left.0
 }

@@ -1,14 +1,14 @@
 import Foundation
 import Support
 
-/// One run at a time from one record of runs: the cluster's lease knows runs, not processes, and a run that is taken up
-/// again is the same run.
+/// A file lock that allows only one process to execute runs from a journal. The cluster's Lease is not enough: two
+/// processes that resume the same run would use the same holder name.
 ///
-/// The kernel gives the lock back when its holder ends, however that may be.
+/// The kernel releases the lock when the process ends in any way.
 package struct RunLock: ~Copyable {
     private let descriptor: Int32
 
-    /// - Parameter journal: the file that the run is recorded in; the lock lies beside it.
+    /// - Parameter journal: the journal file. The lock file is next to it.
     package init(journal: String) throws {
         let path = journal + ".lock"
         descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -30,7 +30,7 @@ package struct RunLock: ~Copyable {
 
     deinit { close(descriptor) }
 
-    /// The process that is at work on the run of this record; nil where none is.
+    /// Returns the ID of the process that holds the journal's lock. Nil if the lock is free.
     package static func process(journal: String) -> Int? {
         let descriptor = open(journal + ".lock", O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return nil }
@@ -39,8 +39,8 @@ package struct RunLock: ~Copyable {
         return processID(descriptor)
     }
 
-    /// Whoever only looks whether somebody is at work holds the lock for a moment too, so it is asked for again. The
-    /// pauses block, 80 ms in all: nothing else is at work yet, and the kernel tells nobody when a lock is given back.
+    /// Acquires the lock with a few retries, because a process that only checks the lock also holds it for a moment.
+    /// The blocking pauses take 80 ms in total, which is harmless before the run starts.
     private static func acquire(_ descriptor: Int32) -> Bool {
         for attempt in 1...5 {
             if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }

@@ -1,24 +1,27 @@
 import GRDB
 
-/// The time in which one record of runs, on one machine, had a run: from its beginning, or from the take-over, until
-/// another machine took it over.
+/// The period in which one computer, with its journal, executed a run. The period begins when that computer starts the
+/// run or takes it over, and ends when another computer takes over.
 ///
-/// What was written in it is never changed by another record. A run that several machines had is told by their terms, one
-/// after another.
+/// Another journal never changes the entries of this period. The whole history of a run is the sequence of these
+/// periods.
 struct RunOwnership: Hashable {
-    /// The record's identity and the number of its term: `9f3a…/7`.
+    /// Identifies this period of execution: the journal's ID and a number that the journal counts up, for example
+    /// `9f3a…/7`.
     var id: String
     var run: String
-    /// The run's id under which the term's entries stand; that of the present one is the run's own.
+    /// The value of the `run` column under which this period's journal entries are stored. The current period uses the
+    /// run's own ID.
     var key: String
-    /// The last entry that was taken over with the run; 0 for the machine that began it.
+    /// The sequence number of the last entry that was copied from the cluster when this computer took the run over. 0
+    /// for the computer that started the run.
     var adopted: Int64 = 0
-    /// Up to when those entries tell.
+    /// The entries that were copied when this computer took the run over are complete up to this time, in milliseconds.
     var adoptedAt: Int64?
-    /// The term that they tell of.
+    /// The ID of the previous period, in which another computer executed the run before the takeover.
     var adoptedFrom: String?
 
-    /// The record that it belongs to, and which of that one's terms it is.
+    /// The two parts of `id`: the journal's ID, and the number of this period of execution within that journal.
     var idParts: (record: String, number: Int)? {
         let parts = id.split(separator: "/")
         return parts.count == 2 ? Int(parts[1]).map { (String(parts[0]), $0) } : nil
@@ -50,14 +53,15 @@ extension RunOwnership {
         )
     }
 
-    /// A new term of this record.
+    /// Creates the record of a new period in which this journal executes a run, with the journal's next number.
     static func next(of run: String, key: String, _ db: Database) throws -> RunOwnership {
         try db.execute(sql: "UPDATE records SET terms = terms + 1 WHERE is_own")
         let sql = "SELECT id || '/' || terms FROM records WHERE is_own"
         return RunOwnership(id: try String.fetchOne(db, sql: sql) ?? "", run: run, key: key)
     }
 
-    /// Lets the present term of the run go to a key of its own, so that another one can take its place.
+    /// Moves the entries of the run's current period of execution to a separate key. A new period can then store its
+    /// entries under the run's ID.
     static func archiveCurrent(_ run: String, _ db: Database) throws {
         let sql = "SELECT * FROM terms WHERE key = ?"
         guard var term = try Row.fetchOne(db, sql: sql, arguments: [run]).map(RunOwnership.init) else { return }
@@ -71,7 +75,7 @@ extension RunOwnership {
 
     static func key(for term: RunOwnership) -> String { "\(term.run) \(term.id)" }
 
-    /// Entries belong to a run, so each key has one.
+    /// Copies the run's row to a new key, because every entry must refer to a row in `runs`.
     static func copyRun(_ run: String, to key: String, _ db: Database) throws {
         let columns = "started_at, started_by, cluster, plan"
         let sql = "INSERT OR IGNORE INTO runs (id, \(columns)) SELECT ?, \(columns) FROM runs WHERE id = ?"
@@ -79,23 +83,27 @@ extension RunOwnership {
     }
 }
 
-/// The terms that tell a run's story, each with the part of it that belongs there.
+/// The sequence of periods in which different computers executed one run. For each period, has the range of journal
+/// entries that belongs to the run's history.
 struct RunOwnershipChain {
     struct JournalEntryRange: Hashable {
         var key: String
-        /// Entries up to this one tell of earlier terms.
+        /// Entries up to this sequence number are skipped. They were copied from the computers that executed the run
+        /// earlier.
         var after: Int64
-        /// When the next machine took over; nil for the last term.
+        /// The time when the next computer took the run over. Nil for the last computer that executed the run.
         var until: Int64?
     }
 
     private(set) var parts: [JournalEntryRange] = []
-    /// Where the last term only tells how another machine has ended the run: the terms before, which hold what was measured.
+    /// Earlier periods of execution from which only the health samples are read. Set only if the last period is a copy
+    /// of the events with which another computer ended the run. Such a copy has no samples.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
-    /// The last of the terms.
+    /// The ID of the last period in which a computer executed the run.
     private(set) var lastOwnershipID: String?
 
-    /// How far a term has come: its last entry's time, and whether it has any of its own.
+    /// Describes one period in which a computer executed the run. Has the time of the last entry, and whether that
+    /// computer wrote any entry besides those copied at the takeover.
     private struct OwnershipLastEntryInfo {
         var last: Int64
         var hasOwn: Bool
@@ -121,7 +129,8 @@ struct RunOwnershipChain {
     }
 
     private static func last(of terms: [RunOwnership], _ extents: [String: OwnershipLastEntryInfo]) -> RunOwnership? {
-        // A machine that took over and did nothing has succeeded nobody.
+        // Find the periods of execution that a later takeover has replaced. A takeover replaces the earlier period only
+        // if the new computer has written entries of its own.
         let passed = Set(terms.filter { extents[$0.id]?.hasOwn == true }.compactMap(\.adoptedFrom))
         let candidates = terms.filter { !passed.contains($0.id) }
         return candidates.max { left, right in
@@ -131,7 +140,8 @@ struct RunOwnershipChain {
         }
     }
 
-    /// From the term back to the one that began, as far as they are known.
+    /// Returns the entry ranges of all computers that executed the run. Follows the takeovers backwards, from the last
+    /// computer to the first known one.
     private static func parts(to last: RunOwnership, among terms: [RunOwnership]) -> [JournalEntryRange] {
         var term = last
         var parts = [JournalEntryRange(key: term.key, after: 0, until: nil)]

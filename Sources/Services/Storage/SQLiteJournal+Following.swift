@@ -2,9 +2,10 @@ import ClusterModel
 import GRDB
 package import Rollout
 
-/// How far somebody has read a run that may still be at work.
+/// The position up to which a reader has read a run that may still be active.
 package struct JournalPosition: Hashable, Sendable {
-    /// Under which key the run writes now; nil before the first reading.
+    /// The value of the `run` column under which the run's new entries are stored. The value may change when another
+    /// computer takes the run over. Nil before the first read.
     fileprivate var key: String?
     fileprivate var event: Int64 = 0
     fileprivate var sample: Int64 = 0
@@ -12,19 +13,19 @@ package struct JournalPosition: Hashable, Sendable {
     package init() {}
 }
 
-/// What a run has recorded since somebody last read it.
+/// The entries that a run has recorded since the last read.
 package struct JournalTail: Sendable {
-    /// True where it is the run from its beginning, and what was read before is void.
+    /// True if this is the whole run from its beginning, and replaces everything that was read before.
     package var isFromStart: Bool
     package var events: [RecordedEvent]
-    /// Of a whole run, the last of each workload and budget.
+    /// The new health samples. If the run is read from its beginning, only the last sample of each workload and PDB.
     package var samples: [RunHealthSample]
 }
 
 extension SQLiteJournal {
-    /// Reads on from `place`, which moves to the end.
+    /// Reads the entries after `position`, and moves `position` to the end.
     ///
-    /// A run that another machine has taken over meanwhile is read from its beginning.
+    /// If another computer has taken the run over in the meantime, reads the run from its beginning.
     package func follow(_ run: String, from position: inout JournalPosition) async throws -> JournalTail {
         let old = position
         let (tail, new) = try await read { [file] db in
@@ -46,7 +47,8 @@ extension SQLiteJournal {
         return tail
     }
 
-    /// Reads only what follows; its seals go on from the entry before.
+    /// Reads only the events after `position`. Each checksum depends on the previous one, so the verification starts
+    /// from the checksum of the entry at `position`.
     private static func events(
         under key: String,
         behind position: Int64,

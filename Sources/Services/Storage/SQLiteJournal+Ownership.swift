@@ -2,7 +2,7 @@ package import ClusterModel
 import GRDB
 package import Rollout
 
-/// Runs that several machines had.
+/// Handles runs that one computer has started and another computer has continued.
 extension SQLiteJournal: TransferableRunJournal {
     package func ownershipID(of run: String) async throws -> String? {
         try await read { db in
@@ -11,12 +11,13 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Takes a run over: its story so far, as the cluster has kept it, and from here on a term of this record.
+    /// Takes a run over from another computer. Saves the events that are stored in the cluster, and begins a new period
+    /// of execution (`RunOwnership`) for this journal.
     ///
-    /// What this record may hold of the run already stays as it is, as an earlier term.
+    /// Entries that this journal already has for the run are kept as an earlier period.
     /// - Parameters:
-    ///   - term: that the story tells of; nil where the machine before did not say.
-    ///   - instant: up to when it tells.
+    ///   - term: the ID of the previous computer's period; nil if that computer did not store one.
+    ///   - instant: the time up to which the events are complete.
     package func takeOver(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -34,7 +35,8 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Writes down how another machine has ended a run that this record had: its story, as the cluster has kept it.
+    /// Records the end of a run that another computer took over from this journal. The events come from the run state
+    /// in the cluster.
     package func recordRemoteEnd(
         _ run: RunRecord,
         events: [RecordedEvent],
@@ -54,7 +56,8 @@ extension SQLiteJournal: TransferableRunJournal {
         }
     }
 
-    /// Whether the run's present term is this record's.
+    /// True if this journal wrote the run's current entries itself. False if the entries were imported from another
+    /// computer's journal.
     static func isOwn(_ run: String, _ db: Database) throws -> Bool {
         let sql = """
             SELECT EXISTS (SELECT 1 FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE key = ? AND is_own)
@@ -62,7 +65,7 @@ extension SQLiteJournal: TransferableRunJournal {
         return try Bool.fetchOne(db, sql: sql, arguments: [run]) ?? false
     }
 
-    /// - Returns: the last one's sequence.
+    /// - Returns: the sequence number of the last entry.
     private static func insert(
         _ entries: [(entry: RecordedEvent, text: String)],
         key: String,
@@ -83,7 +86,7 @@ extension SQLiteJournal: TransferableRunJournal {
         return last.sequence
     }
 
-    /// How many runs of this record, or of one that was imported, are missing: somebody has removed them.
+    /// Returns how many runs were deleted from this journal, or from an imported one.
     package func missingRuns() async throws -> Int {
         try await read { db in
             let begun = try Int.fetchOne(db, sql: "SELECT sum(terms) FROM records") ?? 0

@@ -4,7 +4,7 @@ import GRDB
 package import Rollout
 
 extension SQLiteJournal: RunJournal {
-    /// Writes the run down; one that is there already, and the same, stays as it is.
+    /// Records the start of a run. Does nothing if the same run is already recorded.
     package func begin(_ run: RunRecord) async throws {
         try await write { [file] db in
             if let known = try Self.run(run.id, db) {
@@ -62,7 +62,8 @@ extension SQLiteJournal: RunJournal {
 
     package func runs() async throws -> [RunRecord] {
         try await read { db in
-            // The terms of other machines stand under keys of their own.
+            // Exclude the extra rows in `runs`. They exist only for the other periods in which a computer executed the
+            // same run.
             let sql = """
                 SELECT runs.* FROM runs LEFT JOIN (\(Self.ownOwnerships)) AS own ON own.key = runs.id
                 WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
@@ -82,13 +83,15 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    /// This record's present terms, with their numbers. These tell what came last, whatever the clock said at the time.
+    /// SQL that selects the runs that this journal has started or taken over, each with its serial number. The numbers
+    /// give the true order of the runs, even if the clock was wrong.
     private static let ownOwnerships = """
         SELECT terms.key, CAST(substr(terms.id, length(records.id) + 2) AS INTEGER) AS number
         FROM terms JOIN records ON terms.id LIKE records.id || '/%' WHERE is_own AND terms.key = terms.run
         """
 
-    /// As this record goes on with the run; where it is open for reading, as all machines that had it tell.
+    /// Returns the events that are needed to resume the run from this journal. If the journal is opened read-only,
+    /// returns the full history from all computers that executed the run.
     package func events(of run: String) async throws -> [RecordedEvent] {
         if isReadOnly { return try await fullHistory(of: run) }
         return try await read { [file] db in
@@ -102,7 +105,7 @@ extension SQLiteJournal: RunJournal {
 
     package func samples(of run: String) async throws -> [RunHealthSample] { try await samples(of: run, named: nil) }
 
-    /// Only those of these workloads.
+    /// Returns only the samples of these workloads.
     package func samples(of run: String, about workloads: Set<WorkloadID>) async throws -> [RunHealthSample] {
         try await samples(of: run, named: workloads.map(\.description).sorted())
     }
@@ -132,7 +135,7 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    /// - Parameter first: entries up to this one are checked, and left out.
+    /// - Parameter first: entries up to this sequence number are checked, but not returned.
     static func events(
         under key: String,
         after first: Int64,
@@ -149,9 +152,9 @@ extension SQLiteJournal: RunJournal {
     }
 }
 
-/// What a run was about to do.
+/// An action that a run was about to perform.
 package struct JournaledPendingEffect: Hashable, Sendable {
-    /// The entry's place among the run's intents and events.
+    /// The entry's position in the run's journal. Intended actions and events are numbered together.
     package var sequence: Int64
     package var at: Instant
     package var effect: RunEffect
@@ -160,7 +163,8 @@ package struct JournaledPendingEffect: Hashable, Sendable {
 // MARK: - Beyond the port
 
 extension SQLiteJournal {
-    /// A run's intents in the order they were written, for audits.
+    /// Returns the actions that a run recorded before it performed them, in the order in which they were written. Used
+    /// for audits.
     package func intents(of run: String) async throws -> [JournaledPendingEffect] {
         try await read { [file] db in
             let sql = "SELECT sequence, at, effect AS body FROM intents WHERE run = ? ORDER BY sequence"
@@ -184,7 +188,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// The run of this id.
+    /// Returns the run with this ID.
     ///
     /// - Throws: `HistoryError.noSuchRun`.
     package func run(_ id: String) async throws -> RunRecord {
@@ -194,7 +198,8 @@ extension SQLiteJournal {
         }
     }
 
-    /// How many intents and events the run has: the sequence of its last entry, 0 where it has none.
+    /// Returns the sequence number of the run's last journal entry: an intended action or an event. 0 if the run has no
+    /// entries.
     package func lastSequence(of run: String) async throws -> Int64 {
         try await read { db in try Self.lastSequence(of: run, db) }
     }
@@ -232,7 +237,7 @@ extension SQLiteJournal {
         return try Int64.fetchOne(db, sql: sql, arguments: ["run": run]) ?? 0
     }
 
-    /// The row's seal, or 0 where an earlier release has written the row.
+    /// Verifies and returns the row's checksum. Returns 0 for a row from an older release, which has none.
     static func verifiedChecksum(of row: Row, after previous: Int64, _ run: String, _ file: String) throws -> Int64 {
         guard let seal = row["seal"] as Int64? else { return 0 }
         let sequence: Int64 = row["sequence"]
@@ -248,7 +253,8 @@ extension SQLiteJournal {
         return String(decoding: try encoder.encode(value), as: UTF8.self)
     }
 
-    /// An event's text begins with the name of its case, which has a column of its own for queries by hand.
+    /// Returns the name of the event's enum case, which is the first key in the event's JSON. The name is also stored
+    /// in its own column, for manual SQL queries.
     static func kind(in text: String) -> String { String(text.dropFirst(2).prefix { $0 != "\"" }) }
 
     static func value<Value: Decodable>(in row: Row, of run: String, _ file: String) throws -> Value {

@@ -2,16 +2,17 @@ import FoundationEssentials
 import GRDB
 import Support
 
-/// The record of runs in one SQLite file, which several processes may read while one writes.
+/// The journal of runs in one SQLite file. Several processes may read it while one writes.
 ///
-/// Runs, intents and events are synced to the disk before a call returns. Samples are written at once, so that they
-/// outlive the process, but are synced with the next event: a loss of power may cost the last of them.
+/// Runs, intended actions and events are synced to disk before a call returns. Health samples are written at once, so
+/// they survive a crash of the process. But samples are only synced with the next event, so a power loss may lose the
+/// last ones.
 ///
-/// On a full disk a reserve of 1 MiB takes what is still to be written; see ``isShortOfRoom``.
+/// When the disk is full, 1 MiB of reserved space is freed for the remaining writes; see ``isLowOnSpace``.
 package final class SQLiteJournal: Sendable {
     package let file: String
     let database: any DatabaseWriter
-    /// Nil where nothing is written.
+    /// The reserved disk space. Nil if the journal is read-only.
     private let reserve: JournalDiskSpaceReserveFile?
 
     private init(file: String, database: any DatabaseWriter, reserve: JournalDiskSpaceReserveFile? = nil) {
@@ -22,7 +23,7 @@ package final class SQLiteJournal: Sendable {
 
     var isReadOnly: Bool { reserve == nil }
 
-    /// Opens the file for writing; makes it, and its folder, where they are missing.
+    /// Opens the file for writing. Creates the file and its folder if they are missing.
     package static func open(path: String) throws(HistoryError) -> SQLiteJournal {
         try StateFile.prepare(path)
         let reserve = JournalDiskSpaceReserveFile(for: path)
@@ -43,17 +44,17 @@ package final class SQLiteJournal: Sendable {
             try db.execute(sql: "PRAGMA synchronous = FULL")
         }
         try JournalSchema.migrator.migrate(pool)
-        // A damaged page is better known before the first cordon than amid a wave.
-        // On the writing connection: one that only reads would keep the log from being merged at the end.
+        // Detect damaged pages before the first cordon, not during a wave. Use the writing connection: a read-only one
+        // would prevent the final checkpoint of the WAL.
         let verdict = try pool.writeWithoutTransaction { try String.fetchOne($0, sql: "PRAGMA quick_check(1)") }
         guard verdict == "ok" else { throw HistoryError.damaged(file: path) }
         reserve.fill()
         return SQLiteJournal(file: path, database: pool, reserve: reserve)
     }
 
-    /// Opens the file for reading, and changes nothing in it; a missing one is an error.
+    /// Opens the file read-only. A missing file is an error.
     ///
-    /// One of an earlier release is read from a copy in memory that has the tables of this one.
+    /// A file of an older release is copied into memory and migrated there.
     package static func openForReading(path: String) throws(HistoryError) -> SQLiteJournal {
         guard StateFile.exists(path) else { throw .noRuns(file: path) }
         return try mappingErrors(path) {
@@ -61,7 +62,7 @@ package final class SQLiteJournal: Sendable {
             let isReady = try queue.read { db in
                 try JournalSchema.check(db, file: path)
                 if try JournalSchema.migrator.hasCompletedMigrations(db) { return true }
-                // A process that died early has left a file without runs.
+                // A process that crashed early has left a file without a `runs` table.
                 guard try db.tableExists("runs") else { throw HistoryError.noRuns(file: path) }
                 return false
             }
@@ -72,12 +73,12 @@ package final class SQLiteJournal: Sendable {
         }
     }
 
-    /// Ends the use of the file; what was recorded is in it whether this is called or not.
+    /// Closes the file. Recorded data is safe even if this is never called.
     package func close() throws(HistoryError) {
         try Self.mappingErrors(file) { try database.close() }
     }
 
-    /// Whether any run was ever written down.
+    /// True if any run was ever recorded.
     var hasRuns: Bool {
         get throws { try database.read { try Bool.fetchOne($0, sql: "SELECT EXISTS (SELECT 1 FROM runs)") == true } }
     }
@@ -93,7 +94,7 @@ package final class SQLiteJournal: Sendable {
 // MARK: - Access with errors in our words
 
 extension SQLiteJournal {
-    /// Writes in one synced transaction. What has happened is written down even when the caller has been cancelled since.
+    /// Writes in one synced transaction. The write completes even if the calling task is cancelled.
     func write(_ body: @escaping @Sendable (Database) throws -> Void) async throws {
         try await Task {
             try await perform { db in
@@ -105,7 +106,7 @@ extension SQLiteJournal {
         }.value
     }
 
-    /// Writes in one transaction that the next synced one takes along to the disk.
+    /// Writes in one transaction without syncing to disk. The next call of `write` syncs this transaction too.
     func writeUnsynced(_ body: @escaping @Sendable (Database) throws -> Void) async throws {
         try await perform { db in
             try db.execute(sql: "PRAGMA synchronous = NORMAL")
@@ -117,7 +118,7 @@ extension SQLiteJournal {
         }
     }
 
-    /// Writes once more with the room of the reserve where the disk is full.
+    /// Runs the transaction. If the disk is full, frees the reserved disk space and tries once more.
     private func perform(_ transaction: @escaping @Sendable (Database) throws -> Void) async throws {
         do {
             try await database.writeWithoutTransaction { [reserve] db in
@@ -135,14 +136,16 @@ extension SQLiteJournal {
         }
     }
 
-    /// Merges the log early from now on, so that it is written over in place of growing.
+    /// Makes SQLite checkpoint the WAL early from now on, so that the WAL is reused instead of growing.
     private static func limitLogGrowth(_ db: Database) throws {
         try db.execute(sql: "PRAGMA wal_autocheckpoint = 16")
-        // It fails where another process reads, or the file would grow: the next one may do better.
+        // Ignore errors: the checkpoint fails if another process is reading, or if the file would grow. A later one may
+        // succeed.
         tryOrLog { try db.execute(sql: "PRAGMA wal_checkpoint(PASSIVE)") }
     }
 
-    /// Whether the disk has no room for the reserve. What happens next still fits, but no long work.
+    /// True if the disk is so full that the journal cannot reserve its spare space. The next few entries still fit, but
+    /// a long run would not.
     package var isLowOnSpace: Bool { reserve?.isSpent ?? false }
 
     func read<Value: Sendable>(_ body: @escaping @Sendable (Database) throws -> Value) async throws -> Value {

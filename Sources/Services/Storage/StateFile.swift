@@ -9,10 +9,11 @@ import Musl
 import Glibc
 #endif
 
-/// The file that holds the record: for its owner's eyes only, as step output may hold secrets.
+/// Creates the database files of the state folder with access for their owner only, because step output may contain
+/// secrets.
 enum StateFile {
-    /// Makes the missing folders (0700) and the file (0600). A folder that is there loses the rights of others if it has
-    /// nothing but records in it.
+    /// Creates missing folders (0700) and the file (0600). An existing folder is restricted to its owner if it contains
+    /// only Evenkeel's files.
     static func prepare(_ path: String) throws(HistoryError) {
         let folder = folder(of: path)
         if !FileManager.default.fileExists(atPath: folder) {
@@ -28,8 +29,9 @@ enum StateFile {
             }
         }
         try protect(folder, for: path)
-        // SQLite gives the files beside it (-wal, -shm) the permissions of this one. A file that is there is not opened: to
-        // close it would drop the locks that this process may have on it, and the next one to leave would delete its log.
+        // SQLite gives its -wal and -shm files the permissions of this file. Never open an existing file here: closing
+        // the descriptor would drop all POSIX locks that this process has on the file. The next process that closes the
+        // database would then delete the write-ahead log while it is still in use.
         let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         if descriptor >= 0 {
             close(descriptor)
@@ -38,12 +40,13 @@ enum StateFile {
         }
     }
 
-    /// What this program keeps in a state folder begins so.
+    /// The name prefixes of the files that Evenkeel keeps in a state folder.
     private static let ownPrefixes = [
         "journal.", "drains.", "observations.", "cluster", "origin.json", "agent", "maintenance",
     ]
 
-    /// Takes a folder away from others: who can replace a record chooses what the next `resume` runs.
+    /// Restricts the folder to its owner. Otherwise another user could replace the journal, and so control what the
+    /// next `evenkeel resume` executes.
     private static func protect(_ folder: String, for path: String) throws(HistoryError) {
         var status = stat()
         guard stat(folder, &status) == 0, status.st_mode & 0o077 != 0 else { return }

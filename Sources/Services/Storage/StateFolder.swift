@@ -1,10 +1,11 @@
 package import Foundation
 import Support
 
-/// A cluster as its records are filed: by its name, and by what tells it from others of that name.
+/// Identifies the cluster that recorded runs belong to. Has the cluster's name, and a unique ID that distinguishes
+/// clusters with the same name.
 package struct ClusterName: Sendable {
     package var name: String
-    /// Nil where nobody may say it, or nobody asked.
+    /// The cluster's unique ID. Nil if the user may not read the ID, or if it was not requested.
     package var identity: String?
 
     package init(_ name: String, identity: String? = nil) {
@@ -13,24 +14,25 @@ package struct ClusterName: Sendable {
     }
 }
 
-/// Where runs are written down: one folder for each cluster.
+/// Locates the folders in which runs are recorded, one for each cluster.
 package enum StateFolder {
     private static let journal = "journal.sqlite"
     private static let drains = "drains.sqlite"
     private static let observations = "observations.sqlite"
-    /// Holds the cluster's identity.
+    /// The name of the file that contains the cluster's identity.
     private static let identityFile = "cluster"
 
-    /// The file for drains by hand; they are no runs that another one could take up.
+    /// Returns the journal file for manual drains. Manual drains are recorded apart from runs, because a manual drain
+    /// cannot be resumed.
     package static func drains(state: String?, cluster: ClusterName) throws -> String {
         drains(beside: try file(state: state, cluster: cluster))
     }
 
     package static func drains(beside file: String) -> String { folder(of: file) + "/" + drains }
 
-    /// The file for a run on the cluster of this name.
+    /// Returns the journal file for this cluster.
     ///
-    /// - Throws: ``Ports/Objection`` where the folder that was named has the runs of another cluster.
+    /// - Throws: ``UserError`` if the given folder has the runs of another cluster.
     package static func file(state: String?, cluster: ClusterName) throws -> String {
         if let state {
             try requireIdentity(cluster.identity, of: state)
@@ -44,7 +46,7 @@ package enum StateFolder {
         return "\(folder)-\(own.prefix(8))/\(journal)"
     }
 
-    /// The journal of the folder that was named, or else those of all clusters. The files need not exist.
+    /// Returns the journal of the given folder or, without one, the journals of all clusters. The files need not exist.
     package static func journals(state: String?) -> [String] {
         if let state { return ["\(state)/\(journal)"] }
         return (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted().map {
@@ -52,15 +54,15 @@ package enum StateFolder {
         }
     }
 
-    /// Writes down whose runs the folder has, where nobody has yet.
+    /// Writes the cluster's identity into the journal's folder, unless the folder already has one.
     package static func claim(_ file: String, for identity: String?) throws {
-        // Earlier releases let others read it.
+        // Older releases made this file readable for other users.
         chmod("\(folder(of: file))/\(identityFile)", 0o600)
         guard let identity, self.identity(of: folder(of: file)) == nil else { return }
         try write(Data((identity + "\n").utf8), as: identityFile, beside: file)
     }
 
-    /// Writes a file that only its owner may read, whole or not at all.
+    /// Writes a file atomically, with access for its owner only.
     package static func write(_ data: Data, as name: String, beside file: String) throws {
         let path = "\(folder(of: file))/\(name)"
         let next = "\(path).\(ProcessInfo.processInfo.processIdentifier)"
@@ -75,7 +77,7 @@ package enum StateFolder {
         }
     }
 
-    /// - Throws: ``Ports/Objection`` where the folder has the runs of another cluster.
+    /// - Throws: ``UserError`` if the folder has the runs of another cluster.
     package static func requireIdentity(_ identity: String?, of folder: String) throws {
         guard let identity, let present = self.identity(of: folder), present != identity else { return }
         throw UserError(
@@ -92,9 +94,9 @@ package enum StateFolder {
         URL(fileURLWithPath: file).deletingLastPathComponent().path
     }
 
-    /// The file to report from: the folder that was named, or the only cluster there is.
+    /// Returns the journal to report from: that of the given folder, of the named cluster, or of the only cluster.
     ///
-    /// - Throws: ``Ports/Objection`` where nothing was ever recorded there.
+    /// - Throws: ``UserError`` if nothing was ever recorded there.
     package static func existing(state: String?, cluster: String?) throws -> String {
         if let state { return try recorded(in: state, "correct --state-dir") }
         let all = (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: root) } ?? []).sorted()
@@ -121,7 +123,8 @@ package enum StateFolder {
         return "\(root)/\(only)/\(journal)"
     }
 
-    /// A run that was refused leaves a record without any.
+    /// True if anything is recorded in the folder. The journal file alone does not show that: a run that was refused at
+    /// its start leaves an empty journal.
     private static func isUsed(_ folder: String) -> Bool {
         if [drains, observations].contains(where: { FileManager.default.fileExists(atPath: "\(folder)/\($0)") }) {
             return true
@@ -144,7 +147,7 @@ package enum StateFolder {
         throw UserError("nothing is recorded in \(folder): \(fix)\(otherHomeHint)")
     }
 
-    /// - Throws: where no run was ever recorded in the file.
+    /// - Throws: if the journal file does not exist.
     package static func require(_ file: String) throws {
         guard FileManager.default.fileExists(atPath: file) else {
             throw UserError(
@@ -154,7 +157,8 @@ package enum StateFolder {
         }
     }
 
-    /// Where the account's own home has records, and `$HOME` names another one, as with sudo and in containers.
+    /// A hint for error messages: the account's own home folder has recorded runs, but `$HOME` names another folder.
+    /// This happens with sudo and in containers. Empty if there are no such runs.
     private static var otherHomeHint: String {
         let other = "\(NSHomeDirectory())/.local/state/evenkeel"
         let files = FileManager.default
@@ -174,9 +178,10 @@ package enum StateFolder {
         ProcessInfo.processInfo.environment["XDG_STATE_HOME"] ?? HomeFolder.path + "/.local/state"
     }
 
-    /// The folder for programs that came with orders. It must be found before the settings are read, and the cluster asked.
+    /// Returns the folder for Evenkeel executables that the agent has received with signed orders (work instructions).
+    /// The path must be known before the settings or the cluster are read.
     ///
-    /// - Parameter settings: the settings' file, which tells the agents of one machine apart.
+    /// - Parameter settings: the path of the settings file, which distinguishes several agents on one computer.
     package static func programs(state: String?, settings: String) -> String {
         if let state { return "\(state)/agent/programs" }
         let name = URL(fileURLWithPath: settings).standardizedFileURL.path.map { $0 == "/" ? "-" : $0 }

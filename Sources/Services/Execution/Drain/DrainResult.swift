@@ -1,19 +1,19 @@
 package import ClusterModel
 package import Rollout
 
-/// What a drain came to.
+/// The result of a manual drain.
 package struct DrainResult: Encodable, Sendable {
     var apiVersion = "evenkeel/v1"
     var kind = "Drain"
     var node: String
-    /// In the order in which they were gone.
+    /// The removed pods, in the order in which they disappeared.
     var podsGone: [String]
-    /// Past their budgets, by a waiver.
+    /// The pods that were deleted in spite of their PDBs, because the user had allowed that with a waiver.
     var podsDeleted: [String]
-    /// Evictions that the API refused for a while.
+    /// The number of eviction requests that the API refused temporarily.
     var refusals: Int
     var seconds: Double
-    /// What the readers call things.
+    /// The orchestrator's words for pods, PDBs and so on.
     private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {
@@ -35,7 +35,7 @@ package struct DrainResult: Encodable, Sendable {
         seconds = (events.last?.at ?? start).since(start).seconds
     }
 
-    /// - Parameter command: gives the node back.
+    /// - Parameter command: the command that uncordons the node.
     package func text(_ command: String) -> String {
         let deleted =
             podsDeleted.isEmpty ? "" : ", \(podsDeleted.count) of them deleted past their \(terms.limit)s by waivers"

@@ -2,14 +2,14 @@ import BackendAPI
 package import ClusterModel
 import Planning
 
-/// The cluster as a drain by hand sees it: its cordon carries the person's name and outlives the drain, and a node found
-/// cordoned is drained all the same and stays so.
+/// Wraps a cluster's API for a manual drain. The node is cordoned in the user's name instead of a run's, and stays
+/// cordoned after the drain. A node that is already cordoned is drained too.
 struct ManualDrainClusterClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
     let node: String
-    /// Whose cordon it is.
+    /// The user in whose name the node is cordoned.
     let user: String
-    /// The node was cordoned before.
+    /// True if the node was cordoned before the drain.
     let wasCordoned: Bool
 
     func cordon(node: String, owner: String) async throws -> CordonOutcome {
@@ -47,7 +47,8 @@ struct ManualDrainClusterClient: ClusterMaintenanceAPI {
     func releaseLease(holder: String) async throws { try await base.releaseLease(holder: holder) }
 }
 
-/// Proves on the live cluster that the node's pods have a place, whoever has cordoned it.
+/// Checks against the live cluster that the node's pods fit on other nodes. It is no problem if the node is already
+/// cordoned.
 struct ManualDrainValidator: WaveValidator {
     let node: String
     let proof: LiveWaveValidator
@@ -59,7 +60,8 @@ struct ManualDrainValidator: WaveValidator {
 }
 
 extension Cluster {
-    /// The same picture with the node open to the scheduler: who drains it by name means it, cordoned or not.
+    /// Returns a copy of the cluster in which the node is schedulable. With this copy, a manual drain can be planned
+    /// for a node that is already cordoned.
     package func uncordoning(_ name: String) -> Cluster {
         guard var node = node(name), node.unschedulable else { return self }
         node.unschedulable = false

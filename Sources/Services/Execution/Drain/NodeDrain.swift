@@ -5,19 +5,19 @@ package import Planning
 package import Rollout
 package import Support
 
-/// One node's drain as a run of its own: a wave of one node, without any service.
+/// The drain of one node as a run of its own: one wave with one node, and no playbook steps.
 package struct NodeDrain: Sendable {
     package let record: RunRecord
-    /// What the rollout is told of it.
+    /// The input for the run's state machine.
     package let spec: RunSpec
     private let node: String
     private let plan: Plan
     private let timeout: Duration
 
     /// - Parameters:
-    ///   - record: made by ``Ports/RunRecord/init(drainOf:_:cluster:by:process:at:)`` of the same plan.
-    ///   - limit: for all of its pods to leave and to run elsewhere.
-    ///   - podLimit: for one pod to end; nil for as long as all of them may take.
+    ///   - record: created by ``RunRecord/init(drainOf:_:cluster:by:process:at:)`` from the same plan.
+    ///   - timeout: the timeout for all pods to leave the node and to run elsewhere.
+    ///   - podLimit: the timeout for one pod to terminate. If nil, only `timeout` applies.
     package init(_ node: String, _ plan: Plan, as record: RunRecord, timeout: Duration, podLimit: Duration?) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
         spec = RunSpec(
@@ -31,7 +31,7 @@ package struct NodeDrain: Sendable {
         )
     }
 
-    /// - Parameter wasCordoned: the node was found cordoned, and stays so.
+    /// - Parameter wasCordoned: true if the node was already cordoned. It then stays cordoned.
     package func run(
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
@@ -64,12 +64,12 @@ package struct NodeDrain: Sendable {
 }
 
 extension RunRecord {
-    /// A drain by hand, of a name that no other has.
+    /// Creates the record of a manual drain, with a unique ID.
     ///
     /// - Parameters:
-    ///   - cluster: the name that it is recorded under.
-    ///   - person: USER@HOST, whose cordon it is.
-    ///   - process: the program's, so that two drains of one second differ.
+    ///   - cluster: the name of the cluster in the record.
+    ///   - person: the user who cordons the node, as `USER@HOST`.
+    ///   - process: the process ID, so that two drains in the same second get different IDs.
     package init(
         drainOf node: String,
         _ plan: Plan,
@@ -80,7 +80,8 @@ extension RunRecord {
     ) throws {
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
         var plan = plan
-        // The planner has no wave for a node whose drain must wait for a budget first; its history is found by the wave.
+        // If a PDB blocks the drain for now, the plan has no wave. Add a wave with the node anyway, because the history
+        // of a run only covers the nodes in its waves.
         if plan.waves.isEmpty { plan.waves = [plan.wave(emptying: node)] }
         self.init(
             id: "drain-\(node)-\(moment)-\(process)",
@@ -93,13 +94,13 @@ extension RunRecord {
 }
 
 extension Plan {
-    /// The only wave of a drain.
+    /// Returns the only wave of a drain.
     fileprivate func wave(emptying node: String) -> Wave {
         Wave(number: 1, rounds: waves.first?.rounds ?? 1, nodes: [node], moves: [])
     }
 }
 
-/// Nothing is done on the machine itself.
+/// A shell that does nothing. A manual drain runs no commands on the node.
 private struct NoOpNodeShell: NodeShell {
     func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport {
         StepReport(name: "needed", outcome: .done)

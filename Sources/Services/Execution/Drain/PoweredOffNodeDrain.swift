@@ -4,7 +4,8 @@ import Planning
 package import Rollout
 package import Support
 
-/// Empties one node whose machine is proven off, and leaves it cordoned, or deletes it.
+/// Removes the pods from one node whose machine is proven to be powered off. Then leaves the node cordoned, or deletes
+/// it.
 package struct PoweredOffNodeDrain: Sendable {
     private let node: Node
     private let backend: any ClusterBackend
@@ -16,10 +17,10 @@ package struct PoweredOffNodeDrain: Sendable {
     private let time: any WallClock
 
     /// - Parameters:
-    ///   - control: empties the node.
-    ///   - proof: why its machine counts as off, in words.
-    ///   - cluster: the name that it is recorded under.
-    ///   - person: USER@HOST, whose cordon it is.
+    ///   - control: removes the pods from the node.
+    ///   - proof: a description of the evidence that the machine is off.
+    ///   - cluster: the name of the cluster in the record.
+    ///   - person: the user who cordons the node, as `USER@HOST`.
     package init(
         _ node: Node,
         on backend: any ClusterBackend,
@@ -46,15 +47,16 @@ package struct PoweredOffNodeDrain: Sendable {
     }
 
     /// - Parameters:
-    ///   - goesOn: asked every second while the node empties; false gives up.
-    ///   - note: told of the member that was taken out of etcd.
-    /// - Throws: ``OffNodeDrainStop`` where it was given up, and what the ports throw.
+    ///   - shouldContinue: called every second while the pods are removed. Returning false ends the drain.
+    ///   - note: receives the member that was removed from etcd.
+    /// - Throws: ``PoweredOffNodeDrainError`` if the drain was ended early, and errors from the backend and the
+    ///   journal.
     package func run(
         while shouldContinue: () async throws -> Bool,
         note: (String) -> Void
     ) async throws -> PoweredOffNodeDrainResult {
         try await journal.begin(record)
-        // Whose word it is stands on the disk before anything follows from it.
+        // Record the evidence that the machine is off in the journal, before any action that relies on this evidence.
         try await write(.declaredOff(node: node.name, proof: proof))
         do {
             if let member = try await control.removeMember(of: node.name) {
@@ -80,7 +82,7 @@ package struct PoweredOffNodeDrain: Sendable {
 
     private func write(_ event: RunEvent) async throws { try await journal.record(event, run: record.id, at: time.now) }
 
-    /// - Returns: the pods that are gone.
+    /// - Returns: the pods that were removed.
     private func empty(while shouldContinue: () async throws -> Bool) async throws -> [Pod] {
         if case .cordoned = try await backend.cordon(node: node.name, owner: record.startedBy) {
             try await write(.cordoned(node: node.name))
@@ -103,21 +105,21 @@ package struct PoweredOffNodeDrain: Sendable {
     }
 }
 
-/// A node whose machine is off was not emptied in time, or somebody broke it off.
+/// The drain of a powered-off node timed out, or was interrupted.
 package struct PoweredOffNodeDrainError: Error, CustomStringConvertible {
-    /// What is left, and how the node is.
+    /// The error message. It names the pods or volumes that remain on the node, and the state of the node.
     package var description: String
 }
 
-/// What came of a node whose machine is off.
+/// The result of draining a powered-off node.
 package struct PoweredOffNodeDrainResult: Encodable, Sendable {
     var apiVersion = "evenkeel/v1"
     var kind = "DeadNode"
     var node: String
-    /// Why its machine counts as off.
+    /// The evidence that the machine is off.
     var proof: String
     var podsRemoved: [String]
-    /// The node is gone from the cluster.
+    /// True if the Node object was deleted.
     var isDeleted: Bool
     var seconds: Double
 

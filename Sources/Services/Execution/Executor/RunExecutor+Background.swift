@@ -3,7 +3,7 @@ import ClusterModel
 import Rollout
 import Support
 
-/// What goes on beside the loop: following the cluster, and keeping the lease.
+/// The background tasks of a run: watching the cluster, and renewing Evenkeel's Lease (its lock on the cluster).
 extension RunExecutor {
     func watchCluster() async throws {
         do {
@@ -38,7 +38,8 @@ extension RunExecutor {
     }
 
     func takeLease() async throws {
-        // A machine that is gone holds the lease until it runs out.
+        // During a takeover, wait a little longer than the Lease duration. If the previous Evenkeel process has
+        // crashed, its Lease stays held until it expires.
         let end = time.now + setup.leaseDuration + .seconds(5)
         while true {
             let outcome = try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
@@ -50,16 +51,18 @@ extension RunExecutor {
         }
     }
 
-    /// Without a token, machines cannot tell this run from one that it has taken over.
+    /// Reads the fencing token, which is the time at which this process acquired the Lease. After a takeover, the nodes
+    /// use the token to distinguish this process from the previous one.
     private func readToken() async {
         leaseConfirmedAt = time.now
         token = await tryOrLog { try await control.leaseAcquireTime() }?.milliseconds
     }
 
-    /// Whether the run may do something in the cluster: it has the lease, or needs none for now.
+    /// True if the run may proceed: it holds Evenkeel's Lease (its lock on the cluster), or needs no Lease at the
+    /// moment.
     ///
-    /// A run that waits for its maintenance window has given it back, so that others can work meanwhile. Whoever has it when
-    /// the window opens is waited for.
+    /// A run that waits for its maintenance window releases the Lease, so that other runs can work. When the window
+    /// opens, the run waits until the Lease is free.
     func hasLease() async throws -> Bool {
         switch lease {
         case .held: return true
@@ -67,7 +70,8 @@ extension RunExecutor {
         case .released:
             if stateMachine.isIdle(at: time.now, for: .zero) { return true }
             if stateMachine.stopReason != nil {
-                // Nothing of this run is in the cluster that anybody could take over.
+                // The run is stopping while it does not hold the Lease, so stop saving its state in the cluster. It has
+                // left no work in progress that another computer would have to take over.
                 stateWriter = nil
                 return true
             }
@@ -83,10 +87,10 @@ extension RunExecutor {
         return true
     }
 
-    /// Renews at a third of the lease's life; a run that finds another holder stops at once.
+    /// Renews the Lease three times per Lease duration. The run stops at once if another process holds the Lease.
     ///
-    /// While nobody answers the run goes on: without the lease it writes nothing, and it finds out whose that is before it
-    /// does.
+    /// The run continues while the API is unreachable. That is safe, because the run confirms the Lease before each
+    /// write.
     func renewLeaseRepeatedly() async throws {
         var unreachableSince: Instant?
         while true {
@@ -95,7 +99,7 @@ extension RunExecutor {
                 await tryOrLog({ try await control.returningNodes() })?.isEmpty == true
             {
                 lease = .releasing
-                // One that cannot be released runs out.
+                // Ignore errors: if the Lease cannot be released, it expires by itself.
                 await tryOrLog { try await control.releaseLease(holder: setup.holder) }
                 lease = .released
             }

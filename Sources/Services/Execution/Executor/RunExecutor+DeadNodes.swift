@@ -2,9 +2,9 @@ import BackendAPI
 import ClusterModel
 import Rollout
 
-/// What becomes of a node whose machine is off.
+/// Handles nodes whose machine is powered off.
 extension RunExecutor {
-    /// No event where it was given up.
+    /// Removes the pods from a powered-off node. Returns no event if the run cancels the removal before it is complete.
     func evacuate(_ node: String) async throws -> [RunEvent] {
         guard let deadNodes else {
             let reason = "its machine is off, and this cluster's dead nodes cannot be emptied from here"
@@ -22,7 +22,8 @@ extension RunExecutor {
         }
     }
 
-    /// A process that died while it emptied a node has left word that the machine is off.
+    /// Removes leftover out-of-service taints. An earlier Evenkeel process may have crashed while it was removing the
+    /// pods of a powered-off node.
     func endEvacuations() async throws {
         guard let deadNodes else { return }
         for (node, progress) in stateMachine.nodes where progress.isPoweredOff {

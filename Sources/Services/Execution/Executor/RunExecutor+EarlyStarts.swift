@@ -2,9 +2,10 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// Letting nodes of waves to come start beside those that are out.
+/// Starts nodes of later waves early, while other nodes are still in maintenance.
 extension RunExecutor {
-    /// No event where none may start now.
+    /// Starts those candidate nodes of later waves that are safe to drain now, as validated against the live cluster.
+    /// Returns no event if no node may start.
     func proveEarlyStarts(_ candidates: [String]) async throws -> [RunEvent] {
         guard let cluster = stateMachine.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
@@ -12,10 +13,10 @@ extension RunExecutor {
         }
     }
 
-    /// What keeps a wave may be none of the others' business: nodes that can leave now come first then.
+    /// Reorders the waves when the current wave is blocked, so that nodes that can be drained now come first.
     ///
     /// - Parameter reason: why the wave cannot start.
-    /// - Returns: nil where nobody else may start, or the order of the waves matters.
+    /// - Returns: nil if no other node may start, or if the waves must keep their order.
     func startOtherNodes(insteadOf wave: Wave, _ reason: String) async throws -> [RunEvent]? {
         let candidates = stateMachine.alternativeNodes(for: wave)
         guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }
@@ -51,7 +52,7 @@ extension RunExecutor {
         return try await quorum?.obstacle(toLeaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
     }
 
-    /// Of the workloads that have pods on the node.
+    /// Returns the health of the workloads that have pods on the node.
     private func health(around earlyStart: EarlyStart, in cluster: LiveCluster) -> [WorkloadHealth] {
         let concerned = Set(cluster.pods(on: earlyStart.node).filter(\.isEvictable).compactMap(\.workload))
         let healthy = cluster.healthyPods

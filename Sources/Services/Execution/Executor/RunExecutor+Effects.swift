@@ -5,7 +5,8 @@ import Planning
 import Rollout
 import Support
 
-/// One effect each: done through a port, answered with the events that came of it.
+/// Performs the actions (effects) that the run's state machine requests. Each method calls the cluster's API or a node,
+/// and returns the resulting events.
 extension RunExecutor {
     func perform(_ effect: RunEffect) async throws -> [RunEvent] {
         switch effect {
@@ -30,7 +31,8 @@ extension RunExecutor {
         }
     }
 
-    /// No event where nothing can be proven now.
+    /// Validates against the live cluster that the wave is safe to start. Returns no event if the wave is not safe at
+    /// the moment.
     private func prove(_ number: Int) async throws -> [RunEvent] {
         proofFailure = nil
         guard let cluster = stateMachine.cluster, let wave = stateMachine.waveToProve, wave.number == number else {
@@ -75,7 +77,7 @@ extension RunExecutor {
         return []
     }
 
-    /// What a new plan changes, for people.
+    /// Describes for users how the new waves differ from the old ones.
     private func difference(from waves: [PlannedWave]) -> String {
         let before = stateMachine.spec.waves[stateMachine.waveIndex...]
         var parts: [String] = []
@@ -92,13 +94,15 @@ extension RunExecutor {
         names.prefix(6).joined(separator: ", ") + (names.count > 6 ? " and \(names.count - 6) more" : "")
     }
 
-    /// Runs beside everything else: the proof of a big wave takes seconds, in which the lease has to be kept.
+    /// Runs `body` outside the actor. Validating a large wave takes seconds, and the actor must stay free to renew the
+    /// Lease.
     @concurrent nonisolated func inBackground<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
 
     private func admission(of number: Int, in cluster: LiveCluster, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
         let waiting = podsWaitingForNode(on: stateMachine.wave?.nodes ?? [], in: cluster, waiting)
-        // What an earlier process of the run has begun to move is missed all the same.
+        // If nodes are already cordoned, keep the healthy pod counts that were recorded before their drain. Otherwise,
+        // pods that were evicted before the run was resumed would no longer count as missing.
         let before = stateMachine.cordonedNodes.isEmpty ? [:] : stateMachine.baseline
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
@@ -106,8 +110,9 @@ extension RunExecutor {
         return .waveAdmitted(wave: number, healthy: baseline)
     }
 
-    /// Pods that are away as long as the nodes, by workload: those of the proof, those that a waiver lets, and those that are
-    /// made for these nodes.
+    /// Counts, by workload, the pods that stay down until these nodes are back. These are the pods in `proven`, for
+    /// which validation found no other node, and the pods that can only run on their own node. Pods whose downtime the
+    /// user has accepted with a waiver count too.
     func podsWaitingForNode(
         on nodes: [String],
         in cluster: LiveCluster,
@@ -138,7 +143,8 @@ extension RunExecutor {
                 report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
                 return [.foundOpen(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
-                // It goes on without that where annotations may not be written.
+                // Ask autoscalers not to remove the node. Ignore errors: the user may lack the permission to write
+                // annotations.
                 if stateMachine.spec.returnsNodes { await tryOrLog { try await control.disableScaleDown(node: node) } }
                 if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
@@ -152,9 +158,9 @@ extension RunExecutor {
         }
     }
 
-    /// A machine that refuses the login, or is another node's, is found out before its pods leave.
+    /// Checks before the drain that the SSH login works, and that the address leads to the machine of this node.
     ///
-    /// - Returns: nil where the node's maintenance can begin, or needs no machine.
+    /// - Returns: the reason to skip the node. Nil if the checks pass, or if the node's maintenance needs no SSH.
     private func machineSkipReason(for node: String) async throws -> SkipReason? {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
@@ -231,7 +237,8 @@ extension RunExecutor {
         }
     }
 
-    /// The longer a pod has been refused, the more rarely it is asked for.
+    /// Returns the delay before the next attempt to evict the pod. The longer the eviction has been refused, the longer
+    /// the delay, from 5 to 30 seconds.
     private func retryDelay(for uid: String, on node: String) -> Duration {
         let since = stateMachine.nodes[node]?.refusedSince[uid] ?? time.now
         return min(max(.seconds(5), time.now.since(since) / 8), .seconds(30))
@@ -288,9 +295,10 @@ extension RunExecutor {
         }
     }
 
-    /// What was done on a machine is not done on the one that has taken its place since.
+    /// Marks all completed playbook steps as undone if the node now has a different machine ID, so that they run again
+    /// on the new machine.
     ///
-    /// - Returns: nil where it is the same one.
+    /// - Returns: nil if the machine is the same.
     private func resetIfMachineReplaced(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
         guard let progress = stateMachine.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
             !identity.machineID.isEmpty, identity.machineID != known
@@ -301,8 +309,9 @@ extension RunExecutor {
         }
     }
 
-    /// A machine has seen a larger token than this run's. Either the run has lost the cluster, or somebody has set a clock
-    /// back: then the run, which has the lease, takes the next token.
+    /// Handles a node that has refused a script, because it has seen a newer fencing token than this run's. The token
+    /// is a timestamp. So either another process has taken the Lease since, or a clock was set back. If the run still
+    /// holds the Lease, it takes a new token.
     private func handleLargerToken(on node: String) async throws -> [RunEvent] {
         leaseConfirmedAt = Instant(milliseconds: 0)
         do { try await makeStepGuard(for: "", step: 0, on: node, isInService: true).admit() } catch let refusal
@@ -321,7 +330,7 @@ extension RunExecutor {
         return []
     }
 
-    /// Runs the step's own undo; a step without scripts to take back has left nothing behind.
+    /// Runs the step's undo script. If the step has no undo script, there is nothing to undo.
     private func undo(_ step: Int, on node: String) async throws -> [RunEvent] {
         func notUndone(_ name: String, _ reason: String) -> [RunEvent] {
             let report = StepReport(name: name, outcome: .failed, failure: reason)
@@ -371,9 +380,9 @@ extension RunExecutor {
 }
 
 extension StepReport {
-    /// Keeps who the machine is once a step has ended on it.
+    /// Records the node's machine ID and boot ID after a step.
     ///
-    /// - Parameter before: who it was when the step began; another boot id since is a reboot.
+    /// - Parameter before: the IDs from when the step began. A different boot ID means that the machine has rebooted.
     fileprivate mutating func recordIdentity(_ identity: MachineIdentity?, after before: MachineIdentity) {
         guard let identity else { return }
         if !identity.machineID.isEmpty { machineID = identity.machineID }
@@ -384,6 +393,6 @@ extension StepReport {
 }
 
 extension PlaybookStep {
-    /// Whether what it does can be taken back: by its own script, or as it changes nothing that lasts.
+    /// True if the step can be undone: it has an undo script, or makes no permanent change.
     package var isUndoable: Bool { undo != nil || (run == nil && uploads.isEmpty) }
 }

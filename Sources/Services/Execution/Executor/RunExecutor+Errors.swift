@@ -3,19 +3,21 @@ import ClusterModel
 import Rollout
 import Support
 
-/// What becomes of a run where one request fails. Only a lost lease ends it at once.
+/// Handles failed API requests. A failure ends the run at once only if the run has lost its Lease (the lock on the
+/// cluster).
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 
-    /// An effect that the cluster did not answer is asked for again. One that it refuses is a reason to stop, as nobody knows
-    /// what else it will refuse: nodes that are at work end that, and the others go back.
+    /// Handles an API error during an action of the run. If the API was unreachable, the action is retried. Any other
+    /// error stops the run, because further requests may be refused too. Nodes whose maintenance has begun are then
+    /// finished, and the other cordoned nodes are uncordoned.
     func handleError(_ error: ClusterAPIError, of effect: RunEffect) async throws {
         if case .unreachable(let reason) = error {
             reportWait(.unreadable(reason: reason))
             DebugLog.retry("run-action", delay: Self.pause, error: error)
             try await time.sleep(until: time.now + Self.pause)
         } else {
-            // The refusal may be that of a cluster which is somebody else's by now.
+            // The request may have been refused because another run holds the Lease by now.
             let outcome = await tryOrLog {
                 try await control.acquireLease(holder: setup.holder, duration: setup.leaseDuration)
             }
@@ -27,14 +29,14 @@ extension RunExecutor {
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
         if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
-        // On the way to its halt the run asks once for each thing.
+        // The run is already stopping, so record the failure, and do not retry the action.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, trouble: "\(error)")] }
         guard let node = effect.node else { return [] }
         if stateMachine.isAborting { return [.left(node: node, reason: "\(error)")] }
         return [.nodeFailed(node: node, phase: .returning, reason: "\(error)")]
     }
 
-    /// The lease cannot be renewed, and no write passes without it.
+    /// Stops the run because the Lease cannot be renewed. Without the Lease, the run must not change the cluster.
     func stop(because error: ClusterAPIError) {
         if stateMachine.stopReason == nil { enqueue(.outcome([.drifted(reason: "\(error)")], of: nil)) }
     }

@@ -3,7 +3,8 @@ import Config
 import Rollout
 import Support
 
-/// Waiting at a gate until it has been open for as long as it must, or its time is over.
+/// Waits for gates: health checks from the settings that must pass before the run continues. The waiting ends when the
+/// check has passed for the required time, or at its timeout.
 extension RunExecutor {
     private static let pause: Duration = .seconds(5)
 

@@ -3,7 +3,7 @@ import Config
 import Planning
 import Rollout
 
-/// What is done on a node while it is still in service.
+/// Runs the playbook's preparation steps on a node before it is cordoned.
 extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
@@ -44,7 +44,7 @@ extension RunExecutor {
         )
     }
 
-    /// The versions that the node comes to on its way, each of which may need images and packages of its own.
+    /// Returns the versions that the node is upgraded through. Each version may need its own images and packages.
     private func versions(of node: String) -> [Version?] {
         let versions = stateMachine.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)
         return versions.isEmpty ? [nil] : versions

@@ -3,16 +3,20 @@ import ClusterModel
 import Rollout
 import Support
 
-/// Checks with a probe pod that a cordoned node can start pods.
+/// Checks that a cordoned node can start pods, by starting a test pod (the probe pod) on it.
 extension RunExecutor {
     private static let shortestPollInterval: Duration = .milliseconds(200)
     private static let longestPollInterval: Duration = .seconds(2)
-    /// A probe pod that waits longer than this is worth the request for its events.
+    /// If the test pod has not started after this time, its Kubernetes Events are read to find the reason. Reading them
+    /// costs an extra request.
     private static let explanationDelay: Duration = .seconds(3)
-    /// The limit for a node that returns after an undo or an abort. Other nodes have `timeouts.nodeReady`.
+    /// How long the test pod may take to start, after the node's steps were undone or the run was aborted. In other
+    /// cases, `timeouts.nodeReady` applies.
     private static let undoTimeout: Duration = .seconds(60)
 
-    /// - Returns: no event if the run does not need the result any more.
+    /// Starts a test pod on the node, and waits until the pod has started.
+    ///
+    /// - Returns: no event if the run no longer needs the result.
     func probe(_ node: String) async throws -> [RunEvent] {
         guard let probePods else { return [.probeUnavailable(node: node, reason: nil)] }
         switch try await probePods.createProbePod(on: node) {

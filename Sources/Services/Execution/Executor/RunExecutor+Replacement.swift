@@ -1,7 +1,7 @@
 import BackendAPI
 import Rollout
 
-/// What becomes of a node that leaves for good.
+/// Handles nodes that are replaced or removed permanently.
 extension RunExecutor {
     func copyNodeMetadata(from node: String, to replacementNode: String) async throws -> [RunEvent] {
         guard let nodeReplacement else { return [Self.unsupportedFailure(node, .admitted)] }
@@ -13,7 +13,8 @@ extension RunExecutor {
         }
     }
 
-    /// Only while the cordon is this run's: a machine that has joined anew under the name is not the one that left.
+    /// Deletes the Node object, but only if it is still cordoned by this run. Otherwise it may belong to a new machine
+    /// that has joined under the same name.
     func delete(_ node: String) async throws -> [RunEvent] {
         guard let nodeReplacement else { return [Self.unsupportedFailure(node, .returning)] }
         if try await nodeReplacement.deleteNode(node, cordonedBy: setup.run.id) { return [.deleted(node: node)] }

@@ -2,11 +2,12 @@ import BackendAPI
 import Rollout
 import Support
 
-/// Nodes that leave for good, and nodes that were given back but need a while until they take pods again.
+/// Handles nodes that are removed permanently, and uncordoned nodes that need some time before they accept pods.
 extension RunExecutor {
-    /// Does what has to be done before an event is true.
+    /// Does the work that must be complete before the event is written to the journal. For example, waits for
+    /// uncordoned nodes before `finished`.
     ///
-    /// - Returns: what is true in its place, where that fails.
+    /// - Returns: the event to write. If the work fails, an event that reports the failure.
     func finalize(_ event: RunEvent) async throws -> RunEvent {
         switch event {
         case .retired(let node): return try await retire(node)
@@ -20,7 +21,8 @@ extension RunExecutor {
         }
     }
 
-    /// A step of an earlier process may still be at work on a node that an abort leaves as it is.
+    /// Returns the playbook script that is still executing on the node, if an earlier Evenkeel process left one. Used
+    /// when an abort leaves the node cordoned.
     private func leftoverScript(on node: String) async -> RunningScript? {
         guard stateMachine.nodes[node]?.stepBegan == true, let job = setup.jobs[node], let step = job.steps.first else {
             return nil
@@ -32,7 +34,8 @@ extension RunExecutor {
         }
     }
 
-    /// Closes a node that leaves for good, as no step on its machine may have seen to that.
+    /// Stops what still runs on a node that is permanently removed from service, such as ECS daemon tasks. Normally
+    /// this happens before the playbook steps, but such a node may have no steps.
     private func retire(_ node: String) async throws -> RunEvent {
         do {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
@@ -42,14 +45,15 @@ extension RunExecutor {
         }
     }
 
-    /// Tells of nodes that are not back when a run ends early.
+    /// When a run ends early, reports the nodes that are uncordoned but do not accept pods yet.
     func reportMissingNodes() async throws {
         if let reason = try await awaitReturns() { report(.notice(reason)) }
     }
 
-    /// Waits for nodes that were given back, as nobody else sees to them; Ctrl-C ends that.
+    /// Waits until the uncordoned nodes accept pods again. After the run has ended, no process would bring them back.
+    /// Ctrl-C ends the waiting.
     ///
-    /// - Returns: which of them are not back, and what to do; nil where all are.
+    /// - Returns: a message that names the nodes that are not back, and what the user can do; nil if all are back.
     private func awaitReturns() async throws -> String? {
         guard lease == .held else { return nil }
         do {
@@ -65,7 +69,9 @@ extension RunExecutor {
             + "or `evenkeel uncordon \(first)`"
     }
 
-    /// - Returns: false where somebody had no time for it.
+    /// Waits until the uncordoned nodes accept pods again.
+    ///
+    /// - Returns: false if the user pressed Ctrl-C first.
     private func waitForReturnsOrStop() async throws -> Bool {
         let count = stateMachine.isHurried ? 0 : stop.count
         return try await withThrowingTaskGroup(of: Bool.self) { group in

@@ -3,29 +3,30 @@ import Config
 import Rollout
 import Support
 
-/// A person may let the run do without a node. What is at work on its machine ends then, and the others go on.
+/// Skips a node at a user's request. The playbook script on that node is terminated, and the other nodes continue.
 extension RunExecutor {
-    /// So long a machine may take to answer that its script has to end.
+    /// The timeout for the SSH command that terminates a playbook script on a node.
     private static let endScriptTimeout: Duration = .seconds(15)
 
-    /// Lets the run do without the node from now on.
+    /// Makes the run skip the node.
     ///
-    /// - Parameter who: USER@HOST.
+    /// - Parameter who: the user, as `USER@HOST`.
     package nonisolated func skip(_ node: String, by who: String) {
         enqueue(.outcome([.skipWanted(node: node, by: who)], of: nil))
     }
 
-    /// Whether anybody still wants the step that is next or at work on the node.
+    /// True if the node's current or next step should still run, because the node is not being skipped.
     func isWanted(on node: String) -> Bool {
         stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
-    /// Does a step until it ends or a person wants the run to do without the node.
+    /// Runs a step until it ends, or until a user skips the node.
     ///
-    /// The step's script is told to end then, and its own undo may still run. Where none is at work, as while the machine
-    /// reboots, or the machine does not answer, nothing is waited for.
+    /// On a skip, the step's script is asked to terminate, and the step's undo script may still run. Normally the run
+    /// waits for these scripts to end. It does not wait if no script is executing, as during a reboot, or if the node
+    /// does not answer.
     ///
-    /// - Throws: ``StepSkipped`` in that case, and what `body` throws.
+    /// - Throws: ``StepSkippedError`` if the run did not wait, and any error from `body`.
     func runSkippableStep(
         _ step: PlaybookStep,
         on node: String,
@@ -49,9 +50,11 @@ extension RunExecutor {
         }
     }
 
-    /// Ends the script that is at work whenever a person wants to do without the node. Returns once there was none.
+    /// Terminates the script on the node each time a user asks to skip the node. Returns when a request finds no script
+    /// to terminate.
     ///
-    /// A second wish is meant for what has followed the first script: the undo of its step.
+    /// The first request terminates the step's own script. A second request terminates the undo script that runs
+    /// afterwards.
     private func endScripts(
         on node: String,
         _ step: PlaybookStep,
@@ -74,7 +77,7 @@ extension RunExecutor {
         }
     }
 
-    /// - Returns: nil where it took too long, or failed.
+    /// - Returns: nil if `body` timed out or failed.
     func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ body: @escaping @Sendable () async throws -> Value?
@@ -91,5 +94,5 @@ extension RunExecutor {
     }
 }
 
-/// Nothing is waited for any more on a node that the run does without.
+/// Thrown when the run stops waiting for a step, because its node is skipped.
 struct StepSkippedError: Error {}

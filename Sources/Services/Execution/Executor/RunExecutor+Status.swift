@@ -2,9 +2,10 @@ import ClusterModel
 import Rollout
 import Support
 
-/// What the run tells whoever watches it.
+/// Reports the progress of the run to its observers.
 extension RunExecutor {
-    /// As long as the cluster still shows whose pod it is.
+    /// Reports an eviction to the run's observers. This must happen before the pod disappears, because the pod is
+    /// needed to find its workload.
     func reportEviction(_ event: RunEvent, at instant: Instant) {
         switch event {
         case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
@@ -14,7 +15,7 @@ extension RunExecutor {
         }
     }
 
-    /// How the run stands at this moment.
+    /// Returns the current status of the run.
     package func status() -> RunStatus {
         let numbers = stateMachine.waveNumbers
         let counts = stateMachine.nodeCounts()

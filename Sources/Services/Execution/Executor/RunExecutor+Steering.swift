@@ -1,12 +1,13 @@
 import BackendAPI
 import Rollout
 
-/// Setting and taking away the marks that steer pods away from nodes still to come.
+/// Adds and removes `PreferNoSchedule` taints on the nodes that still await maintenance, so that evicted pods go to
+/// other nodes.
 extension RunExecutor {
     private static let maxConcurrentTaintRequests = 16
 
-    /// A mark that cannot be set only costs a second move of some pods, so the run goes on without it; one that cannot
-    /// be taken away must not be forgotten.
+    /// Updates the `PreferNoSchedule` taints that keep pods away from nodes that still await maintenance. A failure to
+    /// add a taint is only recorded: at worst, some pods move twice. A failure to remove a taint throws an error.
     func steer(_ nodes: [String], mark: [String], unmark: [String]) async throws -> [RunEvent] {
         let (control, owner) = (control, setup.run.id)
         let failures = try await forEachNode(mark) { node in
@@ -24,7 +25,7 @@ extension RunExecutor {
         return [.steered(nodes: nodes, trouble: failures.first)]
     }
 
-    /// - Returns: what went wrong, in the order of the nodes.
+    /// - Returns: the error messages, in the order of the nodes.
     private func forEachNode(
         _ nodes: [String],
         _ body: @escaping @Sendable (String) async throws -> String?

@@ -4,16 +4,18 @@ import Config
 import Rollout
 import Support
 
-/// What is asked before anything is done on a machine: whether the cluster is still this run's, whether the node is out and
-/// empty, whether the control plane bears its loss, and whether it is the machine that the cluster means.
+/// The safety checks before any script runs on a node. The run must hold the Lease, and the node must be cordoned and
+/// drained. The control plane must keep its quorum, and the SSH address must lead to this node's machine.
 ///
-/// Nobody asks this once for the whole step: the answers are older than a script by as long as the one before has taken.
+/// The checks run before each script, not once for each step, because an earlier script may have taken a long time.
 extension RunExecutor {
-    /// So old the last proof of the lease may be. With the time that a machine takes to begin, that stays below a lease's life.
+    /// A script may start only if the run has confirmed within this time that it holds the Lease. This time plus the
+    /// script's startup time is shorter than the Lease duration, so the Lease cannot expire in between.
     private static let freshness: Duration = .seconds(5)
     private static let pause: Duration = .seconds(5)
 
-    /// - Parameter isInService: the node still has its pods, and keeps them.
+    /// - Parameter isInService: true if the script runs while the node still has its pods. The checks that the node is
+    ///   cordoned and drained are then skipped.
     func makeStepGuard(for work: String, step: Int, on node: String, isInService: Bool = false) -> StepGuard {
         StepGuard(
             ticket: token.map {
@@ -33,7 +35,8 @@ extension RunExecutor {
         )
     }
 
-    /// Nil for an activity that the journal does not keep.
+    /// Returns the journal event for something that happens during a playbook step, such as a retry. Nil if the journal
+    /// does not record it.
     private static func event(for activity: StepActivity, on node: String) -> RunEvent? {
         switch activity {
         case .notice(let step, let text): .stepNotice(node: node, step: step, text: text)
@@ -43,9 +46,10 @@ extension RunExecutor {
         }
     }
 
-    /// Waits while the cluster's API is silent: whoever has taken over may be at work on the same machine.
+    /// Confirms that the run still holds the Lease. Waits while the API is unreachable, because another process may
+    /// have taken the Lease and be working on the same node.
     ///
-    /// - Throws: `ExecutionError.leaseLost`, or `StepRefusal` where nobody wants to wait any more.
+    /// - Throws: `ExecutionError.leaseLost`, or `StepRefusedError` if the run stops or skips the node in the meantime.
     private func requireLease(on node: String) async throws {
         let wasSuspended = time.now.since(leaseConfirmedAt) > setup.leaseDuration
         while time.now.since(leaseConfirmedAt) > Self.freshness {
@@ -58,11 +62,14 @@ extension RunExecutor {
                 try await wait(on: node, because: "the cluster's API does not answer: \(reason)", until: nil)
             }
         }
-        // What has happened meanwhile is still on its way.
+        // If this process was suspended, its state of the cluster is outdated. Wait briefly, so that the missed watch
+        // events can arrive.
         if wasSuspended { try await time.sleep(until: time.now + Self.pause) }
     }
 
-    /// - Throws: `StepRefusal`, with what is to be done first.
+    /// Waits until it is safe to run a playbook step on the node.
+    ///
+    /// - Throws: `StepRefusedError` if the step must not start. The error carries the events to write to the journal.
     private func requireReadiness(of node: String) async throws {
         var deadline: Instant?
         while let reason = try await obstacle(toWorkOn: node) {
@@ -71,12 +78,12 @@ extension RunExecutor {
         }
     }
 
-    /// - Returns: what has to pass by itself; nil where the machine may go down now.
+    /// - Returns: the reason why a playbook step must not start on the node yet; nil if the node may be taken down now.
     private func obstacle(toWorkOn node: String) async throws -> String? {
         guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
-        // One that a step has taken out of the cluster, or that is down, has nothing to lose.
+        // A node that is no longer in the cluster has no pods to protect.
         guard let liveNode = cluster.node(node) else { return nil }
         if !stateMachine.ownsCordon(liveNode), !stateMachine.isWaived(node), !stateMachine.hasAcceptedCordon(liveNode),
             let events = try await restoreCordon(node)
@@ -96,9 +103,10 @@ extension RunExecutor {
         return liveNode.ready ? try await quorum?.obstacle(toLeaving: [node], in: snapshot) : nil
     }
 
-    /// Somebody may have given the node back since it was emptied: then it is emptied again before anything is done to it.
+    /// Cordons the node again if it was uncordoned after its drain. The node is then drained again before the next
+    /// step.
     ///
-    /// - Returns: nil where it is still out of service.
+    /// - Returns: nil if the run's cordon is still in place.
     private func restoreCordon(_ node: String) async throws -> [RunEvent]? {
         switch try await control.cordon(node: node, owner: setup.run.id) {
         case .alreadyOurs, .gone: return nil
@@ -113,7 +121,10 @@ extension RunExecutor {
 
     private func endStepWait(on node: String) { stepWaits[node] = nil }
 
-    /// - Throws: `StepRefusal` where a run that is to stop need not wait, and past the deadline.
+    /// Reports why a playbook step cannot start yet, and sleeps briefly.
+    ///
+    /// - Throws: `StepRefusedError` if the deadline has passed, the node is being skipped, or the run is stopping and
+    ///   need not finish this node.
     private func wait(on node: String, because reason: String, until deadline: Instant?) async throws {
         let isNeedless = stateMachine.nodes[node]?.isUntouched ?? true
         let isOver = stateMachine.isHurried || stateMachine.stopReason != nil && isNeedless
@@ -127,9 +138,9 @@ extension RunExecutor {
         try await time.sleep(until: time.now + Self.pause)
     }
 
-    /// Asks the machine who it is. An address may be another machine's by now.
+    /// Checks that the SSH address still leads to the machine of this node.
     ///
-    /// - Throws: `WrongMachine`.
+    /// - Throws: `WrongMachineError`.
     func requireMachine(of node: String, at target: NodeSSHTarget) async throws -> MachineIdentity {
         let identity = try await shell.identity(of: target)
         guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
@@ -143,17 +154,17 @@ extension RunExecutor {
     }
 }
 
-/// A step does not begin, and what is true in its place.
+/// Thrown when a playbook step must not start. Carries the events to write to the journal instead of the step's result.
 struct StepRefusedError: Error {
-    /// None where it is only to be asked for again.
+    /// The events to write to the journal. If empty, the run's state machine may simply request the step again.
     var events: [RunEvent]
 }
 
-/// The address of a node leads to another machine.
+/// The SSH address of a node leads to a machine that is not this node.
 struct WrongMachineError: Error, CustomStringConvertible {
     var node: String
     var host: String
-    /// The node whose machine it is, if it is one of the cluster's.
+    /// The node that the SSH address actually leads to, if that machine is a node of this cluster.
     var other: String?
 
     var description: String {
@@ -163,10 +174,11 @@ struct WrongMachineError: Error, CustomStringConvertible {
 }
 
 extension MachineIdentity {
-    /// Whether it is the machine behind the node. What either side does not tell refutes nothing.
+    /// True if the machine ID and boot ID that were read over SSH match those of the Node object. An ID that is missing
+    /// on either side is not compared.
     ///
-    /// - Parameter sinceBoot: nothing of the run can have rebooted it, so its boot is the one that the node reports. A machine
-    ///   id alone may be that of several machines, which were made of one image.
+    /// - Parameter sinceBoot: true if the run cannot have rebooted the machine, so that the boot IDs must be equal. The
+    ///   boot ID is needed because machines made from one image may share a machine ID.
     func isMachine(of node: Node, in cluster: Cluster, sinceBoot: Bool) -> Bool {
         if !bootID.isEmpty, bootID == node.bootID { return true }
         if machineID.isEmpty || node.machineID.isEmpty {

@@ -3,12 +3,13 @@ import ClusterModel
 import Rollout
 import Support
 
-/// Keeping the campaign's state in the cluster beside the journal.
+/// Stores a copy of the run's state in the cluster, in addition to the journal.
 extension RunExecutor {
-    /// Before anything is written, the lease included.
+    /// Checks that the local journal is not older than the copy of the run's state in the cluster. Runs before any
+    /// write to the cluster, even before the Lease is taken.
     ///
-    /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run, `.journalCutOff` where this
-    ///   one has lost entries.
+    /// - Throws: `ExecutionError.takenOver` if another computer has continued this run, or `.journalTruncated` if this
+    ///   journal has lost entries.
     func refuseStaleJournal(_ past: [RecordedEvent]) async throws {
         guard let store, let stored = await tryOrLog({ try await store.loadRunState() }) else { return }
         try await rejectIfStale(stored, past)
@@ -29,13 +30,16 @@ extension RunExecutor {
         guard state.isWritten(by: setup.holder) else {
             throw ExecutionError.takenOver(by: state.user, at: state.savedAt)
         }
-        // Whatever is kept was in the journal before, with the same time.
+        // Each event is written to the journal before it is saved in the cluster, with the same timestamp. So if the
+        // cluster's copy is newer than every journal entry, the journal has lost entries.
         guard past.contains(where: { $0.at >= state.savedAt }) else {
             throw ExecutionError.journalTruncated(keptAt: state.savedAt)
         }
     }
 
-    /// - Throws: `ExecutionError.takenOver` where another machine has gone on with this run.
+    /// Prepares to save copies of the run's state in the cluster.
+    ///
+    /// - Throws: `ExecutionError.takenOver` if another computer has continued this run.
     func openStore(_ past: [RecordedEvent]) async throws {
         guard let store else { return }
         do {
@@ -67,7 +71,8 @@ extension RunExecutor {
         do {
             try await stateWriter.save(state, after: event)
         } catch ClusterAPIError.unreachable(let reason) {
-            // A later event brings all that is missing there.
+            // Only warn if the run's state could not be saved in the cluster. The next event saves the whole state
+            // again.
             report(
                 .notice(
                     "the copy of this run in the cluster cannot be written, so no other machine can take the run over for now. "

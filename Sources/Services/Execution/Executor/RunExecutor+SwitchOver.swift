@@ -1,14 +1,16 @@
 package import ClusterModel
 import Rollout
 
-/// Lets another pod of its workload lead in place of this one, for example another database replica. The successor is
-/// healthy, and if possible on a node that need not leave service any more; nil where there is none.
+/// A function that moves the primary role to another pod of the workload, for example another database replica.
+/// `successor` is a healthy pod, if possible on a node that needs no more maintenance. `successor` is nil if there is
+/// no such pod.
 ///
-/// Returns why that has failed; nil once it is done.
+/// Returns the reason for a failure, or nil on success.
 package typealias PrimarySwitchover = @Sendable (_ primary: Pod, _ successor: Pod?) async throws -> String?
 
 extension RunExecutor {
-    /// A planned switch-over takes less time than a failure that the others have to notice. Each pod hands over once.
+    /// If the pod is a primary, as in a database, moves that role to another pod before the eviction. Does so only once
+    /// for each pod. A planned switchover is faster than a failover.
     func switchPrimary(_ pod: PodID, _ uid: String) async throws -> String? {
         guard let switchOver, !formerPrimaries.contains(uid) else { return nil }
         guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {
@@ -21,7 +23,7 @@ extension RunExecutor {
         return nil
     }
 
-    /// One that will not have to hand over itself, if there is one.
+    /// Chooses the new primary. Prefers a pod whose node needs no more maintenance.
     private func newPrimary(replacing primary: Pod) -> Pod? {
         let others = (stateMachine.cluster?.snapshot.pods ?? []).filter { pod in
             pod.workload == primary.workload && pod.id != primary.id && pod.isHealthy

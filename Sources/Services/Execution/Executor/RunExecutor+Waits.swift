@@ -2,12 +2,12 @@ import ClusterModel
 import Rollout
 import Support
 
-/// What the run and its nodes wait for, so that people see it while it lasts.
+/// Reports what the run and its nodes are waiting for, as long as they wait.
 extension RunExecutor {
-    /// Shorter waits are ordinary, and worth no line.
+    /// The run reports what it is waiting for only after this time. Shorter delays are normal.
     private static let minReportedWait: Duration = .seconds(5)
 
-    /// Says why nothing new starts, unless it was said just before.
+    /// Reports what the run is waiting for, unless the same reason was reported recently.
     func reportWait(_ wait: RunWaitReason) {
         let now = time.now
         guard waitThrottle.isDue(wait, at: now) else { return }
@@ -17,7 +17,8 @@ extension RunExecutor {
         if stateMachine.pauseReason != wait.text { enqueue(.outcome([.held(reason: wait.text)], of: nil)) }
     }
 
-    /// Repeats what is waited for while nothing else would, and looks every few seconds what nodes wait for.
+    /// Periodically reports again what the run is still waiting for, and checks every few seconds what each node is
+    /// waiting for.
     func watchWaits() async throws {
         while true {
             try await time.sleep(
@@ -33,7 +34,8 @@ extension RunExecutor {
         let before = waits
         waits = CurrentWaits()
         waits.run = stateMachine.wait().map { wait in
-            // The state does not know since when the run waits where it is the cluster that changed.
+            // Keep the earlier of the two times at which the waiting began. If a change in the cluster made the run
+            // wait, the state machine does not know the true start time.
             WaitDescription(wait.reason, since: min(before.run?.since ?? now, wait.since), until: wait.until)
         }
         for node in stateMachine.nodeCounts().unrecovered {
@@ -53,7 +55,7 @@ extension RunExecutor {
         report(.status(status()))
     }
 
-    /// Forgets what is over.
+    /// Stops reporting the reasons for waiting that this event has resolved.
     func endWait(after event: RunEvent) {
         if case .gateOpened(let gate, _) = event { waitThrottle.gateOpened(gate) }
         guard let node = event.node, setup.isWatched, !event.isReadinessChange else { return }
@@ -64,7 +66,7 @@ extension RunExecutor {
     }
 }
 
-/// What was waited for at the last look.
+/// What the run and each of its nodes were waiting for at the last check.
 struct CurrentWaits {
     var run: WaitDescription?
     var nodes: [String: WaitDescription] = [:]

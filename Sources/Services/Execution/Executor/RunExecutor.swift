@@ -3,11 +3,13 @@ import ClusterModel
 package import Rollout
 package import Support
 
-/// Drives the rollout machine: writes each intent down, performs it through the ports, writes its outcome down.
+/// Executes a run by driving the run's state machine. The state machine requests actions (effects), such as a cordon or
+/// an eviction. The executor writes each intended change to the journal, performs the action, and records the outcome.
 package actor RunExecutor {
     let setup: RunSetup
     let control: any ClusterMaintenanceAPI
-    /// Whether the cluster still answers; nil where it cannot go silent.
+    /// Checks that the cluster's API is still alive, to detect a watch that has stopped without an error. Nil if the
+    /// backend's watch cannot stop in this way.
     let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
@@ -21,7 +23,8 @@ package actor RunExecutor {
     let probePods: (any ProbePodAPI)?
     let switchOver: PrimarySwitchover?
     let report: @Sendable (RunUpdate) -> Void
-    /// Returns once all that happens at this moment has been told, so that one decision covers it.
+    /// Returns when all inputs that arrive at the same moment are in the queue. The state machine then decides once for
+    /// all of these inputs.
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
@@ -29,35 +32,42 @@ package actor RunExecutor {
     private var readiness = ReadinessTracker()
     var waitThrottle = WaitReportThrottle()
     private var conditions: MaintenanceConditions
-    /// What the cluster keeps of the journal.
+    /// A compact form of the run's events, which is stored in the cluster so that another computer can continue the
+    /// run. Rebuilt from the journal when the run resumes.
     var checkpoint = RunCheckpoint()
     var waits = CurrentWaits()
-    /// Why the next step on a node does not begin yet.
+    /// The reason why the next step cannot start yet, by node. Not restored from the journal.
     var stepWaits: [String: WaitDescription] = [:]
-    /// Where the run stood when this process took it up.
+    /// The progress of the run when this process started or resumed it.
     var start: RunStatus.SessionStart?
     nonisolated let steps = RunningStepTracker()
     var stateWriter: SharedRunStateWriter?
-    /// Of the wave that waits for its proof.
+    /// The last failed attempt to validate the next wave against the live cluster. Not restored from the journal when
+    /// the run resumes.
     var failedProof: CachedWaveValidationFailure?
-    /// Why that wave cannot start yet.
+    /// The reason why the next wave failed its validation against the live cluster. Not restored from the journal when
+    /// the run resumes.
     var proofFailure: String?
     var hasReportedPreparation = false
-    /// Pods that lead no more, by UID, whatever their labels still say.
+    /// The UIDs of pods that are no longer the primary of their database, even if their labels still say so. Not
+    /// restored from the journal.
     var formerPrimaries: Set<String> = []
-    /// Nodes that the cluster has, as somebody was told.
+    /// The nodes seen in the cluster so far, used to report new ones. Nil before the first snapshot. Not restored from
+    /// the journal.
     var knownNodes: Set<String>?
     var watchFreshness = WatchFreshness()
     var lease = RunLeaseState.held
-    /// When the cluster was asked last and said that the lease is this run's.
+    /// The time of the last request that confirmed that this run holds the Lease. Not restored from the journal.
     var leaseConfirmedAt = Instant(milliseconds: 0)
-    /// Larger than that of every run that had the cluster before; nil where its backend keeps none.
+    /// The fencing token: a number that grows with each new holder of the Lease, so that nodes can reject an earlier
+    /// holder's scripts. Read from the Lease. Nil if the backend has no such token.
     var token: Int64?
-    /// What the journal calls its part in the run.
+    /// Identifies the period in which this computer executes the run. Each takeover by another computer begins a new
+    /// period. Read from the journal.
     var ownershipID: String?
-    /// Runs before this one that are over, as the cluster knows.
+    /// The IDs of earlier runs that have ended. Read from the run state that is stored in the cluster.
     var endedRuns: [String] = []
-    /// When the ticks are due that have been arranged, the next one first.
+    /// The times at which timers will wake the state machine, the earliest first.
     private var ticks: [Instant] = []
 
     package init(
@@ -101,18 +111,19 @@ package actor RunExecutor {
     }
 
     private let inputQueue = InputQueue()
-    /// Each Ctrl-C.
+    /// Signals each request to stop, such as Ctrl-C.
     let stop = StopSignal()
-    /// Each time that a person wants the run to do without a node.
+    /// Signals each request of a user to skip a node.
     let skips = StopSignal()
-    /// How often that was so, by node.
+    /// The number of skip requests, by node. Not restored from the journal.
     var skipRequests: [String: Int] = [:]
-    /// Before a lease that somebody else has is asked for again.
+    /// The delay before the next attempt to acquire a Lease that another run holds.
     private static let leaseRetryDelay: Duration = .seconds(5)
 
-    /// Runs to the end, or takes up a run that its journal knows already.
+    /// Executes the run until it ends or halts. Resumes the run if the journal already has it.
     ///
-    /// - Throws: `ExecutionError` where another run has the cluster or the journal is not the latest, and what the ports throw.
+    /// - Throws: `ExecutionError` if another run holds the Lease or the journal is stale, and errors from the backend
+    ///   and the journal.
     package func run() async throws -> RunConclusion {
         let past = try await journal.events(of: setup.run.id)
         try await refuseStaleJournal(past)
@@ -143,7 +154,7 @@ package actor RunExecutor {
         }
     }
 
-    /// The cluster does not answer any more, or not this run: what it has out is named, and a later process goes on.
+    /// Halts the run because the API is unreachable or refuses its requests. A later process can resume the run.
     private func halt(because error: ClusterAPIError) async throws -> RunConclusion {
         let code: HaltCode = if case .unreachable = error { .clusterUnreachable } else { .other }
         try await recordEvent(.halted(reason: "\(error)", code: code))
@@ -151,7 +162,8 @@ package actor RunExecutor {
         return .halted(reason: "\(error)")
     }
 
-    /// The record's time never goes back. Windows and waivers are read by the clock all the same.
+    /// Keeps the journal's timestamps from going backwards if the system clock is set back. Maintenance windows and the
+    /// expiry of waivers (findings that the user has accepted) still use the system clock.
     private func useMonotonicTime(after past: [RecordedEvent]) {
         let steady = MonotonicRunClock(time, notBefore: past.map(\.at).max())
         time = steady
@@ -181,7 +193,7 @@ package actor RunExecutor {
         }
     }
 
-    /// Asks the run to come to a safe halt.
+    /// Asks the run to halt safely.
     package nonisolated func interrupt() {
         inputQueue.put(.outcome([.interrupted], of: nil))
         stop.send()
@@ -192,36 +204,38 @@ package actor RunExecutor {
         inputQueue.put(.outcome([.stopRequested(by: source, who: who)], of: nil))
     }
 
-    /// Asks a run that comes to its halt to stop after the present step of each node.
+    /// Asks a stopping run to halt after the current step of each node.
     package nonisolated func hurry() {
         inputQueue.put(.outcome([.hurried], of: nil))
         stop.send()
         control.cancelWaits()
     }
 
-    /// Nodes that an abort left cordoned, each with the reason.
+    /// The nodes that an abort left cordoned, each with the reason.
     package var nodesLeftCordoned: [(node: String, reason: String)] {
         stateMachine.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
             progress.isCordoned ? progress.remark.map { (name, $0) } : nil
         }
     }
 
-    /// The gate that stopped the run, and why; nil where none did.
+    /// The name of the gate (a configured health check) that stopped the run, with the reason. Nil if no gate stopped
+    /// the run.
     package var failedGate: String? { stateMachine.failedGate }
 
-    /// The run has ended after the wave that it was to end after.
+    /// True if the run has halted as planned: after the last wave that the user requested, or until the next
+    /// maintenance window.
     package var isDoneForNow: Bool { stateMachine.isDoneForNow }
 
-    /// The run has ended its process until the next maintenance window.
+    /// True if the run has halted, and is to be resumed in the next maintenance window.
     package var awaitsWindow: Bool { stateMachine.awaitsWindow }
 
-    /// Nodes that this run keeps from the scheduler at present.
+    /// The nodes that this run has cordoned at present.
     package var cordonedNodes: [String] { stateMachine.cordonedNodes }
 
     // MARK: The loop
 
-    /// What goes on beside the loop ends with it, and tells its errors by letters. A group that kept each effect's task until
-    /// the end would need half a mebibyte for each node.
+    /// Runs the main loop and its background tasks. The tasks end with the loop, and send their errors through the
+    /// input queue. The task group discards finished tasks, because keeping them would cost 0.5 MiB for each node.
     private func drive() async throws -> RunConclusion {
         try await withDiscardingTaskGroup { group -> Result<RunConclusion, any Error> in
             group.addTask { await tryOrLog { try await self.watchCluster() } }
@@ -247,7 +261,8 @@ package actor RunExecutor {
                 )
             }
             if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
-                // This machine has slept: what is overdue by its clock may have come long ago.
+                // The computer that runs Evenkeel may have been suspended, so the run may have missed changes in the
+                // cluster. Decide nothing until the watch is up to date, or timeouts would expire wrongly.
                 pending = []
             } else if try await hasLease() {
                 pending = stateMachine.handle(.tick, at: time.now)
@@ -257,9 +272,10 @@ package actor RunExecutor {
         }
     }
 
-    /// Gives every effect its task, and writes down what is to be written, until that leads to nothing more.
+    /// Starts a task for each action (effect) that the state machine requests, and records the requested events.
+    /// Repeats until the state machine requests nothing more.
     ///
-    /// - Returns: the machine's conclusion, once it has one.
+    /// - Returns: how the run has ended or halted; nil while the run continues.
     private func start(
         _ effects: [RunEffect],
         in group: inout DiscardingTaskGroup
@@ -288,7 +304,7 @@ package actor RunExecutor {
         return stateMachine.conclusion
     }
 
-    /// Unless one comes before that already.
+    /// Sets a timer that wakes the state machine at `instant`, unless an earlier timer is already set.
     private func scheduleTick(at instant: Instant, in group: inout DiscardingTaskGroup) {
         if let next = ticks.first, next <= instant { return }
         ticks.insert(instant, at: 0)
@@ -328,12 +344,13 @@ package actor RunExecutor {
         case .outcome([], of: .some(let effect)): stateMachine.receive(.dropped(effect), at: time.now)
         case .outcome(let events, let effect):
             for event in events { try await recordEvent(event) }
-            // Whatever came of it, it is over.
+            // Notify the state machine that this action (effect) is no longer in progress, whether it succeeded or
+            // failed.
             if let effect { stateMachine.receive(.dropped(effect), at: time.now) }
         }
     }
 
-    /// A node that joins while the campaign goes on is no part of it, and somebody should know.
+    /// Reports a node that has joined the cluster during the run. Such a node is not part of the plan.
     private func reportIfNew(_ node: Node) {
         guard let known = knownNodes, !known.contains(node.name) else { return }
         knownNodes?.insert(node.name)
@@ -347,7 +364,8 @@ package actor RunExecutor {
         if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await recordEvent(event) }
     }
 
-    /// The journal first, then the state, then whoever watches. Decides nothing: only the loop does.
+    /// Writes an event to the journal, applies the event to the state machine, and then reports the event. Starts no
+    /// further action: only the main loop does that.
     func recordEvent(_ event: RunEvent) async throws {
         let instant = time.now
         reportEviction(event, at: instant)
@@ -389,7 +407,7 @@ package actor RunExecutor {
     nonisolated func enqueue(_ input: RunInput) { inputQueue.put(input) }
 }
 
-/// Whether a run has the cluster's lease.
+/// Shows whether a run holds the cluster's Lease.
 enum RunLeaseState {
     case held, releasing, released
 }

@@ -5,11 +5,13 @@ import Rollout
 package import Support
 import Synchronization
 
-/// Has images fetched where a plan takes pods whose workload is down while they move, before they go there.
+/// Pulls the images of single-replica pods in advance, on the nodes to which the plan moves these pods. This shortens
+/// the downtime of their workloads.
 ///
-/// It goes on beside a run, which never waits for it. The scheduler prefers nodes that have the image.
+/// The pulls happen in the background, and the run never waits for them. A pull also makes the planned node more likely
+/// to get the pod, because the scheduler prefers nodes that have the image.
 package final class ImagePrePuller: Sendable {
-    /// A pod that is the only one of its workload, on its way.
+    /// The planned move of a pod that is the only healthy one of its workload.
     struct SingleReplicaMove: Hashable, Sendable {
         var workload: WorkloadID
         var from: String
@@ -17,9 +19,9 @@ package final class ImagePrePuller: Sendable {
     }
 
     private struct State: Sendable {
-        /// In the order of the plan.
+        /// The moves whose images are still to be pulled, in the order of the plan.
         var pending: [SingleReplicaMove]
-        /// Nodes that are out of service.
+        /// The nodes that are cordoned.
         var cordonedNodes: Set<String> = []
         var reportedSubjects: Set<String> = []
     }
@@ -33,8 +35,8 @@ package final class ImagePrePuller: Sendable {
     private let wakeSignal = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
     /// - Parameters:
-    ///   - target: how a node is reached.
-    ///   - note: told what was fetched, and once why something was not.
+    ///   - target: returns the SSH target of a node.
+    ///   - note: receives a message for each pull, and one message for each kind of failure.
     package init(
         for plan: Plan,
         in cluster: Cluster,
@@ -53,10 +55,10 @@ package final class ImagePrePuller: Sendable {
         (self.time, self.note) = (time, note)
     }
 
-    /// Nothing is to be fetched.
+    /// True if no images are left to pull.
     package var isEmpty: Bool { state.withLock { $0.pending.isEmpty } }
 
-    /// Pods without which their workload has none that is ready.
+    /// Returns the moves of pods that are the only healthy pod of their workload.
     static func singleReplicaMoves(of plan: Plan, in cluster: Cluster) -> [SingleReplicaMove] {
         var healthy: [WorkloadID: Int] = [:]
         for pod in cluster.pods where pod.isHealthy {
@@ -79,7 +81,7 @@ package final class ImagePrePuller: Sendable {
             switch event {
             case .cordoned(let node): state.cordonedNodes.insert(node)
             case .uncordoned(let node): state.cordonedNodes.remove(node)
-            // Its pods are elsewhere by now.
+            // This node is drained, so its pods have already moved. Drop the pending image pulls for these pods.
             case .drained(let node): state.pending.removeAll { $0.from == node }
             default: break
             }
@@ -87,7 +89,7 @@ package final class ImagePrePuller: Sendable {
         if case .uncordoned = event { wakeSignal.continuation.yield() }
     }
 
-    /// Fetches one image after another while `body` runs, and breaks off with it.
+    /// Pulls one image after another while `body` runs, and stops when `body` ends.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if isEmpty { return try await body() }
         return try await withThrowingTaskGroup(of: Void.self) { group in
@@ -101,7 +103,8 @@ package final class ImagePrePuller: Sendable {
         while !isEmpty, !Task.isCancelled {
             while let next = takeNext() { await prepare(next) }
             if isEmpty { return }
-            // Whatever is left waits for its node's return.
+            // Sleep until there is work again. The remaining images belong on nodes that are cordoned, and are pulled
+            // after the uncordon.
             for await _ in wakeSignal.stream { break }
         }
     }

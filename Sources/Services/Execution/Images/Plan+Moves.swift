@@ -2,15 +2,16 @@ package import ClusterModel
 package import Planning
 
 extension Plan {
-    /// The plan with the moves that are still to come: a campaign that another machine had comes without any.
+    /// Returns the plan with the expected target node of each pod that still has to move. A plan that was taken over
+    /// from another computer lacks these pod moves, so they are computed again.
     ///
-    /// - Parameter done: nodes whose pods have left by now.
+    /// - Parameter done: the nodes that are already drained.
     package func withMoves(in cluster: Cluster, but done: Set<String>, at now: Instant) -> Plan {
         if waves.contains(where: { !$0.moves.isEmpty }) { return self }
         var rest = request
         rest.skippedNodes += done.sorted()
         var planner = Planner(cluster: cluster, policy: policy, request: rest, createdAt: now)
-        // Any places will do.
+        // Any valid assignment of pods to nodes is good enough here, so use the planner's shortest search.
         (planner.effort, planner.detail) = (0, .waves)
         var plan = self
         plan.waves = planner.plan().waves

@@ -3,12 +3,12 @@ import ClusterModel
 import Planning
 import Rollout
 
-/// What each node of a run shows of its maintenance, as the run's events have it.
+/// Derives from the events of a run the node conditions that announce each node's maintenance.
 struct MaintenanceConditions {
     private let run: String
-    /// By node: the pod that was refused last, and why.
+    /// For each node: the last pod whose eviction was refused, with the reason.
     private var refusals: [String: RefusedEviction] = [:]
-    /// By node: when its maintenance comes, as it was told.
+    /// For each node: the estimated start time of its maintenance, as last written to its conditions.
     private var startTimes: [String: Instant] = [:]
     private var shown: [String: [MaintenanceCondition]] = [:]
 
@@ -17,14 +17,15 @@ struct MaintenanceConditions {
         var text: String
     }
 
-    /// So many nodes are told that their turn comes: each of them costs two writes.
+    /// The maximum number of nodes that get the node condition which announces planned maintenance. Each such node
+    /// costs two API writes.
     private static let maxPlannedNodes = 100
-    /// An estimate that changes by less is not worth a write.
+    /// A node's condition is updated only if the estimated start of its maintenance has shifted by at least this much.
     private static let tolerance: Duration = .seconds(1800)
 
     init(of run: String) { self.run = run }
 
-    /// Nodes that show signs of a run that ended without taking them away: whatever they show, it is not what is wanted.
+    /// Finds nodes with stale conditions that an earlier run left behind, so that the next update overwrites them.
     mutating func begin(with cluster: Cluster) {
         for node in cluster.nodes where node.hasMaintenanceConditions && !node.unschedulable && shown[node.name] == nil
         {
@@ -32,10 +33,10 @@ struct MaintenanceConditions {
         }
     }
 
-    /// Takes in what happened.
+    /// Applies an event.
     ///
-    /// - Parameter rollout: the run's state since.
-    /// - Returns: the nodes that are to show something else from now on.
+    /// - Parameter stateMachine: the state of the run after the event.
+    /// - Returns: the new conditions of the nodes whose conditions have changed.
     mutating func apply(
         _ event: RunEvent,
         at instant: Instant,
@@ -82,7 +83,8 @@ struct MaintenanceConditions {
             let obstacle = refusals[node].map { "waits for \($0.text)" } ?? "its pods leave"
             return [condition(.inMaintenance, "the node is being drained"), condition(.draining, obstacle)]
         case .inMaintenance, .verifying, .returning: return [condition(.inMaintenance, "the node is in work"), drained]
-        // One that stays cordoned has left for good.
+        // If a node is still cordoned after its maintenance has finished, it was permanently removed from service. So
+        // it keeps the condition that says it is drained.
         case .returned, .recovered: return [drained]
         case .failed, .skipped: return []
         }
@@ -99,7 +101,7 @@ struct MaintenanceConditions {
         MaintenanceCondition(kind, "\(text) (\(run))")
     }
 
-    /// When each of the next nodes leaves service at the latest, if everything takes as long as it may.
+    /// Estimates the latest start time of each of the next nodes, assuming that every wave takes its maximum time.
     private mutating func estimateStartTimes(from now: Instant, in stateMachine: RunStateMachine) {
         let earlier = startTimes
         startTimes = [:]
@@ -124,7 +126,7 @@ struct MaintenanceConditions {
 }
 
 extension RunEvent {
-    /// Another node comes nearer to its turn.
+    /// True if the event is progress after which the waiting nodes may start sooner.
     fileprivate var advancesSchedule: Bool {
         switch self {
         case .uncordoned, .skipped, .retired, .deleted: true
@@ -134,6 +136,6 @@ extension RunEvent {
 }
 
 extension Instant {
-    /// As `2026-12-21T02:45Z`.
+    /// The time to the minute, for example `2026-12-21T02:45Z`.
     fileprivate var minute: String { "\(self)".prefix(16) + "Z" }
 }

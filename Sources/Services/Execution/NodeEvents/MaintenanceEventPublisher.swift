@@ -4,7 +4,7 @@ import Rollout
 package import Support
 import Synchronization
 
-/// Tells the cluster what a run does to its nodes and workloads.
+/// Publishes the maintenance of nodes and workloads to the cluster, as events and node conditions.
 package struct MaintenanceEventPublisher: Sendable {
     private let run: String
     private let outbox: MessageOutbox<NodeMaintenanceEvent>
@@ -12,8 +12,9 @@ package struct MaintenanceEventPublisher: Sendable {
     private let workloads = NotifiedWorkloads()
 
     /// - Parameters:
-    ///   - announcer: nil where the orchestrator has no place for it.
-    ///   - showsSigns: whether nodes show what is done to them; nil for what the cluster's release is made for.
+    ///   - announcer: nil if the orchestrator has no events.
+    ///   - setsConditions: whether nodes get maintenance conditions. If nil, they do if the cluster's version supports
+    ///     them.
     package init(of run: String, by announcer: (any EventRecorder)?, setsConditions: Bool? = nil, time: any WallClock) {
         self.run = run
         outbox = MessageOutbox(time: time) { notice in await tryOrLog { try await announcer?.recordEvent(notice) } }
@@ -45,7 +46,7 @@ package struct MaintenanceEventPublisher: Sendable {
         }
     }
 
-    /// Announces while `body` runs.
+    /// Publishes events and conditions while `body` runs.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         try await outbox.during {
             guard let conditions else { return try await body() }
@@ -54,7 +55,8 @@ package struct MaintenanceEventPublisher: Sendable {
     }
 }
 
-/// One word for each node is enough for a workload, however many of its pods leave it.
+/// Remembers for which workloads a Kubernetes Event was published, so that a workload gets only one Event for each
+/// drained node.
 private final class NotifiedWorkloads: Sendable {
     private struct Entry: Hashable {
         var workload: WorkloadID
@@ -69,7 +71,8 @@ private final class NotifiedWorkloads: Sendable {
 }
 
 extension RunEvent {
-    /// What somebody who looks at the node wants to know: why it is cordoned, and whether that is over.
+    /// Returns the Kubernetes Event to publish on the node for this run event. It says why the node is cordoned, or
+    /// that the node is back. Nil if nothing needs to be published.
     fileprivate func notice(of run: String, at instant: Instant) -> NodeMaintenanceEvent? {
         func notice(_ node: String, _ reason: String, _ text: String, isWarning: Bool = false) -> NodeMaintenanceEvent {
             NodeMaintenanceEvent(

@@ -2,27 +2,28 @@ import BackendAPI
 import Support
 import Synchronization
 
-/// Brings the nodes' signs up to date, beside the run. Only the latest ones count, however slow the cluster is.
+/// Writes the maintenance conditions of nodes in the background. If the cluster is slow, only the latest conditions are
+/// written.
 final class NodeConditionWriter: Sendable {
     private struct State: Sendable {
-        /// What is still to be shown.
+        /// The conditions that still have to be written, by node.
         var due: [String: [MaintenanceCondition]] = [:]
-        /// The cluster has a place for signs; nil until somebody has asked.
+        /// True if the cluster supports maintenance conditions. Nil until that was checked.
         var isSupported: Bool?
-        /// This user may not write them.
+        /// True if the conditions are turned off, or the user may not write them.
         var isRefused = false
     }
 
     private let state: Mutex<State>
     private let recorder: any EventRecorder
 
-    /// - Parameter isWanted: nil for whatever the cluster's release has.
+    /// - Parameter isWanted: nil to write conditions only if the cluster's version supports them.
     init(on recorder: any EventRecorder, isWanted: Bool?) {
         state = Mutex(State(isSupported: isWanted == true ? true : nil, isRefused: isWanted == false))
         self.recorder = recorder
     }
 
-    /// - Returns: whether there is something to be written.
+    /// - Returns: true if there is something to write.
     func enqueue(_ changes: [String: [MaintenanceCondition]]) -> Bool {
         state.withLock { state in
             if state.isRefused { return false }
@@ -31,7 +32,8 @@ final class NodeConditionWriter: Sendable {
         }
     }
 
-    /// Writes all that is due. What fails is left to the node's next change: a run never waits for it.
+    /// Writes all pending node conditions. A failed write is not retried until the node's conditions change again. A
+    /// run never waits for these writes.
     func writeAll() async {
         guard await isSupported() else { return }
         while let (node, conditions) = state.withLock({ $0.due.popFirst() }) {
@@ -47,7 +49,8 @@ final class NodeConditionWriter: Sendable {
         }
     }
 
-    /// A server that has no place for them may be upgraded to one that has.
+    /// True if the cluster supports maintenance conditions. A result of false is not cached, because the API server may
+    /// be upgraded during the run.
     private func isSupported() async -> Bool {
         let (isSupported, isRefused) = state.withLock { ($0.isSupported, $0.isRefused) }
         if isRefused { return false }

@@ -3,18 +3,20 @@ import Config
 package import Planning
 import Support
 
-/// What is done on each node of a plan.
+/// The playbook work for each node of a plan.
 package struct NodePlaybookJobs: Sendable {
     package private(set) var byNode: [String: NodePlaybookJob] = [:]
-    /// The node that brings the whole cluster to the new version; nil where the playbook has no work for one.
+    /// The node that runs the playbook's cluster-wide upgrade steps, such as `kubeadm upgrade apply`. Nil if the
+    /// playbook has no such steps.
     package let leader: String?
 
     /// - Parameters:
-    ///   - run: its identifier, which scripts may ask for.
-    ///   - offNode: its machine is off, so nothing is done there.
-    ///   - skipsMissing: nodes that are no longer there have no job; else they are an error.
-    ///   - target: how a node is reached.
-    /// - Throws: ``Ports/Objection`` for a node that is no longer in the cluster.
+    ///   - run: the run's ID, which scripts can read.
+    ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
+    ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
+    ///     error.
+    ///   - target: returns the SSH target of a node.
+    /// - Throws: ``UserError`` for a node that is no longer in the cluster.
     package init(
         _ plan: Plan,
         _ work: PlaybookWithInputs,
@@ -53,11 +55,11 @@ package struct NodePlaybookJobs: Sendable {
         }
     }
 
-    /// Those on whose machines anything is done, by the nodes' names.
+    /// The playbook work of the nodes on which at least one command has to run, sorted by node name.
     package var jobsWithWork: [NodePlaybookJob] {
         byNode.values.filter(\.hasWork).sorted { $0.target.node < $1.target.node }
     }
 
-    /// Whether any step brings a file.
+    /// True if any step uploads a file.
     package var hasUploads: Bool { byNode.values.contains { job in job.steps.contains { !$0.uploads.isEmpty } } }
 }

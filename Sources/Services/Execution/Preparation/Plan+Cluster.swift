@@ -3,7 +3,9 @@ package import Planning
 import Support
 
 extension Plan {
-    /// - Throws: ``Ports/Objection`` where the cluster only has nodes of the same names.
+    /// Checks that the plan was made for this cluster.
+    ///
+    /// - Throws: ``UserError`` if the cluster's nodes have the names from the plan, but different UIDs.
     package func requireOwnNodes(in cluster: Cluster) throws {
         guard isForOtherNodes(than: cluster) else { return }
         throw UserError(

@@ -2,17 +2,17 @@ package import Config
 import Foundation
 import Support
 
-/// A playbook that a person has named by its path or by the name of a built-in one, with the files that it includes.
+/// A playbook that the user has named by its path or by a built-in name, with the files that it includes.
 package struct PlaybookFile: Sendable {
     /// The path, or the built-in name.
     package let name: String
     package let playbook: Playbook
-    /// The text of a ``Playbooks/ResolvedPlaybookText``.
+    /// The playbook with its includes, as the text of a ``ResolvedPlaybookText``.
     package let text: String
 
-    /// A file comes before a built-in playbook with the same name.
+    /// Loads a playbook. A file takes precedence over a built-in playbook with the same name.
     ///
-    /// - Throws: ``Objection`` where there is neither, and ``Playbooks/YAMLProblems``.
+    /// - Throws: ``UserError`` if neither exists, or ``YAMLValidationError`` if the playbook is invalid.
     package init(_ name: String) throws {
         if let builtIn = Self.builtInText(name, named: name) {
             try self.init(name: name, text: builtIn, folder: nil)
@@ -29,7 +29,8 @@ package struct PlaybookFile: Sendable {
         }
     }
 
-    /// Reads the playbook of an entry of the settings, which have put their own folder before a built-in name too.
+    /// Loads a playbook that the settings file names. Playbook names in the settings are resolved relative to the
+    /// settings' folder, even the names of built-in playbooks. So the last component of `path` may be a built-in name.
     package init(inSettings path: String) throws {
         let name = URL(fileURLWithPath: path).lastPathComponent
         guard let builtIn = Self.builtInText(path, named: name) else {
@@ -44,7 +45,7 @@ package struct PlaybookFile: Sendable {
         try self.init(name: file, text: text, folder: URL(fileURLWithPath: file).deletingLastPathComponent().path)
     }
 
-    /// - Parameter folder: where included files are looked for first; nil for a built-in playbook.
+    /// - Parameter folder: the folder that is searched first for included files; nil for a built-in playbook.
     private init(name: String, text: String, folder: String?) throws(YAMLValidationError) {
         let resolved = try Playbook.resolve(file: name, text: text) { include in
             guard let folder else { return nil }

@@ -10,10 +10,10 @@ package struct PlaybookWithInputs: Sendable {
         self.inputs = inputs
     }
 
-    /// Values that nothing may show.
+    /// The values of the secret inputs, which must never be shown.
     package var secrets: [String] { playbook.secretInputs.compactMap { inputs[$0] }.filter { !$0.isEmpty } }
 
-    /// The inputs that a record may hold.
+    /// The inputs that are not secret, and may be recorded.
     package var publicInputs: [String: String] {
         let secret = Set(playbook.secretInputs)
         return inputs.filter { !secret.contains($0.key) }

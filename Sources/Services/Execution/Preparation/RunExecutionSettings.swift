@@ -2,29 +2,31 @@ package import ClusterModel
 package import Config
 package import Rollout
 
-/// How a run goes about its plan, as the operator has it.
+/// The user's settings for how a run executes its plan.
 package struct RunExecutionSettings: Hashable, Sendable {
-    /// When waves may start.
+    /// The maintenance windows in which waves may start.
     package var windows: WindowSchedule
     package var gates: GateNames
     package var pace: NextWaveStartPolicy
-    /// How many more nodes may be drained while as many as may be out are serviced; nil for none.
+    /// The number of additional nodes that may be drained while the maximum number of nodes is in maintenance. Nil
+    /// means none.
     package var drainAhead: CountOrPercent?
-    /// How many pods may be on their way out at once, over all nodes; nil sets no limit.
+    /// The maximum number of concurrent evictions, over all nodes. Nil means no limit.
     package var maxConcurrentEvictions: Int?
     package var onWindowClose: WindowClosePolicy
-    /// How many nodes must have failed before nothing new starts.
+    /// The number of failed nodes at which the run stops.
     package var maxFailures: Int
     package var haltsOnDrift: Bool
     package var undoesFailures: Bool
-    /// The run ends after the wave of this number; nil where it carries out the whole plan.
+    /// The number of the wave after which the run halts. Nil to execute the whole plan.
     package var lastWave: Int?
-    /// What the run records of its windows and of who started it.
+    /// The run's maintenance windows, and the scheduled maintenance that started it, if any. The journal records both.
     package var conditions = RunStartConditions()
-    /// See ``Rollout/RolloutOutline/startsNoWave``.
+    /// True if the run only finishes the nodes that are already in maintenance, and then halts. See
+    /// ``RunSpec/startsNoWave``.
     package var startsNoWave = false
 
-    /// What the settings say.
+    /// Creates the rules from the settings file.
     package init(_ policy: PolicySettings, gates: [GateSettings], windows: WindowSchedule) {
         self.windows = windows
         self.gates = GateNames(gates)
@@ -39,9 +41,11 @@ package struct RunExecutionSettings: Hashable, Sendable {
 }
 
 extension RunExecutionSettings {
-    /// The rules of a process that continues a run. Windows that this process was given as options replace those of the run.
+    /// Returns the rules for resuming a run. Maintenance windows that are given as options of the resuming command
+    /// replace those that the run was started with.
     ///
-    /// - Parameter takesOver: the settings are another machine's. If they have no windows, those of the run hold.
+    /// - Parameter takesOver: true if the run is resumed on another computer, with that computer's settings. If these
+    ///   settings have no maintenance windows, the run keeps its own.
     package func continuing(
         _ earlier: RunStartConditions,
         takesOver: Bool,

@@ -3,9 +3,10 @@ package import Planning
 package import Rollout
 
 extension RunSpec {
-    /// All that the rollout is told of a campaign.
+    /// Creates the input of the run's state machine from a plan and its settings.
     ///
-    /// - Parameter times: of which the upper ends hold, as in the plan's calendar.
+    /// - Parameter times: the duration estimates. Their upper bounds are used, as when the plan assigns waves to
+    ///   maintenance windows.
     package init(
         _ plan: Plan,
         _ jobs: NodePlaybookJobs,
@@ -49,7 +50,7 @@ extension RunSpec {
 }
 
 extension ExpectedDurations {
-    /// By the upper ends of the estimates.
+    /// Takes the upper bounds of the estimates.
     package init(_ times: DurationEstimates) {
         let recovery = times.recovery.high
         self.init(

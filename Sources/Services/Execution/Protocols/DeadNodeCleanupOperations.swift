@@ -1,20 +1,23 @@
 package import ClusterModel
 
-/// What it takes to empty a node whose machine is proven off. Every call can be repeated without harm.
+/// The operations that remove the pods and volumes from a node whose machine is confirmed to be powered off. Every call
+/// is idempotent.
 ///
-/// Calls throw `ControlError`; `.unexpected` says that the node cannot be emptied so.
+/// Calls throw `ClusterAPIError`. `.unexpected` means that these operations cannot empty the node.
 package protocol DeadNodeCleanupOperations: Sendable {
-    /// Takes the node's member out of etcd, where it has one and that is wanted.
+    /// Removes the node's etcd member, if it has one and the removal is wanted.
     ///
-    /// - Returns: the member in words; nil where nothing was done.
+    /// - Returns: a description of the member; nil if nothing was done.
     func removeMember(of node: String) async throws -> String?
 
-    /// Tells the cluster that the machine is off: it removes the pods that nobody can end there, and detaches their volumes.
+    /// Marks the node as out of service. The cluster then removes the pods that the node cannot stop, and detaches
+    /// their volumes.
     func markOutOfService(_ node: String, owner: String) async throws
 
-    /// Tells it so no more, if `owner` had.
+    /// Removes the out-of-service mark, if `owner` had set it.
     func unmarkOutOfService(_ node: String, owner: String) async throws
 
-    /// What is still bound to the node: pods, without those of its own agents, and attached volumes.
+    /// Returns the pods and the number of attached volumes that the node still has. Pods that belong to the node
+    /// itself, such as DaemonSet pods, are not included.
     func remainingResources(on node: String) async throws -> (pods: [Pod], volumes: Int)
 }

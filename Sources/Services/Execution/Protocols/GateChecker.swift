@@ -1,11 +1,13 @@
 package import ClusterModel
 package import Config
 
-/// Looks at what a gate is about, once.
+/// Checks once whether a gate is open. A gate is a condition, set by the user, that a run waits for.
 package protocol GateChecker: Sendable {
+    /// Checks once whether a gate (a condition, set by the user, that a run waits for) is met.
+    ///
     /// - Parameters:
-    ///   - variables: what a command sees of the campaign, as `NODE`.
-    ///   - cluster: the latest look at the cluster.
-    /// - Returns: nil where it is open, else why not. Never throws but for cancellation.
+    ///   - variables: the environment variables for a gate's command, such as `NODE`.
+    ///   - cluster: the latest known state of the cluster.
+    /// - Returns: nil if the condition is met, otherwise the reason why it is not. Throws only on cancellation.
     func obstacle(at gate: GateSettings, variables: [String: String], in cluster: Cluster?) async throws -> String?
 }

@@ -1,13 +1,13 @@
-/// Has a machine's container runtime fetch an image.
+/// Makes the container runtime of a machine pull an image.
 package protocol ImagePuller: Sendable {
-    /// - Throws: where the machine cannot be reached.
+    /// - Throws: if the machine cannot be reached.
     func pull(_ image: String, on node: NodeSSHTarget) async throws -> ImagePullOutcome
 }
 
 package enum ImagePullOutcome: Hashable, Sendable {
     case pulled
     case alreadyPresent
-    /// Nothing on the machine can be asked to do so.
+    /// The machine has no tool that can pull an image.
     case hasNoTool
     case failed(reason: String)
 }

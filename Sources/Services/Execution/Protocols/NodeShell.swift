@@ -1,20 +1,21 @@
 package import Config
 package import Rollout
 
-/// What a run needs of a machine.
+/// Runs playbook steps and scripts on the machine of a node.
 package protocol NodeShell: Sendable {
-    /// Connects and logs in, so that a wrong key or an unknown host is known before the first cordon.
+    /// Connects and logs in, so that a wrong key or an unknown host is detected before the first cordon.
     func checkConnection(_ node: NodeSSHTarget) async throws
 
-    /// Asks which machine answers there.
+    /// Reads the boot ID and the machine ID of the node.
     func identity(of node: NodeSSHTarget) async throws -> MachineIdentity
 
-    /// Does one playbook step: check, run, reboot, verify, with its retries and time limit.
+    /// Performs one playbook step (check, run, reboot, verify) with its retries and its timeout.
     ///
-    /// A step that fails is a report, not an error. Errors are connections that cannot be had, what `pass` throws, and
-    /// ``StepOvertaken``.
+    /// A failed step does not throw: the returned report describes the failure. This method throws only if the
+    /// connection fails, if a callback of `pass` throws, or with ``StepSupersededError``.
     /// - Parameters:
-    ///   - rebootedFrom: the boot id from before a reboot that an earlier, interrupted attempt had begun.
+    ///   - rebootedFrom: set if an earlier, interrupted attempt had already started a reboot. It is the boot ID from
+    ///     before that reboot.
     func perform(
         _ step: PlaybookStep,
         on node: NodeSSHTarget,
@@ -24,31 +25,31 @@ package protocol NodeShell: Sendable {
         pass: StepGuard
     ) async throws -> StepReport
 
-    /// Asks a playbook's `needed` whether anything is to be done on the node.
+    /// Runs a playbook's `needed` script to find out whether the node needs maintenance.
     ///
-    /// - Returns: `done` where there is, `alreadyDone` where there is not; `failed` where the script says neither.
+    /// - Returns: `done` if it does, `alreadyDone` if it does not, and `failed` if the script gives no clear answer.
     func checkNeeded(script: String, on node: NodeSSHTarget, variables: [String: String]) async throws -> StepReport
 
-    /// Looks whether a script that Evenkeel has started runs on the machine, whichever process has started it.
+    /// Checks whether a script that any Evenkeel process has started is running on the machine.
     ///
     /// - Parameters:
-    ///   - step: whose script it may be: the machine is asked as the same user.
-    ///   - isToEnd: the script and all that it has started are told to end.
-    /// - Returns: nil where none runs.
+    ///   - step: the step that may have started the script. The check runs as the same user.
+    ///   - terminate: if true, the script and all its child processes are asked to end.
+    /// - Returns: nil if no script is running.
     func runningScript(like step: PlaybookStep, on node: NodeSSHTarget, terminate: Bool) async throws -> RunningScript?
 
-    /// Closes the connection to a machine on which nothing more is to be done for now.
+    /// Closes the connection to a node on which the run has no more work for now.
     func disconnect(_ node: NodeSSHTarget) async
 }
 
-/// A script that runs on a machine.
+/// A script that is running on a machine.
 package struct RunningScript: Hashable, Sendable {
-    /// Nil where the machine does not tell.
+    /// The process ID. Nil if the machine does not report it.
     package var process: Int?
 
     package init(process: Int?) { self.process = process }
 
-    /// `process 4242`.
+    /// A description for messages, for example `process 4242`.
     package var text: String { process.map { "process \($0)" } ?? "its process is unknown" }
 }
 
@@ -66,7 +67,7 @@ extension NodeShell {
     package func identity(of node: NodeSSHTarget) async throws -> MachineIdentity { MachineIdentity() }
 }
 
-/// A machine and how to reach it.
+/// A node and the SSH settings that reach its machine.
 package struct NodeSSHTarget: Hashable, Sendable {
     package var node: String
     package var ssh: NodeSSHAddress

@@ -1,9 +1,11 @@
 package import ClusterModel
 
-/// Asks the members of the cluster's own store whether they are well. Their pods may be Ready while they are not.
+/// Checks the health of the members of the cluster's own data store, such as etcd. Their pods may be Ready while the
+/// members are unhealthy.
 package protocol QuorumChecker: Sendable {
-    /// - Parameter nodes: that are about to leave service.
-    /// - Returns: what is wrong with the other members, also where none of them can be asked; nil where they are well, and where
-    ///   none of the nodes has a member.
+    /// Checks whether the other members of the cluster's data store, such as etcd, are healthy before `nodes` go down.
+    ///
+    /// - Returns: a description of the problem, which may be that no other member can be reached. Nil if the other
+    ///   members are healthy, or if none of `nodes` runs a member.
     func obstacle(toLeaving nodes: [String], in cluster: Cluster) async throws -> String?
 }

@@ -2,19 +2,21 @@ import ClusterModel
 package import Config
 package import Support
 
-/// What a run says of itself to a machine, and how it is asked before anything is done there in its name.
+/// Guards a playbook step on a node. Identifies the run to the node, and asks the run for permission before the step
+/// changes anything on the node.
 package struct StepGuard: Sendable {
-    /// For the node's own record; nil where nobody could take the work over.
+    /// The fencing token of the run. The node stores the largest token that it has seen, and rejects scripts with a
+    /// smaller one. Nil if no other run could take the work over.
     package var ticket: ScriptFencingToken?
-    /// Asked before each script that changes something, each upload and each reboot.
+    /// Called before each script that changes the node, each upload and each reboot.
     ///
-    /// Returns once that may begin; throws where it must not. Then nothing more is done.
+    /// Returns when the action may start. Throws if the action must not start; the step then ends.
     package var admit: @Sendable () async throws -> Void
-    /// Called with the present boot id before the machine is told to reboot.
+    /// Called with the current boot ID before the machine is rebooted.
     package var willReboot: @Sendable (_ bootID: String) async throws -> Void
-    /// Whether a failed step is to be tried again, where its playbook says so.
+    /// Returns whether a failed step may be retried, if its playbook asks for retries.
     package var mayRetry: @Sendable () async -> Bool
-    /// Told what the step is doing, as it begins.
+    /// Called when the step starts a new activity.
     package var onActivity: @Sendable (StepActivity) -> Void
 
     package init(
@@ -29,13 +31,13 @@ package struct StepGuard: Sendable {
     }
 }
 
-/// What a step does on its machine at this moment.
+/// The current activity of a playbook step on its machine.
 package enum StepActivity: Sendable {
-    /// A script has begun, which may take so long. `output` answers the end of what it has written until now.
+    /// A script has started, with `limit` as its timeout. `output` returns the end of its output so far.
     case script(limit: Duration, output: @Sendable () -> String)
-    /// Another script that Evenkeel has started is still at work on the machine.
+    /// The step is waiting, because another script that Evenkeel has started is still running on the node.
     case busyMachine
-    /// The machine reboots, and may be away for so long.
+    /// The machine is rebooting, with `limit` as the timeout.
     case reboot(limit: Duration)
     /// A script has written a line that begins with `evenkeel-notice: `.
     case notice(step: String, text: String)
@@ -44,10 +46,11 @@ package enum StepActivity: Sendable {
 }
 
 extension StepGuard {
-    /// So long the answers are good.
+    /// How long after `admit` has returned an action may still start. After this time, `admit` must be called again.
     private static let freshness: Duration = .seconds(5)
 
-    /// Returns once work may begin at this very moment: a process that stood still meanwhile asks again.
+    /// Calls `admit`, and waits until the run allows the step's next action. Calls `admit` again if the permission is
+    /// already too old, for example because the process was suspended.
     package func waitForPermission(clock time: any WallClock) async throws {
         var requestedAt = time.now
         try await admit()
@@ -58,18 +61,19 @@ extension StepGuard {
     }
 }
 
-/// A machine has seen a run with a larger token, and did nothing for this one.
+/// A node refused a step, because a newer run has already worked on the node. The node detects this by the newer run's
+/// larger fencing token.
 package struct StepSupersededError: Error, Hashable, CustomStringConvertible {
     package init() {}
 
     package var description: String { "another run has been at work on this machine since" }
 }
 
-/// Which machine it is, by its own word.
+/// The IDs that a machine reports about itself.
 package struct MachineIdentity: Hashable, Sendable {
-    /// Another one after each boot, see random(4); empty where the machine does not tell.
+    /// Changes with each boot, see random(4). Empty if the machine does not report it.
     package var bootID: String
-    /// The same for as long as the system is installed, see machine-id(5); empty where the machine does not tell.
+    /// Stays the same until the system is reinstalled, see machine-id(5). Empty if the machine does not report it.
     package var machineID: String
 
     package init(bootID: String = "", machineID: String = "") {

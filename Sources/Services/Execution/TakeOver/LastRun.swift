@@ -1,10 +1,10 @@
 package import Rollout
 
-/// The last run that was begun or taken over here, and whether it is over.
+/// The last run that this computer has started or taken over, with the run's events.
 package struct LastRun: Sendable {
     package var record: RunRecord
     package var events: [RunEvent]
-    /// Another machine had it last, and has come to its end.
+    /// True if another computer took the run over and has ended it.
     package var hasEndedElsewhere = false
 
     package init(record: RunRecord, events: [RunEvent]) {
@@ -12,7 +12,7 @@ package struct LastRun: Sendable {
         self.events = events
     }
 
-    /// Nil where the journal has none.
+    /// Reads the last run from the journal. Nil if the journal has none.
     package static func read(from journal: some TransferableRunJournal) async throws -> LastRun? {
         guard let record = try await journal.lastRun() else { return nil }
         return LastRun(record: record, events: try await journal.fullHistory(of: record.id).map(\.event))
@@ -21,7 +21,7 @@ package struct LastRun: Sendable {
     package var isAborted: Bool { events.contains(.aborted) }
     package var isOver: Bool { isAborted || events.contains(.finished) || hasEndedElsewhere }
 
-    /// The inputs that were used last.
+    /// The values of the playbook's inputs that were used when the run was last started or resumed.
     package var inputs: [String: String] {
         events.reversed().lazy.compactMap { if case .takenUp(let session) = $0 { session.inputs } else { nil } }.first
             ?? [:]

@@ -4,13 +4,13 @@ package import Planning
 package import Rollout
 import Support
 
-/// A plan as it lies in its file.
+/// A plan together with the text of its file.
 package struct LoadedPlan: Sendable {
     package var plan: Plan
     package var text: String
 
-    /// - Parameter name: of the file, for messages.
-    /// - Throws: ``Ports/Objection`` where the text is no plan.
+    /// - Parameter name: the name of the file, for messages.
+    /// - Throws: ``UserError`` if the text is not a plan.
     package init(text: String, named name: String) throws {
         self.text = text
         do {
@@ -23,16 +23,17 @@ package struct LoadedPlan: Sendable {
         }
     }
 
-    /// The same plan with the cluster's own names, where it was made from an anonymous snapshot.
+    /// Restores the real names in a plan that was made from an anonymized snapshot.
     ///
-    /// - Throws: ``Ports/Objection`` where the names belong to another snapshot.
+    /// - Throws: ``UserError`` if the names belong to another snapshot.
     package func restored(with names: AnonymizedNameMap) throws -> LoadedPlan {
         guard plan.anonymizedAt == names.at else {
             let snapshot = plan.anonymizedAt.map { "the snapshot of \($0)" } ?? "no anonymous snapshot"
             throw UserError("the names are those of \(names.at), and the plan was made from \(snapshot)")
         }
         var plan = plan
-        // Its files have no names of the cluster in them.
+        // Remove the playbook before the aliases are replaced by real names: the playbook's files contain no names from
+        // the cluster.
         (plan.playbook, plan.anonymizedAt) = (nil, nil)
         var source = try LoadedPlan(text: names.restored(in: try plan.text()), named: "the plan")
         source.plan.playbook = self.plan.playbook
@@ -40,20 +41,20 @@ package struct LoadedPlan: Sendable {
         return source
     }
 
-    /// The plan that a run is about.
+    /// Reads the plan of a run.
     package init(of run: RunRecord) throws { try self.init(text: run.plan, named: "the plan of \(run.id)") }
 }
 
 extension Plan {
-    /// As it lies in a file.
+    /// Encodes the plan as the content of a plan file.
     package func text() throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         return String(decoding: try encoder.encode(PlanFile(self)), as: UTF8.self)
     }
 
-    /// As the cluster keeps it: without witnesses and findings, which are made again before each wave; nil where it cannot
-    /// be written.
+    /// The plan's text in the form that is stored in the cluster. Omits pod placements and findings, which are computed
+    /// again before each wave. Nil if encoding fails.
     package var storedText: String? {
         var plan = self
         plan.findings = []

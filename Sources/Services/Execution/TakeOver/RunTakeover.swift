@@ -4,14 +4,14 @@ package import Planning
 package import Rollout
 import Support
 
-/// Going on with a campaign that another machine has begun.
+/// Continues a run that Evenkeel has started on another computer.
 package enum RunTakeover {
-    /// Writes what lies in the cluster into this machine's journal.
+    /// Imports the run's state from the cluster into this computer's journal.
     ///
     /// - Parameters:
-    ///   - note: told whose campaign it is.
-    ///   - approve: gets the plan before anything is written down; what it throws ends the take-over.
-    /// - Throws: ``Ports/Objection`` where there is none that this machine could take over.
+    ///   - note: receives a message that names the run and its last user.
+    ///   - approve: receives the plan before anything is written. If `approve` throws, the run is not taken over.
+    /// - Throws: ``UserError`` if there is no run that this computer could take over.
     package static func fetch(
         from store: any RunStateStore,
         into journal: any TransferableRunJournal,
@@ -34,8 +34,8 @@ package enum RunTakeover {
         try await journal.takeOver(state.run, events: state.replayEvents, from: state.ownershipID, until: state.savedAt)
     }
 
-    /// Whether another machine took the last run over and has ended it. Its end is written down here too, as far as the
-    /// cluster tells it.
+    /// True if another computer took the last run over and has ended it. If the cluster still stores that run's events,
+    /// also copies them into the local journal.
     package static func hasEnded(
         _ last: LastRun?,
         from store: any RunStateStore,
@@ -52,12 +52,12 @@ package enum RunTakeover {
         return true
     }
 
-    /// Who has gone on with a run on another machine; nil where nobody has.
+    /// Returns the user who has continued the run on another computer. Nil if there is none.
     ///
     /// - Parameters:
-    ///   - holder: as which this machine had the cluster.
-    ///   - lock: who has the cluster by now.
-    ///   - stored: what lies in the cluster by now.
+    ///   - holder: the name under which this computer held the Lease.
+    ///   - lock: the cluster's current lock.
+    ///   - stored: the run state that is now stored in the cluster.
     package static func newHolder(
         in run: String,
         after holder: String,
@@ -73,11 +73,12 @@ package enum RunTakeover {
         return state.run.id == run && !state.isWritten(by: holder) ? state.user : nil
     }
 
-    /// A new campaign takes the place of what is kept of the last one, which may be all that knows of nodes that are out.
+    /// Checks that a new run may overwrite the previous run's state in the cluster. That state may be the only record
+    /// of the nodes that the previous run has cordoned.
     ///
-    /// - Throws: ``Ports/Objection`` where another machine's campaign has not come to its end and keeps nodes out of service.
+    /// - Throws: ``UserError`` if another computer's run is unfinished and still has cordoned nodes.
     package static func requireNoAbandonedRun(in cluster: Cluster, _ backend: any ClusterBackend) async throws {
-        // One that is at work keeps the others out by its lease.
+        // No check is needed if the previous run is still active: its Lease already prevents a new run.
         if let lock = try await backend.lock(), !lock.isExpired { return }
         guard let stored = await tryOrLog({ try await backend.store?.loadRunState() }) else { return }
         guard let left = tryOrLog({ try SharedRunState(text: stored.text) }) else {
@@ -93,10 +94,10 @@ package enum RunTakeover {
         )
     }
 
-    /// Gives back the lease of a run that came to its end, or to its halt, and died before it could do so itself.
+    /// Releases the Lease of a run that has ended or halted, if its process crashed before it released the Lease.
     ///
-    /// Only under the record's lock: nobody else can be at work on that run then.
-    /// - Parameter holder: this machine with this journal.
+    /// Call this only while holding the journal's lock, so that no other process can be executing the run.
+    /// - Parameter holder: the Lease holder name of this computer and its journal.
     package static func releaseLeftoverLease(
         in journal: any TransferableRunJournal,
         of control: any ClusterMaintenanceAPI,

@@ -2,23 +2,23 @@ package import Planning
 package import Rollout
 import Support
 
-/// The run that a command is about: a new one, or the last one of the journal.
+/// The run that a command executes: a new one, or the last one in the journal.
 package struct SelectedRun: Sendable {
     package var record: RunRecord
     package var plan: Plan
-    /// No process has taken it up before.
+    /// True if no process has started the run before.
     package var isNew = false
-    /// Nothing is left to do.
+    /// True if the run has already ended.
     package var isOver = false
 
     private init(_ record: RunRecord, _ plan: Plan, isNew: Bool = false, isOver: Bool = false) {
         (self.record, self.plan, self.isNew, self.isOver) = (record, plan, isNew, isOver)
     }
 
-    /// Goes on with the last run, or gives it up.
+    /// Selects the last run, to resume or abort it.
     ///
-    /// - Parameter note: told what is gone on with.
-    /// - Throws: ``Ports/Objection`` where there is nothing to go on with.
+    /// - Parameter note: receives a message that names the run.
+    /// - Throws: ``UserError`` if there is no unfinished run.
     package init(resuming last: LastRun?, note: (String) -> Void) throws {
         guard let last else {
             throw UserError(
@@ -36,12 +36,12 @@ package struct SelectedRun: Sendable {
         self.init(last.record, plan)
     }
 
-    /// Carries a plan out: as a new run, or as the last one where that has the same plan.
+    /// Selects the run for a plan: the last run if it has the same plan, otherwise a new one.
     ///
     /// - Parameters:
-    ///   - wayOn: the commands that go on with the last run and that give it up, each as it must be typed.
-    ///   - new: makes the record of a new run.
-    /// - Throws: ``Ports/Objection`` where the last run, of another plan, has not come to its end.
+    ///   - commands: the exact commands that resume and abort the last run, for the error message.
+    ///   - new: creates the record of a new run.
+    /// - Throws: ``UserError`` if the last run has another plan and is unfinished.
     package init(
         executing source: LoadedPlan,
         after last: LastRun?,

@@ -1,15 +1,15 @@
 package import ClusterModel
 
-/// How one maintenance window of one entry has ended.
+/// The outcome of one maintenance window, for one entry under `maintenance` in the settings.
 package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
-    /// Hooks, `evenkeel status`, metrics and site reports have the raw values.
+    /// The raw values appear in hooks, `evenkeel status`, metrics and site reports.
     package enum Result: String, CaseIterable, Hashable, Sendable, Codable {
         case done, nothingNeeded, skipped, partlyDone, failed
 
-        /// Whether all chosen nodes are up to date.
+        /// True if all selected nodes are up to date.
         package var isSuccess: Bool { self == .done || self == .nothingNeeded }
 
-        /// Whether a person should look.
+        /// True if a user should investigate.
         package var needsAttention: Bool { self == .partlyDone || self == .failed }
 
         package var text: String {
@@ -21,17 +21,18 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
         }
     }
 
-    /// The name of the entry.
+    /// The name of the entry under `maintenance` in the settings.
     package var maintenance: String
-    /// When the window closes. It tells the windows of an entry apart.
+    /// The time when the maintenance window closes. This time distinguishes the window from other windows of the same
+    /// `maintenance` entry in the settings.
     package var closing: Instant
-    /// When the outcome was recorded.
+    /// The time when the outcome was recorded.
     package var at: Instant
     package var result: Result
-    /// What happened, for people.
+    /// A description of the outcome for users.
     package var text: String
     package var nodesDone: Int
-    /// The nodes that needed the maintenance and did not get it, as far as that is known.
+    /// The number of nodes that needed maintenance and did not get it, as far as known.
     package var nodesLeft: Int
 
     package init(
@@ -48,16 +49,16 @@ package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
     }
 }
 
-/// A message for hooks that some of them have not taken yet.
+/// A notification that has not been delivered to all hooks yet.
 package struct PendingHookNotification: Hashable, Sendable, Codable {
-    /// The moment of the hooks: `blocked`, `windowEnded` or `heartbeat`.
+    /// The hook event: `blocked`, `windowEnded` or `heartbeat`.
     package var event: String
     package var at: Instant
     package var text: String
-    /// The name of the entry.
+    /// The name of the entry under `maintenance` in the settings.
     package var maintenance: String?
     package var outcome: MaintenanceWindowOutcome?
-    /// The keys of the hooks that still have to get it.
+    /// The keys of the hooks that have not received the notification yet.
     package var waitingHooks: [String] = []
 
     package init(
@@ -71,34 +72,38 @@ package struct PendingHookNotification: Hashable, Sendable, Codable {
     }
 }
 
-/// What unattended maintenance keeps from one process, and one pod, to the next.
+/// The state that unattended maintenance keeps across restarts of its process or pod.
 ///
-/// Older releases wrote `done`, `told`, `served` and `isAtWork`. They keep their meaning, and all other keys are optional.
+/// Older releases wrote the keys `done`, `told`, `served` and `isAtWork`. These keep their meaning, and all other keys
+/// are optional.
 package struct MaintenanceRecord: Hashable, Sendable, Codable {
-    /// What is known of a window that has no outcome yet.
+    /// The progress in a maintenance window that has no outcome yet.
     package struct OpenWindow: Hashable, Sendable, Codable {
         package var closing: Instant
-        /// The nodes that were done in it.
+        /// The nodes that were maintained in this maintenance window.
         package var nodesDone: Set<String> = []
-        /// The nodes that a finished run has not done. They get no second try in this window.
+        /// The nodes that a finished run did not maintain. These nodes get no second attempt in this maintenance
+        /// window.
         package var skippedNodes: Set<String> = []
-        /// Why runs could not do nodes.
+        /// The reasons why runs could not maintain nodes.
         package var skipReasons: [String] = []
-        /// What keeps nodes out of the last plan, each with its fix.
+        /// The problems that kept nodes out of the last plan, each with advice on how to solve it.
         package var obstacles: [String] = []
-        /// The nodes that need the maintenance and have not got it.
+        /// The nodes that still need maintenance.
         package var nodesLeft: Set<String> = []
-        /// Why nothing could be done at the last look.
+        /// The reason why no maintenance could be done when the scheduler last checked this maintenance window.
         package var problem: String?
-        /// A person has paused the entry or its run.
+        /// True if a user has paused this scheduled maintenance or its run.
         package var isPaused = false
-        /// The entry's unfinished run. If a person aborts it, the window ends.
+        /// The ID of the unfinished run of this scheduled maintenance. If a user aborts that run, the maintenance
+        /// window ends.
         package var run: String?
-        /// Another plan must follow the run, which does not have all nodes.
+        /// True if the run does not cover all nodes, so that another plan must follow.
         package var hasMoreParts = true
-        /// The playbook has `needed`.
+        /// True if the playbook has a `needed` script, which checks whether a node needs maintenance.
         package var hasNeededScript = false
-        /// All nodes have had their turn. They are only asked once more whether they still need one.
+        /// True if all nodes have had their maintenance. The only remaining work is a final check whether any node
+        /// still needs maintenance.
         package var isWorkDone = false
         package var retry: RetryBackoff?
 
@@ -116,16 +121,17 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         }
     }
 
-    /// The pause after a failure.
+    /// The backoff after a failure.
     package struct RetryBackoff: Hashable, Sendable, Codable {
-        /// How many came one after another.
+        /// The number of consecutive failures.
         package var failures: Int
         package var notBefore: Instant
 
         package init(failures: Int, notBefore: Instant) { (self.failures, self.notBefore) = (failures, notBefore) }
     }
 
-    /// A run as it was seen last. What it has done since is added to a window once.
+    /// The state in which a run was last seen. Only progress since that state is added to the maintenance window, so
+    /// that nothing is counted twice.
     package struct RunProgressAtLastPoll: Hashable, Sendable, Codable {
         package var id: String
         package var sessionCount: Int
@@ -147,7 +153,8 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         }
     }
 
-    /// A person has paused a run on which no process was at work. The pause ends when a process takes the run up.
+    /// A pause that a user requested while no process was executing the run. The pause ends when a process resumes the
+    /// run.
     package struct IdleRunPauseRequest: Hashable, Sendable, Codable {
         package var run: String
         package var sessionCount: Int
@@ -164,37 +171,46 @@ package struct MaintenanceRecord: Hashable, Sendable, Codable {
         }
     }
 
-    /// By entry: when the last window that has an outcome closes.
+    /// The closing time of the last maintenance window that has an outcome. Indexed by the name of the `maintenance`
+    /// entry in the settings.
     package var done: [String: Instant] = [:]
-    /// By entry: the notices since its last window has opened, which are not sent again before the next one.
+    /// The notifications sent since the last maintenance window opened; they are not repeated before the next window.
+    /// Indexed by the name of the `maintenance` entry in the settings.
     package var sentNotifications: [String: Set<String>] = [:]
-    /// By entry: the nodes that have had their turn, while others are still to come.
+    /// The nodes that are already maintained, kept as long as other nodes still need the same maintenance. Indexed by
+    /// the name of the `maintenance` entry in the settings.
     package var maintainedNodes: [String: [String]]?
-    /// Only older releases set it: their run was stopped with the service, and not by a person.
+    /// Only older Evenkeel releases set this field. True if the run was interrupted because the Evenkeel service was
+    /// stopped, and not by a user.
     package var wasRunning: Bool?
-    /// By entry: its windows, as the settings write them.
+    /// The maintenance windows, in the format of the settings file. Indexed by the name of the `maintenance` entry in
+    /// the settings.
     package var windows: [String: [String]]?
-    /// By entry: all windows that opened before this moment have an outcome, or are in `open`.
+    /// Every maintenance window that opened before this time has an outcome, or is in `open`. Indexed by the name of
+    /// the `maintenance` entry in the settings.
     package var accountedUntil: [String: Instant]?
-    /// By entry.
+    /// The maintenance window that has no outcome yet. Indexed by the name of the `maintenance` entry in the settings.
     package var open: [String: OpenWindow]?
-    /// The latest outcomes, oldest first.
+    /// The outcomes of the latest maintenance windows, oldest first.
     package var outcomes: [MaintenanceWindowOutcome]?
-    /// By entry: when all of its nodes were up to date last.
+    /// The last time at which all selected nodes were up to date. Indexed by the name of the `maintenance` entry in the
+    /// settings.
     package var lastSuccess: [String: Instant]?
     package var notices: [PendingHookNotification]?
     package var pause: IdleRunPauseRequest?
-    /// A run that was given up while it waited for its window. Only the cluster's copy may still know it.
+    /// A run that the scheduler gave up while the run waited for its maintenance window. The run state in the cluster
+    /// may still show this run as unfinished, so the scheduler must remember to ignore it.
     package var discardedRun: RunProgressAtLastPoll?
     package var lastRun: RunProgressAtLastPoll?
-    /// A process was started, or the last run had nodes out of service when it could be read last.
+    /// True if nodes may be cordoned now. Set when a process is started for a run, and when the last run is found to be
+    /// active or to have cordoned nodes.
     package var mayHaveNodesOut: Bool?
-    /// For the finishing or giving up of the last run.
+    /// The delay before the next attempt to finish or abort the last run, after an attempt has failed.
     package var retry: RetryBackoff?
 
     package init() {}
 
-    /// The last outcome of each entry, by their names.
+    /// The last outcome of each `maintenance` entry in the settings, sorted by the entry's name.
     package var lastOutcomes: [MaintenanceWindowOutcome] {
         Dictionary((outcomes ?? []).map { ($0.maintenance, $0) }) { $1 }.values.sorted {
             $0.maintenance < $1.maintenance

@@ -1,19 +1,21 @@
 import ClusterModel
 package import Rollout
 
-/// What decides whether a run may be continued without a person. It follows from the run's events alone, so the journal
-/// and the cluster's copy give the same answer.
+/// The facts that decide whether a run may be resumed without a user. The facts are computed only from the run's
+/// events. So the local journal and the run state in the cluster give the same result.
 package struct RunSummary: Hashable, Sendable {
-    /// Why no process is at work on a run that is not over. `evenkeel status` prints the raw values.
+    /// The reason why no process is executing an unfinished run. `evenkeel status` prints the raw values.
     package enum StopCause: String, Hashable, Sendable, Codable {
-        /// It waits for its next maintenance window, or could not prove a wave safe in this one.
+        /// The run waits for its next maintenance window, or could not validate a wave as safe during the current
+        /// maintenance window.
         case window
-        /// Its service was stopped.
+        /// The long-running Evenkeel process that started the run, such as `evenkeel maintain`, was stopped.
         case service
-        /// Its process was killed, or lost the API.
+        /// The run's process was killed, or lost its connection to the API.
         case crash
         case person
-        /// A node has failed, a gate has closed, or the run has halted for another cause that a person must look at.
+        /// A node has failed, a gate (a configured health check) has failed, or the run has halted for another cause
+        /// that a user must check.
         case failure
     }
 
@@ -24,23 +26,25 @@ package struct RunSummary: Hashable, Sendable {
 
     package var id: String
     package var state: State
-    /// Why it has stopped, for people.
+    /// The reason why the run has stopped, for users.
     package var reason = ""
-    /// Nil for a run of an older release.
+    /// The conditions under which the run was started, such as its maintenance windows. Nil for a run of an older
+    /// Evenkeel release.
     package var conditions: RunStartConditions?
-    /// How many processes have taken it up.
+    /// The number of processes that have started or resumed the run.
     package var sessionCount = 0
-    /// The nodes whose maintenance is over, sorted.
+    /// The nodes whose maintenance is complete, sorted.
     package var doneNodes: [String] = []
-    /// Its other nodes, sorted.
+    /// The nodes of the run whose maintenance is not complete, sorted.
     package var otherNodes: [String] = []
-    /// The nodes that it keeps out of service, or may have cordoned without a word, sorted.
+    /// The nodes that the run has cordoned, or may have cordoned without recording it, sorted.
     package var cordonedNodes: [String] = []
-    /// The nodes that it could not do, each with the reason.
+    /// The nodes that the run could not maintain, each with the reason.
     package var skippedNodes: [String: String] = [:]
-    /// Somebody has begun to give it up.
+    /// True if an abort of the run has begun.
     package var isAborting = false
-    /// This machine has no journal of it, so commands need `--from-cluster`.
+    /// True if the run is known only from the cluster, not from a journal on this computer. Commands then need
+    /// `--from-cluster`.
     package var isOnlyInCluster = false
 
     package init(id: String, state: State) { (self.id, self.state) = (id, state) }
@@ -49,12 +53,13 @@ package struct RunSummary: Hashable, Sendable {
 }
 
 extension RunSummary {
-    /// A service that is stopped with its whole process group signals its run a moment after the run has got the same signal.
+    /// Two stop requests within this time count as one. When the whole process group of an Evenkeel service is stopped,
+    /// the run gets two requests. The first is the signal itself, and the second comes from the service.
     private static let sameStopTolerance: Duration = .seconds(5)
 
     /// - Parameters:
-    ///   - rollout: the state after `events`.
-    ///   - isAtWork: a process has the run's lock or lease.
+    ///   - stateMachine: the state after `events`.
+    ///   - isRunning: true if a process holds the run's lock or Lease.
     package init(id: String, _ events: [RecordedEvent], _ stateMachine: RunStateMachine, isRunning: Bool) {
         self.init(id: id, state: .running)
         var last = LastProcess()
@@ -68,11 +73,12 @@ extension RunSummary {
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason
             default: break
             }
-            // A process that died as soon as it had taken the run up has changed nothing.
+            // Ignore a process that crashed right after it resumed the run, because it changed nothing.
             if entry.event.session == nil, let fresh = next { (last, next) = (fresh, nil) }
             last.add(entry)
         }
-        // The cluster's copy may lack all that came after the last process took the run up.
+        // The run state in the cluster may end with a resume, because not all later events are stored there. Count that
+        // resume as the last process.
         if let next, stateMachine.conclusion == nil, stateMachine.stopReason == nil { last = next }
         let hasBrokenOff = stateMachine.conclusion == nil || last.halt?.code == .clusterUnreachable
         for (name, node) in stateMachine.nodes.sorted(by: { $0.key < $1.key }) {
@@ -91,7 +97,7 @@ extension RunSummary {
         }
     }
 
-    /// What the last process has recorded of its end.
+    /// The events with which the last process of the run ended.
     private struct LastProcess {
         var halt: (reason: String, code: HaltCode?)?
         var requests: [(source: StopRequestSource, who: String?, at: Instant)] = []
@@ -106,7 +112,8 @@ extension RunSummary {
             }
         }
 
-        /// Who has asked it to stop, if that was not its service.
+        /// The user who asked the process to stop. Nil if there was no request, or if the only request came from the
+        /// Evenkeel service that started the run.
         var requestingUser: String? {
             let ofService = requests.filter { $0.source == .service }.map(\.at)
             let request = requests.first { request in
@@ -119,12 +126,13 @@ extension RunSummary {
         }
     }
 
-    /// A failure or a person counts before all else, also if the process died before it came to its halt.
+    /// Determines why the run has stopped. A failure or a user's request takes precedence, even if the process crashed
+    /// before it halted.
     private static func stop(of process: LastProcess, _ stateMachine: RunStateMachine) -> (StopCause, String) {
         if stateMachine.isAborting { return (.person, "a person has begun to abort it") }
         if let failure = failure(of: process, stateMachine) { return (.failure, failure) }
         if let who = process.requestingUser { return (.person, "it was paused by \(who)") }
-        // Older releases did not record who asked.
+        // Older releases did not record the source of a stop request.
         if process.isInterrupted, process.requests.isEmpty { return (.person, "it was paused") }
         if let halt = process.halt, halt.code == .lastWave { return (.person, halt.reason) }
         if let halt = process.halt, halt.code == .clusterUnreachable { return (.crash, halt.reason) }
@@ -132,7 +140,7 @@ extension RunSummary {
         return process.halt.map { (.window, $0.reason) } ?? (.crash, "its process has ended without a word")
     }
 
-    /// What a person must look at; nil where there is nothing.
+    /// Returns the failure that a user must check. Nil if there is none.
     private static func failure(of process: LastProcess, _ stateMachine: RunStateMachine) -> String? {
         if let (name, node) = stateMachine.nodes.filter(\.value.hasFailedAfterDrain).min(by: { $0.key < $1.key }) {
             return "\(name): \(node.failure?.reason ?? "failed")"
@@ -145,6 +153,6 @@ extension RunSummary {
 }
 
 extension RunEvent {
-    /// The process that has taken the run up; nil for other events.
+    /// The user and the process that started or resumed the run, from a `takenUp` event. Nil for other events.
     package var session: RunSession? { if case .takenUp(let session) = self { session } else { nil } }
 }

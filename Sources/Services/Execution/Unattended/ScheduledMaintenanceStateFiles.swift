@@ -1,11 +1,12 @@
 package import ClusterModel
 import Foundation
 
-/// The files of unattended maintenance in a state folder. `maintain`, `pause`, `status` and the run meet here.
+/// The files that unattended maintenance keeps in the state folder. The commands `maintain`, `pause` and `status` and
+/// the run's process communicate through these files.
 package struct ScheduledMaintenanceStateFiles: Sendable {
     private let state: String
 
-    /// - Parameter state: the folder that runs are recorded in.
+    /// - Parameter state: the folder in which runs are recorded.
     package init(in state: String) { self.state = state }
 
     package var folder: String { "\(state)/maintenance" }
@@ -13,20 +14,20 @@ package struct ScheduledMaintenanceStateFiles: Sendable {
     private var lastCheckFile: String { "\(folder)/last-look" }
     private var pauseFile: String { "\(state)/pause-request" }
 
-    /// - Returns: nil where no unattended maintenance has ever run here.
-    /// - Throws: where the file is damaged.
+    /// - Returns: nil if unattended maintenance has never used this state folder.
+    /// - Throws: if the file is damaged.
     package func readRecord() throws -> MaintenanceRecord? {
         try FileManager.default.contents(atPath: record).map {
             try JSONDecoder().decode(MaintenanceRecord.self, from: $0)
         }
     }
 
-    /// When `maintain` or the agent has last looked whether something is due.
+    /// The time when `maintain` or the agent last checked whether maintenance is due.
     package var lastCheck: Instant? { text(of: lastCheckFile).flatMap { Instant(text: $0) } }
 
     package func recordCheck(at now: Instant) throws { try write("\(now)", to: lastCheckFile) }
 
-    /// Who has asked for a pause that no process has taken note of yet.
+    /// The user who asked for a pause that no process has handled yet.
     package var pauseRequest: String? { text(of: pauseFile) }
 
     package func requestPause(by who: String) throws { try write(who, to: pauseFile) }
@@ -39,7 +40,7 @@ package struct ScheduledMaintenanceStateFiles: Sendable {
         FileManager.default.contents(atPath: file).map { String(decoding: $0, as: UTF8.self) }
     }
 
-    /// Writes a file whole or not at all, in a folder that only its owner may enter.
+    /// Writes a file atomically. A missing folder is created with access for its owner only.
     package func write(_ text: String, to file: String) throws {
         let url = URL(fileURLWithPath: file)
         let attributes: [FileAttributeKey: Any] = [.posixPermissions: 0o700]

@@ -7,7 +7,8 @@ import NIOCore
 import NIOPosix
 import Support
 
-/// Looks at gates from this machine, or through a node.
+/// Checks gates from the computer that runs Evenkeel, or through a node. A gate is a health check that must pass before
+/// a run continues.
 package struct LiveGateChecker: GateChecker {
     private static let timeoutSeconds: Int64 = 10
     private let nodes: OnNodeGateChecker?
@@ -15,9 +16,9 @@ package struct LiveGateChecker: GateChecker {
     private let authorities: String?
 
     /// - Parameters:
-    ///   - nodes: for gates with `via`.
-    ///   - budgets: for gates on an error budget.
-    ///   - authorities: a file of certificate authorities that servers may have besides the machine's.
+    ///   - nodes: runs the gates (configured health checks) that name a node in `via`.
+    ///   - budgets: runs the gates that check the error budget of a service level objective.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's.
     package init(nodes: OnNodeGateChecker? = nil, budgets: (any BurnRateChecker)? = nil, authorities: String? = nil) {
         self.nodes = nodes
         self.budgets = budgets
@@ -95,7 +96,7 @@ package struct LiveGateChecker: GateChecker {
         let displayURL = server.urlWithoutSecrets
         var parts = URLComponents(string: server + "/api/v1/query")
         parts?.queryItems = [URLQueryItem(name: "query", value: query)]
-        // A plus sign would be read as a space.
+        // Escape plus signs, which the server would read as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else { return "\(displayURL) is no URL" }
         let response = try await fetch(url, of: server, logAs: HTTPLogLabel("prometheus", path: "/api/v1/query"))
         guard response.status == 200 else { return "\(displayURL) answers \(response.status)" }
@@ -132,12 +133,12 @@ package struct LiveGateChecker: GateChecker {
     }
 }
 
-/// Looks at how fast an objective's error budget burns.
+/// Checks how fast the error budget of a service level objective is being used up.
 package protocol BurnRateChecker: Sendable {
     /// - Parameters:
-    ///   - objective: its name in the settings.
-    ///   - limit: how many times as fast as it may.
-    /// - Returns: why the gate is closed, with the numbers; nil where it is open.
+    ///   - objective: the name of the service level objective in the settings.
+    ///   - limit: the maximum burn rate, as a multiple of the rate that the objective allows.
+    /// - Returns: the reason why the check fails, with the measured numbers; nil if the check passes.
     func obstacle(
         objective: String,
         below limit: Double,

@@ -3,9 +3,10 @@ package import Config
 package import NodeAccess
 
 extension OnNodeGateChecker {
-    /// Nil where no gate goes through a node.
+    /// Prepares the gates (configured health checks) that run from a node over SSH. Nil if no gate names a node in
+    /// `via`.
     ///
-    /// - Throws: ``Ports/Objection`` where the cluster has no such node.
+    /// - Throws: `UserError` if the cluster has no node of that name.
     package static func open(
         _ settings: Settings,
         _ access: SSHAccessResolver,

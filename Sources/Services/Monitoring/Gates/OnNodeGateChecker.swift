@@ -3,7 +3,7 @@ package import Execution
 package import NodeAccess
 import SSH
 
-/// Looks at gates from where a node stands, over SSH.
+/// Checks gates from a node, over SSH. A gate is a health check that must pass before a run continues.
 package struct OnNodeGateChecker: Sendable {
     private static let commandTimeout: Duration = .seconds(60)
     private let shell: SSHNodeShell
@@ -18,7 +18,8 @@ package struct OnNodeGateChecker: Sendable {
 
     package func shutdown() async throws { try await tunnels.shutdown() }
 
-    /// Why the gate is closed, as seen from the node; nil where it is open.
+    /// Runs a gate (a configured health check) from the node. Returns the reason why the check fails, or nil if it
+    /// passes.
     func obstacle(at gate: GateSettings, from node: String, variables: [String: String]) async throws -> String? {
         guard let target = nodes[node] else { return "the cluster has no node \(node) to look from" }
         do {
@@ -36,7 +37,8 @@ package struct OnNodeGateChecker: Sendable {
         } catch is CancellationError {
             throw CancellationError()
         } catch {
-            // A machine that was rebooted since does not know the old connection.
+            // Close the SSH connection, so that the next check opens a new one. If the node has rebooted, the old
+            // connection is dead.
             await shell.closeConnection(target)
             return "\(node): \(error)"
         }

@@ -4,11 +4,11 @@ import HTTP
 import NIOCore
 import NIOPosix
 
-/// Why there is no connection to a server, or no answer.
+/// A message for the user about a failed connection or a missing response.
 package struct ConnectionErrorMessage: CustomStringConvertible {
     package let description: String
 
-    /// Nil for an error of another kind.
+    /// Nil if the error is not a connection error.
     package init?(_ error: any Error, to address: String) {
         let server = address.urlWithoutSecrets
         switch error {

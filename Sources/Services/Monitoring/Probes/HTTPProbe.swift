@@ -1,13 +1,13 @@
 import HTTP
 
-/// One request, as somebody new would send it.
+/// An HTTP probe: one GET request, with the expected status codes and body text.
 struct HTTPProbe: Sendable {
     var url: String
     var statuses: ClosedRange<Int>
     var body: String?
 
     private static let maxBodyBytes = 1 << 20
-    /// The prober has its own, shorter limit.
+    /// So long that it never expires in practice. The caller that runs the probe applies its own, shorter timeout.
     private static let requestTimeout: Duration = .seconds(3600)
 
     func succeeds(with options: HTTPOptions) async throws -> Bool {

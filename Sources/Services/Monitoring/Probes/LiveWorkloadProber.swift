@@ -7,9 +7,9 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// Looks at workloads from this machine, or from where a node stands.
+/// Probes workloads from the computer that runs Evenkeel, or through a node.
 package struct LiveWorkloadProber: WorkloadProber {
-    /// How a look ended.
+    /// The outcome of a probe, without its latency.
     enum Outcome {
         case good, failed, missed
     }
@@ -20,10 +20,10 @@ package struct LiveWorkloadProber: WorkloadProber {
     private let failureLogger: ProbeFailureLogger
 
     /// - Parameters:
-    ///   - passage: for probes that go through a node.
-    ///   - authorities: a file of certificate authorities that servers may have besides the machine's.
-    ///   - api: asks the cluster's API whether it is ready; one that does not answer throws.
-    ///   - note: told why probes fail, once for each reason.
+    ///   - tunnels: runs the probes that go through a node.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's.
+    ///   - api: returns whether the cluster's API is ready, and throws if it does not answer.
+    ///   - note: called once for each distinct reason why a probe fails.
     package init(
         tunnels: ProbeTunnels? = nil,
         authorities: String? = nil,
@@ -83,7 +83,8 @@ package struct LiveWorkloadProber: WorkloadProber {
         try await channel.close()
     }
 
-    /// What says that this machine could not look, and nothing of the other side.
+    /// True for errors of the computer that runs Evenkeel, such as too many open files. The probe then counts as missed
+    /// (no result), not as failed.
     private static func isLocalError(_ error: any Error) -> Bool {
         let localErrors = [EMFILE, ENFILE, ENOMEM, ENOBUFS, EADDRNOTAVAIL, ENETDOWN, ENETUNREACH]
         switch error {
@@ -104,7 +105,7 @@ package struct LiveWorkloadProber: WorkloadProber {
         }
     }
 
-    /// Nil where it takes longer.
+    /// Runs `body` with a timeout. Returns nil if it times out.
     static func withTimeout<Value: Sendable>(
         _ limit: Duration,
         _ body: @escaping @Sendable () async throws -> Value
@@ -121,7 +122,7 @@ package struct LiveWorkloadProber: WorkloadProber {
     }
 }
 
-/// Says why probes fail, once for each reason.
+/// Logs each distinct reason for a probe failure once.
 private final class ProbeFailureLogger: Sendable {
     private let logged = Mutex<Set<String>>([])
     private let note: @Sendable (String) -> Void
@@ -135,7 +136,7 @@ private final class ProbeFailureLogger: Sendable {
 }
 
 extension ProbeSettings {
-    /// Where it looks, for messages.
+    /// The probe's target, for messages.
     fileprivate var targetName: String {
         switch target {
         case .http(let url, _, _): url

@@ -4,14 +4,16 @@ import Subprocess
 import Support
 import SystemPackage
 
-/// A line of shell on this machine.
+/// Runs a shell command on the computer on which Evenkeel runs.
 package enum LocalCommand {
     private static let maxOutputBytes = 1 << 20
 
-    /// The script may end without reading its input, which must harm nobody: a shell's own pipe brings it.
+    /// A wrapper in which the shell, not Evenkeel, pipes the input to the script. If the script exits without reading
+    /// its input, the broken pipe does not affect Evenkeel.
     private static let pipeWrapper = #"printf '%s\n' "$EVENKEEL_INPUT" 2>/dev/null | /bin/sh -c "$EVENKEEL_SCRIPT""#
 
-    /// All that the line starts ends with it when its time is over. Ctrl-C is for the run, which ends its commands itself.
+    /// Starts the command in its own process group, so that a timeout also kills the command's child processes. Ctrl-C
+    /// then reaches only Evenkeel, which stops its commands itself.
     private static var ownProcessGroup: PlatformOptions {
         var options = PlatformOptions()
         options.processGroupID = 0
@@ -21,9 +23,9 @@ package enum LocalCommand {
         return options
     }
 
-    /// What a line of shell writes.
+    /// Runs a shell command and returns its standard output.
     ///
-    /// - Throws: `Objection`, with the last line that it wrote, where it does not exit with 0.
+    /// - Throws: `UserError`, with the last line of standard error, if the exit status is not 0.
     package static func output(of script: String) async throws -> Data {
         let start = ContinuousClock.now
         let result = try await Subprocess.run(
@@ -39,8 +41,8 @@ package enum LocalCommand {
         throw UserError("it ended with \(result.terminationStatus): \(lastLine)")
     }
 
-    /// - Parameter mayAsk: whether the command may ask for a password on the terminal.
-    /// - Returns: nil where it exits with 0, else how it ended and the last line that it wrote.
+    /// - Parameter mayAsk: true if the command may ask for a password on the terminal.
+    /// - Returns: nil if the exit status is 0; otherwise the status and the last line of output.
     package static func failure(
         of script: String,
         variables: [String: String],

@@ -6,9 +6,10 @@ package import NodeAccess
 import SSH
 import Support
 
-/// The ways through nodes to what can be seen from there only.
+/// Runs probes through SSH tunnels, for targets that only a node can reach.
 ///
-/// Where the way itself is broken a look was missed: that says nothing of the workload.
+/// If the tunnel itself fails, the probe counts as missed (no result), not as failed. A broken tunnel says nothing
+/// about the workload.
 package actor ProbeTunnels {
     private let shell: SSHNodeShell
     private let nodes: [String: NodeSSHTarget]
@@ -16,17 +17,18 @@ package actor ProbeTunnels {
     private var forwardings: [String: SSHPortForwarding] = [:]
     private var connectingNodes: Set<String> = []
 
-    /// A node that does not answer within this time is not there.
+    /// A node that does not answer within this time counts as unreachable.
     private static let livenessTimeout = Duration.seconds(2)
 
-    /// - Parameter authorities: a file of certificate authorities that servers may have besides the machine's.
+    /// - Parameter authorities: a file of CA certificates to trust in addition to the system's.
     package init(_ shell: SSHNodeShell, nodes: [String: NodeSSHTarget], authorities: String? = nil) {
         self.authorities = authorities
         self.shell = shell
         self.nodes = nodes
     }
 
-    /// Whether there is a connection to the node; while one is made, others do not wait for it.
+    /// True if there is an SSH connection to the node, or one can be opened. While one call is opening the connection,
+    /// concurrent calls return false.
     func isOpen(to node: String) async throws -> Bool {
         guard let target = nodes[node] else { return false }
         if await shell.isConnected(to: target) { return true }
@@ -100,7 +102,7 @@ package actor ProbeTunnels {
             throw CancellationError()
         } catch {
             DebugLog.dropped(error)
-            // Whether the workload or the way failed is found out below.
+            // The code below finds out whether the workload or the tunnel has failed.
         }
         guard forwarding.isOpen else { return .missed }
         return await shell.isReachable(target, within: Self.livenessTimeout) ? .failed : .missed

@@ -2,9 +2,10 @@ package import Availability
 import ClusterModel
 package import Config
 
-/// Looks at a workload from outside, once.
+/// Probes a workload once, from outside the cluster.
 package protocol WorkloadProber: Sendable {
-    /// Never throws but for cancellation: what goes wrong on our side is a look that was missed.
+    /// Runs the probe once. Throws only on cancellation. If a problem on the computer that runs Evenkeel prevents the
+    /// probe, the result is `.missed`, not `.failed`.
     func runProbe(_ probe: ProbeSettings) async throws -> ProbeResult
 }
 

@@ -5,22 +5,22 @@ import Foundation
 import HTTP
 import Support
 
-/// What a Prometheus recorded of workloads, step by step.
+/// Reads the past availability of workloads from Prometheus, with range queries.
 package struct PrometheusHistoryReader: Sendable {
-    /// In the settings; one that cannot be asked is said, and left out.
+    /// The queries from the settings. A query that fails is reported and skipped.
     private let configuredProbes: [ProbeSettings]
-    /// On the command line; one that cannot be asked is an error.
+    /// The queries from the command line. A query that fails is an error.
     package var commandLineProbes: [ProbeSettings]
     private let authorities: String?
     private let warn: @Sendable (String) -> Void
 
-    /// Prometheus gives 11,000 points at most.
+    /// Prometheus returns at most 11,000 points per query.
     private static let maxPointsPerQuery: Int64 = 10_000
     private static let timeout = Duration.seconds(30)
 
     /// - Parameters:
-    ///   - authorities: a file of certificate authorities that the server may have besides the machine's.
-    ///   - note: told of what is left out.
+    ///   - authorities: a file of CA certificates to trust in addition to the system's.
+    ///   - warn: called with a message for each query that is skipped or has no data.
     package init(
         configuredProbes: [ProbeSettings] = [],
         commandLineProbes: [ProbeSettings] = [],
@@ -33,7 +33,7 @@ package struct PrometheusHistoryReader: Sendable {
         self.warn = warn
     }
 
-    /// - Throws: ``Ports/Objection`` where one of the command line cannot be asked.
+    /// - Throws: `UserError` if a query from the command line fails.
     package func records(in window: Interval) async throws -> [ProbeRecord] {
         var records: [ProbeRecord] = []
         for probe in commandLineProbes { records.append(try await record(probe, window)) }
@@ -52,7 +52,8 @@ package struct PrometheusHistoryReader: Sendable {
         var fold = ProbeUpOrDownPeriodBuilder(every: probe.interval)
         var isEmpty = true
         let step = probe.interval.milliseconds
-        // Round moments, so that the same question has the same answer whenever it is asked.
+        // Round the start time up to a multiple of the query's step, so that the same query always gives the same
+        // result.
         var start = (window.start.milliseconds + step - 1) / step * step
         while start < window.end.milliseconds {
             let end = min(start + (Self.maxPointsPerQuery - 1) * step, window.end.milliseconds - 1)
@@ -81,7 +82,7 @@ package struct PrometheusHistoryReader: Sendable {
             URLQueryItem(name: "end", value: "\(Double(end) / 1000)"),
             URLQueryItem(name: "step", value: "\(Double(step) / 1000)"),
         ]
-        // A plus sign would be read as a space.
+        // Escape plus signs, which the server would read as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else {
             throw UserError("\(displayURL): is no URL: write it as http://prometheus:9090")
         }
@@ -113,7 +114,7 @@ package struct PrometheusHistoryReader: Sendable {
 }
 
 extension PrometheusHistoryReader {
-    /// The answer to a range query (Prometheus HTTP API, `/api/v1/query_range`): a matrix.
+    /// The response to a range query (Prometheus HTTP API, `/api/v1/query_range`): a matrix.
     private struct RangeResponse: Decodable {
         var data: Matrix?
         var error: String?
@@ -122,8 +123,8 @@ extension PrometheusHistoryReader {
     private struct Matrix: Decodable {
         var result: [Series]
 
-        /// Of all series together, at each moment that any of them has a value for. One that is no number is none: it is what a
-        /// share of good answers comes to when nobody asks.
+        /// The lowest value of all series at each timestamp. NaN is ignored: a success ratio is NaN when there are no
+        /// requests.
         var lowest: [(at: Int64, lowest: Double)] {
             var lowest: [Int64: Double] = [:]
             for value in result.flatMap(\.values) where !value.value.isNaN {
@@ -137,7 +138,7 @@ extension PrometheusHistoryReader {
         var values: [Sample]
     }
 
-    /// `[ seconds, "value" ]`.
+    /// A sample in the form `[ seconds, "value" ]`.
     private struct Sample: Decodable {
         var at: Int64
         var value: Double

@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// The answer to an instant query (Prometheus HTTP API, `/api/v1/query`): a vector, or a scalar.
+/// Parses the response to an instant query (Prometheus HTTP API, `/api/v1/query`): a vector or a scalar.
 enum PrometheusInstantQuery {
     private struct VectorResponse: Decodable {
         struct Body: Decodable {
@@ -24,7 +24,7 @@ enum PrometheusInstantQuery {
         var value: Sample
     }
 
-    /// `[ time, "value" ]`.
+    /// A sample in the form `[ time, "value" ]`.
     private struct Sample: Decodable {
         var value: Double?
 
@@ -45,7 +45,9 @@ enum PrometheusInstantQuery {
         }
     }
 
-    /// Nothing measured is no proof that all is well; neither is a value that is no number.
+    /// Checks the values of a gate's query against the limits; a gate is a health check that must pass before a run
+    /// continues. Returns the reason for a failure, or nil. An empty result or NaN also fails, because neither shows
+    /// that the system is healthy.
     static func obstacle(in values: [Double], below: Double?, above: Double?) -> String? {
         if values.isEmpty { return "the query has no value" }
         for value in values {

@@ -5,19 +5,20 @@ package import NodeAccess
 import Storage
 import Support
 
-/// The probes of the settings, and the one of the control plane, at work while a run or a watch goes on.
+/// Runs the user's availability probes, and a built-in probe of the control plane, during a run or while Evenkeel
+/// watches the cluster.
 package struct ActiveProbes: Sendable {
     private let runner: ProbeRunner
     private let prober: LiveWorkloadProber
     private let file: ObservationDatabase
     private let note: @Sendable (String) -> Void
-    /// Those of the settings.
+    /// The number of configured probes, without the control plane probe.
     package let count: Int
 
     /// - Parameters:
-    ///   - access: the way to the nodes that probes go through; asked for only where there are such probes.
-    ///   - path: of the observations.
-    ///   - note: tells a person what goes wrong.
+    ///   - access: SSH access to the nodes. Evaluated only if a probe goes through a node.
+    ///   - path: the path of the observations file.
+    ///   - note: prints a warning for the user.
     package static func open(
         _ settings: Settings,
         _ access: @autoclosure () throws -> SSHAccessResolver,
@@ -39,7 +40,8 @@ package struct ActiveProbes: Sendable {
             note: { note("evenkeel: \($0)") }
         )
         var controlPlaneProbe = ProbeSettings.controlPlane
-        // Others have no such namespace.
+        // By default, the probe's results are recorded under a workload name in a Kubernetes namespace. Other
+        // orchestrators have no such namespace, so use the cluster's name instead.
         if ![Cluster.etcd, Cluster.dqlite].contains(cluster.datastore) {
             controlPlaneProbe.workload = "\(backend.clusterName)/control-plane"
         }
@@ -68,10 +70,10 @@ package struct ActiveProbes: Sendable {
         return ProbeTunnels(try await access.makeShell(), nodes: targets, authorities: settings.ca)
     }
 
-    /// Looks until it is cancelled.
+    /// Runs the probes until the task is cancelled.
     package func run() async throws { try await runner.run() }
 
-    /// Writes what was found, and lets go of everything.
+    /// Writes the remaining results, and closes the connections and the file.
     package func finish() async throws {
         let outcome: Result<Void, any Error>
         do { outcome = .success(try await runner.finish()) } catch { outcome = .failure(error) }
@@ -80,7 +82,7 @@ package struct ActiveProbes: Sendable {
         try outcome.get()
     }
 
-    /// Looks while `body` runs. What goes wrong with the probes is said, and does no harm to it.
+    /// Runs the probes while `body` runs. A probe error is logged, and does not affect `body`.
     package func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         let outcome = await withTaskGroup(of: Void.self) { group in
             group.addTask {

@@ -1,20 +1,24 @@
 import Availability
 import ClusterModel
 
-/// What a watcher knows, what it has written of it, and the span that it vouches for.
+/// The state of a `HealthWatcher`: the current health, the observations already written, and the current span. A span
+/// is a period in which the cluster was watched without a gap.
 struct HealthRecordingState {
-    /// Nil while it cannot look.
+    /// The current health of the cluster's workloads, PDBs and nodes. Nil while the cluster cannot be watched.
     private var counts: HealthCounts?
-    /// What the log holds of each thing.
+    /// The last recorded observation of each workload, PDB and node.
     private var written: [WatchedHealthSample.Subject: WatchedHealthSample]
     private var pending: [WatchedHealthSample] = []
-    /// The wall clock, but never backwards: time that is lived twice counts as it was first.
+    /// The latest wall-clock time that was seen. Timestamps never go below this value. So if the clock is set back, the
+    /// records that were first written for that time stay valid.
     private var latest = Instant(milliseconds: .min)
-    /// Times to come that the log holds already, as a clock that was ahead has written them; the earliest first.
+    /// Intervals in the future for which the log already has records, because the clock was ahead when they were
+    /// written. Earliest first.
     private var coveredIntervals: [Interval]
     private var lastFlush: Instant?
     private var lastPruned: Instant?
-    /// Nil before its first entry is written.
+    /// The log's ID for the current span: the period in which the cluster has been watched without a gap. Nil until the
+    /// span's first entry is written.
     var span: Int64?
 
     private(set) var workloads = 0
@@ -34,8 +38,9 @@ struct HealthRecordingState {
         recordAll(now, includesUnchanged: !coveredIntervals.isEmpty)
     }
 
-    /// Whether what is seen now can be written down. Time that the log holds already stays as it was written first: a span
-    /// ends before it, and another one begins after it.
+    /// True if the current health may be written to the log. False while `now` is in an interval for which the log
+    /// already has records, because a clock was ahead. Recording stops before such an interval, and starts again after
+    /// it.
     mutating func mayWrite(at now: Instant) -> Bool {
         while let next = coveredIntervals.first, next.start <= now {
             span = nil
@@ -52,10 +57,13 @@ struct HealthRecordingState {
         record(counts?.changes() ?? [], at: monotonicTime(now))
     }
 
-    /// Where more than three beats passed at once nobody looked: the span ends at the last beat, and another begins now.
+    /// Detects that more than three flush intervals have passed since the last flush, and returns the length of this
+    /// gap. The gap counts as not observed: the recorded period (span) ends at the last flush, and a new one starts
+    /// now.
     mutating func detectTimeJump(to now: Instant, flushInterval: Duration) -> Duration? {
         guard let lastFlush, now.since(lastFlush) > flushInterval * 3, span != nil else { return nil }
-        // What was seen to change before the clock leapt was seen; what came after is found by looking anew.
+        // Keep the pending changes from before the time jump, and drop the later ones. `recordAll` finds the later
+        // changes again by reading the whole state.
         for change in pending where change.at > lastFlush { written[change.subject] = nil }
         pending.removeAll { $0.at > lastFlush }
         span = nil
@@ -63,7 +71,7 @@ struct HealthRecordingState {
         return now.since(lastFlush)
     }
 
-    /// What is to be written, and the moment up to which it is vouched for.
+    /// Returns the observations to write, and the time up to which they are complete.
     mutating func takePending(now: Instant) -> ([WatchedHealthSample], until: Instant) {
         defer { pending = [] }
         lastFlush = now
@@ -76,7 +84,8 @@ struct HealthRecordingState {
         lastFlush = nil
     }
 
-    /// Once an hour, and not in the first one: a clock that is far ahead at the start would have everything forgotten.
+    /// True if old observations should be deleted now, which is once an hour. Never true in the first hour: if the
+    /// clock is far ahead at startup, all history would look old and be deleted.
     mutating func isPruningDue(_ now: Instant) -> Bool {
         guard let last = lastPruned else {
             lastPruned = now
@@ -87,14 +96,17 @@ struct HealthRecordingState {
         return true
     }
 
-    /// The workloads that each budget was seen to select.
+    /// The workloads that each PDB was seen to select.
     private var workloadsByBudget: [BudgetID: [WorkloadID]] {
         written.values.reduce(into: [:]) { guarded, known in
             if case .budget(let id) = known.subject { guarded[id] = known.workloads }
         }
     }
 
-    /// - Parameter isAnew: also what is as it was is written, as the log says something else of this time.
+    /// Records the current health of all workloads, PDBs and nodes.
+    ///
+    /// - Parameter includesUnchanged: if true, unchanged values are written too. This is needed if a clock that was
+    ///   ahead has already written other values for this time.
     private mutating func recordAll(_ now: Instant, includesUnchanged: Bool = false) {
         guard var counts else { return }
         _ = counts.changes()
@@ -116,7 +128,8 @@ struct HealthRecordingState {
         includesUnchanged: Bool = false
     ) {
         for seen in readings.flatMap({ WatchedHealthSample.all(of: $0, at: instant) }) {
-            // What never wanted a pod is nobody's concern.
+            // Record only changed values. Skip an object that was never recorded and has no desired or healthy pods,
+            // such as a workload that is scaled to zero.
             let isChanged =
                 written[seen.subject].map { includesUnchanged || !$0.hasSameValues(as: seen) }
                 ?? (seen.wanted > 0 || seen.healthy > 0)
@@ -136,7 +149,7 @@ struct HealthRecordingState {
 }
 
 extension WatchedHealthSample {
-    /// What a reading says: of a node whether it is Ready, and whether it is cordoned.
+    /// Converts a reading to observations. A node has two: whether it is Ready, and whether it is schedulable.
     fileprivate static func all(of reading: CurrentResourceHealth, at instant: Instant) -> [WatchedHealthSample] {
         let seen = WatchedHealthSample(
             at: instant,

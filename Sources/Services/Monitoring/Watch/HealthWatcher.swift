@@ -3,23 +3,25 @@ package import BackendAPI
 import ClusterModel
 package import Support
 
-/// What a watcher tells whoever started it.
+/// An event that a `HealthWatcher` reports to its caller.
 package enum HealthWatcherEvent: Hashable, Sendable {
-    /// It looks, at so many things.
+    /// The watch has started, with this many workloads and nodes.
     case watching(workloads: Int, nodes: Int)
-    /// It cannot look; it tries again.
+    /// The watch is lost. The watcher retries.
     case watchLost(reason: String)
-    /// The clock leapt, or the process stood still: that time is a gap.
+    /// The clock jumped forward, or the process was stalled. That time is recorded as a gap.
     case timeJumped(Duration)
-    /// The machine's clock was set to another time, by so much: from now on that one counts.
+    /// The local computer's clock was changed by this amount. The watcher uses the new time from now on.
     case clockChanged(by: Duration)
-    /// A clock that was ahead has written of this time already, which is still to come: that stays as it is.
+    /// The log already has records for this future interval, because the clock was ahead when they were written. These
+    /// records are not overwritten.
     case alreadyRecorded(Interval)
 }
 
-/// Follows a cluster between runs and writes down what changes of the health of its workloads, budgets and nodes.
+/// Watches a cluster between runs, and records the health changes of its workloads, PDBs and nodes.
 ///
-/// What it vouches for reaches to its last beat; so a watcher that dies, or cannot see, leaves a gap and nothing else.
+/// The record is complete up to the last flush to the log. If the watcher is killed or loses its watch, the record has
+/// a gap, but no wrong data.
 package actor HealthWatcher {
     private let control: any ClusterMaintenanceAPI
     private let checkLiveness: (@Sendable () async throws -> Void)?
@@ -30,24 +32,27 @@ package actor HealthWatcher {
     private let retention: Duration?
     private let notify: @Sendable (HealthWatcherEvent) -> Void
 
-    /// Before the API is asked again.
+    /// The delay before the API is tried again.
     private static let retryDelay = Duration.seconds(2)
-    /// By less a clock may be wrong: beginning another span is not worth it.
+    /// A change of the system clock below this limit is ignored. Handling a change ends the current recording period
+    /// (span) and starts a new one, which is not worthwhile for a small change.
     private static let maxIgnoredShift = Duration.seconds(60)
 
     private var time: any WallClock
-    /// What `time` has of `shift` already.
+    /// The change of the system clock that the watcher has already added to `time`. `clockShift` returns the total
+    /// change.
     private var appliedShift = Duration.zero
     private var state = HealthRecordingState()
     private var hasSnapshot = false
-    /// Up to when all has been told; nil where that is always so.
+    /// The time up to which the watch is known to have delivered all cluster changes. Nil if `checkLiveness` is nil.
     private var confirmedUntil: Instant?
 
     /// - Parameters:
-    ///   - ask: Whether the cluster still answers; nil where it cannot go silent.
-    ///   - shift: How far the machine's clock was moved since `time` has read it.
-    ///   - beat: How often it writes; what it saw since is lost when it is killed.
-    ///   - retention: How far back observations are kept; nil keeps all.
+    ///   - checkLiveness: throws if the cluster does not answer. Nil if the watch always reports its own failure.
+    ///   - clockShift: returns how far the system clock was changed since `time` was initialized from it.
+    ///   - flushInterval: how often observations are written. If the process is killed, the observations since the last
+    ///     write are lost.
+    ///   - retention: how long observations are kept; nil keeps all.
     package init(
         control: some ClusterMaintenanceAPI,
         checkLiveness: (@Sendable () async throws -> Void)? = nil,
@@ -69,9 +74,9 @@ package actor HealthWatcher {
         self.notify = notify
     }
 
-    /// Watches until it is cancelled.
+    /// Watches until the task is cancelled.
     ///
-    /// A server that does not answer is asked again and again; one that never let it look at all ends it with the error.
+    /// A server that stops answering is retried. If the very first snapshot fails, the error is thrown.
     package func run() async throws {
         try await readLog()
         while true {
@@ -107,7 +112,7 @@ package actor HealthWatcher {
         try await readLog()
     }
 
-    /// Writes what was seen up to now, for a good end.
+    /// Writes the remaining observations before a clean exit.
     package func finish() async throws {
         if let checkLiveness, let known = confirmedUntil, state.isWatching {
             let checkedAt = time.now
@@ -118,7 +123,7 @@ package actor HealthWatcher {
         try await close()
     }
 
-    /// Whoever ends the watcher does not wait for a cluster that is silent.
+    /// Runs the liveness check with a short timeout, so that stopping the watcher does not wait for a silent cluster.
     private func respondsQuickly(_ checkLiveness: @escaping @Sendable () async throws -> Void) async -> Bool {
         await withTaskGroup(of: Bool.self) { group in
             group.addTask { await tryOrLog { try await checkLiveness() } != nil }
@@ -167,7 +172,7 @@ package actor HealthWatcher {
             notify(.watching(workloads: state.workloads, nodes: state.nodes))
         case .change(let change): state.apply([change], now: time.now)
         case .relisted(let changes): state.apply(changes, now: time.now)
-        // Answers may overtake each other.
+        // Responses may arrive out of order.
         case .upToDate(let moment): confirmedUntil = max(confirmedUntil ?? moment, moment)
         case .interrupted(let reason, let since):
             confirmedUntil = since ?? confirmedUntil
@@ -176,7 +181,8 @@ package actor HealthWatcher {
         }
     }
 
-    /// Writes what changed, and vouches for the time up to the cluster's last word.
+    /// Writes the pending changes. Also records in the log that the cluster was watched up to the time of its last
+    /// response.
     private func flush() async throws {
         guard state.isWatching else { return }
         let now = confirmedUntil ?? time.now
@@ -197,8 +203,8 @@ package actor HealthWatcher {
     }
 }
 
-/// Somebody has set the machine's clock while the watcher was at work.
+/// The local computer's clock was changed while the watcher was running.
 private struct ClockChangedError: Error {
-    /// Since the watcher began.
+    /// The total change of the clock since the watcher started.
     var shift: Duration
 }

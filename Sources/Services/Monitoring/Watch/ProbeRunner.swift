@@ -3,12 +3,13 @@ import ClusterModel
 package import Config
 package import Support
 
-/// Looks at workloads from outside, each at its own interval, and writes down what it finds.
+/// Runs each probe at its own interval, and records the results.
 ///
-/// A look does not wait for the one before, so that a slow answer takes nothing from the interval. What it vouches for
-/// reaches to its last beat: one that dies leaves a gap and nothing else.
+/// Each attempt starts on time, even if the previous attempt has no response yet. So a slow response does not stretch
+/// the interval. If the process is killed, the results since the last flush are lost, and that time counts as not
+/// observed.
 package actor ProbeRunner {
-    /// One probe, with what it has found and not written yet.
+    /// One probe, with its results that are not written yet.
     private struct ProbeState {
         var settings: ProbeSettings
         var session: Int64?
@@ -17,7 +18,7 @@ package actor ProbeRunner {
         var statistics: ProbeResultCounts
     }
 
-    /// Percentiles are kept of so long a time each.
+    /// The length of each period for which latency percentiles are stored.
     package static let percentilePeriod = Duration.seconds(300)
 
     private let prober: any WorkloadProber
@@ -26,7 +27,7 @@ package actor ProbeRunner {
     private let flushInterval: Duration
     private var states: [ProbeState]
 
-    /// - Parameter probes: those that are not active are left out.
+    /// - Parameter probes: the probes to run. Inactive probes are skipped.
     package init(
         _ probes: [ProbeSettings],
         prober: some WorkloadProber,
@@ -48,7 +49,7 @@ package actor ProbeRunner {
         }
     }
 
-    /// Looks until it is cancelled; ends with an error only where it cannot write.
+    /// Runs the probes until the task is cancelled. Throws if the results cannot be written.
     package func run() async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
             for index in states.indices { group.addTask { try await self.runPeriodically(index) } }
@@ -58,7 +59,7 @@ package actor ProbeRunner {
         }
     }
 
-    /// Writes what was found up to now, for a good end.
+    /// Writes the remaining results before a clean exit.
     package func finish() async throws { try await flush() }
 
     private func runPeriodically(_ index: Int) async throws {
@@ -70,7 +71,7 @@ package actor ProbeRunner {
                 let now = time.now
                 let number = states[index].queue.begin(at: now)
                 group.addTask { try await self.runOnce(index, number) }
-                // A beat that was missed is not made up for.
+                // Skip missed intervals instead of catching up.
                 repeat { due = due + probe.interval } while due <= now
             }
         }
@@ -80,7 +81,8 @@ package actor ProbeRunner {
         let probe = states[index].settings
         let begun = time.now
         var result = try await prober.runProbe(probe)
-        // Where our own clock ran out late, we stood still, and not the workload.
+        // If the probe failed long after its timeout, Evenkeel's own process was stalled, not the workload. Record such
+        // a probe as missed, not as failed.
         let limit = probe.timeout + max(probe.interval, .seconds(1))
         if result == .failed, time.now.since(begun) > limit { result = .missed }
         for entry in states[index].queue.end(number, result) {

@@ -1,7 +1,7 @@
 import ClusterModel
 import Support
 
-/// Time by a clock that was set to another time after `base` had read it.
+/// A clock with a fixed offset from `base`. Used after the local computer's clock was changed.
 struct TimeChangeAdjustedClock: WallClock {
     let base: any WallClock
     let shift: Duration

@@ -1,9 +1,10 @@
 package import ClusterModel
 
 extension Cluster {
-    /// The API servers' nodes that may have a member of etcd, though nothing in the cluster says so.
+    /// The API server nodes that may also run an etcd member, although the Kubernetes API shows no member on them.
     ///
-    /// etcd can be a service on a second network, whose addresses no Node shows. Only the machine can tell.
+    /// etcd can run as a system service on a second network, whose addresses no Node object shows. Only a check on the
+    /// node itself can find such a member.
     package var possibleEtcdMembers: Set<String> {
         guard datastore == Cluster.etcd, !datastoreHosts.isEmpty else { return [] }
         let controlPlane = controlPlane

@@ -3,17 +3,17 @@ package import Execution
 import SSH
 import Support
 
-/// Asks the etcd member of a control-plane node, on the machine itself.
+/// Queries the etcd member of a control-plane node over SSH, through etcd's gRPC gateway.
 ///
-/// `playbooks/library/etcd.sh` finds the member's address and certificates, which only root may read.
+/// `playbooks/library/etcd.sh` finds the member's address and its certificates, which only root may read.
 package enum EtcdGateway {
-    /// Something that the member is asked to do for the whole of etcd.
+    /// A change to the members of the etcd cluster.
     package enum MembershipChange {
-        /// By the id that ``EtcdReport`` has.
+        /// Removes the member with this hexadecimal ID, as in ``EtcdStatusReport``.
         case remove(member: String)
     }
 
-    /// Asks for the change, if any, and then how etcd is.
+    /// Applies the given membership change, if any, and then reads the status of etcd.
     package static func query(
         _ target: NodeSSHTarget,
         for change: MembershipChange? = nil,
@@ -33,10 +33,10 @@ package enum EtcdGateway {
         )
     }
 
-    /// Calls another member at the addresses that it has for clients.
+    /// Connects from `target` to the client URLs of another member.
     ///
-    /// - Returns: the first one at which anything answers; nil where all are silent.
-    /// - Throws: ``Ports/Objection`` if the calls could not be made.
+    /// - Returns: the first URL that answers. Nil if none answers.
+    /// - Throws: `UserError` if the check could not run.
     static func answeringAddress(
         of member: EtcdStatusReport.Member,
         from target: NodeSSHTarget,
@@ -61,14 +61,15 @@ package enum EtcdGateway {
         return result.standardOutput.text.split(separator: "\n").first.map(String.init)
     }
 
-    /// What ``EtcdReport`` reads.
+    /// The requests whose responses ``EtcdStatusReport`` parses.
     private static let statusRequests = ["maintenance/status {}", "cluster/member/list {}", "maintenance/alarm {}"]
 
-    /// Runs the script as root where that needs no password.
+    /// The shell command that runs a script as root if sudo needs no password, and as the login user otherwise.
     private static let command =
         #"if [ "$(id -u)" = 0 ] || ! sudo -n true 2>/dev/null; then exec sh -s; else exec sudo -n sh -s; fi"#
 
-    /// Runs the script once the member is found. Otherwise the exit status is that of `find_local_etcd`.
+    /// Finds the etcd member on the node, then runs the script on that node. If no member is found, the exit status is
+    /// that of the shell function `find_local_etcd`.
     private static func run(
         _ script: String,
         purpose: String,
@@ -91,7 +92,8 @@ package enum EtcdGateway {
         )
     }
 
-    /// Prints an answer a line. A learner answers only the question about itself.
+    /// Returns a shell script that sends the requests to etcd, and prints one response per line. A member that is still
+    /// a learner answers only the status request.
     private static func requestScript(to requests: [String]) -> String {
         #"""
         for question in \#(shellQuoted(requests)); do
@@ -108,7 +110,7 @@ package enum EtcdGateway {
 }
 
 extension EtcdGateway.MembershipChange {
-    /// The gateway takes 64-bit numbers as decimal text.
+    /// The request for etcd's gRPC gateway, which takes 64-bit numbers as decimal strings.
     fileprivate var request: String {
         switch self {
         case .remove(let member): #"cluster/member/remove {"ID":"\#(UInt64(member, radix: 16) ?? 0)"}"#

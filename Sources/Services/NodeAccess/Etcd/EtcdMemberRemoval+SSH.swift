@@ -5,11 +5,11 @@ import Support
 extension EtcdMemberRemoval {
     private static let timeout: Duration = .seconds(60)
 
-    /// Asks the other members' machines for the dead one's member.
+    /// Queries the other members to find the etcd member of the dead node.
     ///
-    /// - Parameter others: the machines of the other members.
-    /// - Returns: nil where etcd does not count the node, or does not run on the nodes.
-    /// - Throws: ``Ports/Objection``; nothing has changed then.
+    /// - Parameter others: the nodes of the other members.
+    /// - Returns: nil if the node is not an etcd member, or if etcd does not run on the nodes.
+    /// - Throws: `UserError`. Nothing has been changed then.
     package static func prepare(
         of node: Node,
         in cluster: Cluster,
@@ -48,7 +48,8 @@ extension EtcdMemberRemoval {
         return removal
     }
 
-    /// A member that nobody could ask on its own machine may still be at work.
+    /// Checks whether the etcd member still answers on its client URLs. The member may be running even though its node
+    /// is unreachable.
     private func answeringAddress(_ machines: ParallelNodeRunner) async throws -> String? {
         let answers = await machines.only(viaNode).runOnEach { shell, target in
             try await EtcdGateway.answeringAddress(of: member, from: target, over: shell, timeout: Self.timeout)
@@ -56,15 +57,15 @@ extension EtcdMemberRemoval {
         return try answers.first?.outcome.get()
     }
 
-    /// Removes the member, and sees that it is gone.
+    /// Removes the member, and verifies that it is gone.
     ///
-    /// - Parameter others: as they were asked before.
-    /// - Throws: ``Ports/Objection`` where etcd does not remove it.
+    /// - Parameter others: the same nodes that were passed to `prepare`.
+    /// - Throws: `UserError` if etcd does not remove the member.
     package func perform(through others: ParallelNodeRunner) async throws {
         let (machine, time) = (others.only(viaNode), others.time)
         let end = time.now + Self.timeout
         while let problem = try await attempt(machine) {
-            // It bears no change within five seconds of a member's return.
+            // etcd rejects membership changes for five seconds after a member has reconnected.
             guard problem.contains("unhealthy cluster"), time.now < end else {
                 throw UserError("\(viaNode): etcd did not remove its member \(member.text): \(problem)")
             }
@@ -72,7 +73,9 @@ extension EtcdMemberRemoval {
         }
     }
 
-    /// - Returns: why the member is still there, or nil.
+    /// Tries once to remove the etcd member.
+    ///
+    /// - Returns: the reason why the member still exists. Nil if it is gone.
     private func attempt(_ machine: ParallelNodeRunner) async throws -> String? {
         let change = EtcdGateway.MembershipChange.remove(member: member.id)
         let answers = await machine.runOnEach { shell, target in
@@ -80,7 +83,7 @@ extension EtcdMemberRemoval {
         }
         switch try answers.first?.outcome.get() {
         case .report(let report): return report.members.contains { $0.id == member.id } ? "it still counts it" : nil
-        // The answer to an earlier try may have been lost on its way.
+        // "member not found" counts as success: an earlier attempt may have worked, and its response was lost.
         case .failed(let reason): return reason.contains("member not found") ? nil : reason
         case .down(let reason): return reason
         case .some(.none), nil: return "it is not there any more"

@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Takes the member of a dead control-plane node out of etcd, through the members that are left.
+/// Removes the etcd member of a dead control-plane node, through the remaining members.
 ///
-/// etcd goes on counting a member whose machine is gone: in every majority, and against the machine that comes in its place.
+/// Until it is removed, the dead member counts toward the quorum, and keeps the replacement node from joining.
 package struct EtcdMemberRemoval: Hashable, Sendable {
     var member: EtcdStatusReport.Member
-    /// The control-plane node that is asked for it.
+    /// The control-plane node whose member receives the removal request.
     var viaNode: String
-    /// How many members with a vote are left.
+    /// The number of voting members after the removal.
     var remainingVoters: Int
 
     struct UnsafeRemovalError: Error, Hashable, CustomStringConvertible {
@@ -15,9 +15,10 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
     }
 
     /// - Parameters:
-    ///   - reports: what the members on the other control-plane nodes say.
-    /// - Returns: nil where etcd does not count the node.
-    /// - Throws: ``Refusal`` where it is not certain whose a member is, or no healthy majority would be left.
+    ///   - reports: the status reports of the etcd members on the other control-plane nodes.
+    /// - Returns: nil if the node is not an etcd member.
+    /// - Throws: ``UnsafeRemovalError`` if the node's member cannot be identified for certain, or no healthy quorum
+    ///   would remain.
     init?(of node: Node, in cluster: Cluster, _ reports: [String: EtcdStatusReport]) throws(UnsafeRemovalError) {
         let withLeader = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
         guard let (through, report) = withLeader.first(where: { !$0.value.members.isEmpty }) else {
@@ -49,8 +50,11 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         return "etcd's member \(member.text) \(isDone ? "is" : "would be") removed through \(viaNode); \(left)"
     }
 
-    /// kubeadm names a member as its node; k3s and RKE2 add a dash and eight digits. Members may speak to each other over a
-    /// network of their own, so an address alone tells whose a member is, but does not tell that it is nobody's.
+    /// Finds the node's etcd member by address or by name. The address alone is not enough, because etcd may use a
+    /// separate network.
+    ///
+    /// kubeadm names a member after its node. k3s and RKE2 append a dash and eight hexadecimal digits to the node's
+    /// name.
     private static func member(
         of node: Node,
         in cluster: Cluster,

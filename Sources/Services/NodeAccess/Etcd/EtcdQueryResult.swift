@@ -1,13 +1,13 @@
 package import SSH
 
-/// What came of asking one machine for its etcd.
+/// The result of querying the etcd member of one node.
 package enum EtcdQueryResult: Sendable {
-    /// None listens there.
+    /// No etcd member runs on the node.
     case none
-    /// A member is there, and refuses connections or lets them time out.
+    /// The node has a member, but it refuses connections or times out.
     case down(String)
     case report(EtcdStatusReport)
-    /// Whether the member is well could not be found out.
+    /// The health of the member could not be determined.
     case failed(String)
 
     package init(_ result: SSHCommandResult) {

@@ -3,10 +3,11 @@ package import Execution
 package import Support
 import Synchronization
 
-/// Asks etcd itself, over SSH, before one of its members goes.
+/// Checks the health of etcd over SSH, before a node that runs an etcd member is taken out of service.
 package final class EtcdQuorumCheck: QuorumChecker {
     private static let queryTimeout: Duration = .seconds(20)
-    /// How long an answer counts. Several questions come at once: before a node leaves, and before each of its steps.
+    /// How long a result is reused. The check runs several times in a row: before a node's drain, and before each of
+    /// its steps.
     private static let cacheLifetime: Duration = .seconds(5)
 
     private struct Cache: Sendable {
@@ -23,10 +24,12 @@ package final class EtcdQuorumCheck: QuorumChecker {
     private let cache = Mutex(Cache())
 
     /// - Parameters:
-    ///   - members: the nodes that etcd's members run on, or may run on.
-    ///   - possibleMembers: those of them that count only if they have etcd.
-    ///   - isWaived: whether somebody has answered for this node to leave whatever the other members say.
-    ///   - note: hears, once each, of members that could not be asked, and of what a waiver accepts.
+    ///   - members: the nodes that run, or may run, an etcd member.
+    ///   - possibleMembers: the nodes in `members` that are treated as members only if etcd is found on them.
+    ///   - isWaived: true if the user has accepted the risk to the quorum, so that the node may go down whatever the
+    ///     health of the other members.
+    ///   - note: called once for each member that could not be queried, and for each problem that the user has
+    ///     accepted.
     package init(
         _ members: [NodeSSHTarget],
         possibleMembers: Set<String>,
@@ -101,17 +104,19 @@ extension EtcdQuorumCheck {
         }
     }
 
-    /// Whether there may be members, of which none has said how it is.
+    /// True if at least one query failed and no member reported its status.
     static func isHealthUnknown(_ answers: [String: EtcdQueryResult]) -> Bool {
         let hasReport = answers.values.contains { if case .report = $0 { true } else { false } }
         return !hasReport && !failures(answers).isEmpty
     }
 
-    /// What is wrong with the members that stay; nil where all that answered are well, and where etcd runs elsewhere.
+    /// Returns why the given nodes must not go down, judged by the health of the other etcd members. Nil if all members
+    /// that answered are healthy, or if etcd does not run on the nodes.
     ///
     /// - Parameters:
-    ///   - own: what the nodes that leave say; only looked at where the others are silent.
-    ///   - answers: what the others say.
+    ///   - own: the query results from the nodes that are about to go down. Used only if no other member could be
+    ///     queried.
+    ///   - answers: the query results from the nodes that stay up.
     static func obstacle(toLeaving own: [String: EtcdQueryResult], _ answers: [String: EtcdQueryResult]) -> String? {
         let sorted = answers.sorted { $0.key < $1.key }
         for case (let node, .down(let reason)) in sorted { return "etcd does not answer on \(node): \(reason)" }

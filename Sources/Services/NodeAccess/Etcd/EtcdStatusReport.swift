@@ -1,16 +1,16 @@
 import Foundation
 import Support
 
-/// What the etcd member of one control-plane node says of itself and of the others.
+/// The status, member list and alarms that the etcd member of one control-plane node reports.
 package struct EtcdStatusReport: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
-        /// As `8e9e05c52164694d`, the way etcdctl writes it.
+        /// The hexadecimal ID as etcdctl prints it, such as `8e9e05c52164694d`.
         package var id: String
         package var name: String
         package var isLearner: Bool
-        /// Where the others reach it; empty where it is told by no URL.
+        /// The hosts of the member's peer URLs. Empty if it has none.
         package var addresses: [String] = []
-        /// Where clients on other machines reach it, as `https://10.0.0.3:2379`.
+        /// The client URLs that other machines can reach, such as `https://10.0.0.3:2379`.
         package var clientAddresses: [String] = []
 
         package init(
@@ -28,21 +28,21 @@ package struct EtcdStatusReport: Hashable, Sendable {
         }
     }
 
-    /// The member that answered.
+    /// The ID of the member that answered.
     package var id: String
     package var version: String
-    /// Empty where it knows none.
+    /// The ID of the leader. Empty if the member knows no leader.
     package var leader: String
     package var databaseBytes: Int64
-    /// How much of the database is data; the rest is holes that a defragmentation gives back.
+    /// The bytes of the database that are in use. A defragmentation frees the rest.
     package var usedBytes: Int64
-    /// Empty where a learner answered.
+    /// The members of the etcd cluster. Empty if the queried member is a learner, which does not serve the member list.
     package var members: [Member]
     package var alarms: [Alarm] = []
 
     package struct Alarm: Hashable, Sendable {
         package var member: String
-        /// As `NOSPACE`.
+        /// The alarm type, such as `NOSPACE`.
         package var name: String
 
         package init(member: String, name: String) {
@@ -65,7 +65,8 @@ package struct EtcdStatusReport: Hashable, Sendable {
         (self.members, self.alarms) = (members, alarms)
     }
 
-    /// Reads the three lines of ``EtcdDoor/look``, which come last; nil where they are not etcd's.
+    /// Parses the last three lines, which are the responses to ``EtcdGateway/statusRequests``. Nil if they are not
+    /// valid etcd responses.
     package init?(_ text: String) {
         let lines = text.split(separator: "\n").suffix(3).map { Data($0.utf8) }
         let decoder = JSONDecoder()
@@ -90,13 +91,13 @@ package struct EtcdStatusReport: Hashable, Sendable {
         self.alarms = (alarms.alarms ?? []).map { Alarm(member: Self.hexadecimal($0.memberID), name: $0.alarm ?? "") }
     }
 
-    /// etcd's JSON has its 64-bit numbers as decimal text, and leaves out what is zero.
+    /// etcd's JSON encodes 64-bit numbers as decimal strings, and omits zero values.
     private static func hexadecimal(_ text: String?) -> String {
         guard let number = text.flatMap({ UInt64($0) }), number > 0 else { return "" }
         return String(number, radix: 16)
     }
 
-    /// Nil of a URL that means the machine itself, or that is no plain address of a server.
+    /// Normalizes a client URL. Nil for a loopback or wildcard address, and for a URL without a plain host and a port.
     private static func address(_ text: String) -> String? {
         guard let url = URL(string: text), let scheme = url.scheme, let host = url.host(), let port = url.port,
             !["127.0.0.1", "0.0.0.0", "localhost", "::1", "::"].contains(host),

@@ -3,14 +3,14 @@ import Foundation
 import SSH
 import Support
 
-/// The lists of servers' keys. Machines whose lists are the same files share them.
+/// Loads and caches host key policies. Nodes with the same `known_hosts` files share one policy.
 struct HostKeyPolicies {
     private struct CacheKey: Hashable {
         let files: [String]
         let acceptsNew: Bool
     }
 
-    /// The file that the operator named, in place of those of the ssh configuration.
+    /// The `known_hosts` file from the command line or the settings. It replaces the files of the SSH configuration.
     private let explicitFile: String?
     private let acceptsNew: Bool
     private var policies: [CacheKey: HostKeyPolicy] = [:]
@@ -20,7 +20,8 @@ struct HostKeyPolicies {
         acceptsNew = flags.acceptNewHostKeys || settings.acceptNewHostKeys
     }
 
-    /// What the operator named has to be there, and is missed before anything else is begun.
+    /// Throws if the `known_hosts` file that the user named does not exist. A missing file is allowed if new host keys
+    /// are accepted.
     func checkExplicitFileExists() throws {
         if let explicitFile, !acceptsNew, !FileManager.default.fileExists(atPath: explicitFile) {
             throw Self.noKnownHosts(explicitFile)
@@ -45,7 +46,7 @@ struct HostKeyPolicies {
         guard !existing.isEmpty else { throw noKnownHosts(first) }
         var known = KnownHosts(text: "", source: first)
         for file in existing {
-            // A device such as /dev/null is a file that lists nobody.
+            // A device such as /dev/null counts as an empty file.
             guard
                 let data = tryOrLog({ try FileHandle(forReadingFrom: URL(fileURLWithPath: file)).readToEnd() ?? Data() }
                 )

@@ -2,13 +2,13 @@ import ClusterModel
 import Foundation
 import Support
 
-/// A file with the address of one machine a line.
+/// Reads a file with one host name or address on each line.
 package enum HostListFile {
-    /// In bytes; some 50,000 machines.
+    /// Enough for about 50,000 hosts.
     private static let maxBytes = 1 << 20
 
     /// - Parameter path: `-` for standard input.
-    /// - Throws: ``Ports/Objection`` for a line that is no address.
+    /// - Throws: `UserError` for a line that is not a host name or address.
     package static func read(_ path: String) throws -> [String] {
         guard let data = try UserInputFile.contents(of: path, takesInput: true, limit: maxBytes) else {
             throw UserError("\(path): cannot be read: give a file with one address a line")

@@ -1,15 +1,15 @@
 import Foundation
 import Support
 
-/// The networks in which this machine has an address.
+/// The networks in which the computer that runs Evenkeel has an address.
 enum LocalNetworks {
-    /// - Parameter network: such as `10.0.0.0/8`, or one address.
-    /// - Returns: nil for what is no network.
+    /// - Parameter network: a range such as `10.0.0.0/8`, or one address.
+    /// - Returns: nil if the text is not a network.
     @Sendable static func contain(_ network: String) -> Bool? {
         IPAddressRange(network).map { range in addresses().contains(where: range.contains) }
     }
 
-    /// Those of all interfaces that are up, as `ssh` looks at them.
+    /// The addresses of all interfaces that are up. `ssh` uses the same set.
     private static func addresses() -> [String] {
         var first: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&first) == 0 else { return [] }
@@ -21,7 +21,7 @@ enum LocalNetworks {
             var name = [CChar](repeating: 0, count: Int(NI_MAXHOST))
             let code = getnameinfo(address, length, &name, socklen_t(name.count), nil, 0, NI_NUMERICHOST)
             guard code == 0 else { return nil }
-            // An address of one link has the name of its interface behind it.
+            // Remove the `%interface` suffix of a link-local address.
             return name.withUnsafeBufferPointer { $0.baseAddress.map { String(cString: $0) } }?
                 .split(separator: "%").first.map(String.init)
         }

@@ -1,14 +1,14 @@
-/// What somebody says on the command line of the way to machines; it comes before the settings.
+/// The SSH options from the command line. They override the settings file.
 package struct SSHAccessFlags: Hashable, Sendable {
     package var user: String?
     package var port: Int?
-    /// The private key's file.
+    /// The path of the private key.
     package var identity: String?
-    /// The file that lists the servers' keys.
+    /// The path of the `known_hosts` file.
     package var knownHosts: String?
-    /// Trust servers that are not listed, and list them.
+    /// If true, servers that are not in `known_hosts` are trusted and added to it.
     package var acceptNewHostKeys = false
-    /// Servers on the way, each as `[USER@]HOST[:PORT]`.
+    /// The jump hosts, each as `[USER@]HOST[:PORT]`.
     package var jumps: [String] = []
 
     package init() {}

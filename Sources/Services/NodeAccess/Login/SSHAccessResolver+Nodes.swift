@@ -3,16 +3,16 @@ package import Execution
 import NIOPosix
 import Support
 
-/// The ways to a cluster's nodes.
+/// Resolves SSH access to the nodes of a cluster.
 extension SSHAccessResolver {
-    /// How a node is reached.
+    /// Resolves a node's SSH host, port and user.
     package mutating func target(of node: Node) -> NodeSSHTarget {
         target(node.name, labels: node.labels, address: node.address)
     }
 
-    /// How nodes that the settings name are reached.
+    /// Resolves the SSH targets of nodes that the settings name.
     ///
-    /// - Parameter section: of the settings, for the complaint where the cluster has no such node.
+    /// - Parameter section: the section of the settings, for the error message if the cluster has no such node.
     package mutating func targets(
         of names: Set<String>,
         in cluster: Cluster,
@@ -29,12 +29,12 @@ extension SSHAccessResolver {
         return targets
     }
 
-    /// Reaches the targets that were asked for.
+    /// Creates a shell that can reach all targets resolved so far.
     package func makeShell() async throws -> SSHNodeShell {
         SSHNodeShell(try await options(), time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
-    /// The machines of these nodes, all at once.
+    /// Creates a runner that works on these nodes in parallel.
     package func parallelRunner(_ nodes: [Node]) async throws -> ParallelNodeRunner {
         var access = self
         let targets = nodes.map { access.target(of: $0) }

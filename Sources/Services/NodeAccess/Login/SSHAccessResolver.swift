@@ -6,17 +6,19 @@ import SSH
 import Support
 import Synchronization
 
-/// The ways to some machines: those of `ssh HOST`. The command line and then the site's settings come before the ssh
-/// configuration, as the options of `ssh` do.
+/// Resolves how to reach nodes, in the same way as `ssh HOST`. The command line overrides `evenkeel.yaml`, which
+/// overrides the SSH configuration.
 package struct SSHAccessResolver: Sendable {
     private let settings: Settings
     private let flags: SSHAccessFlags
     private let config: SSHConfig
     private let agentSocket: String?
     private var hosts: [String: Entry] = [:]
-    /// Why a machine's way cannot be followed; told when the ways are needed.
+    /// The first error that occurred while the SSH options of a node were resolved. `options()` throws this error
+    /// later.
     private var failure: SSHConfigError?
-    /// Shared by all copies, so that nobody is asked twice.
+    /// The cache of passphrases. All copies of this resolver share the cache, so that the user enters each passphrase
+    /// only once.
     private let passphrases = PassphraseCache()
     private let ask: (@Sendable (_ question: String) throws -> String)?
     private let note: @Sendable (String) -> Void
@@ -28,9 +30,9 @@ package struct SSHAccessResolver: Sendable {
     }
 
     /// - Parameters:
-    ///   - ask: asks a person for a passphrase; nil where nobody can be asked.
-    ///   - note: tells a person what is left out of the ssh configuration.
-    /// - Throws: ``Ports/Objection`` for what is wrong with the flags or the settings.
+    ///   - ask: prompts the user for a passphrase. Nil if no prompt is possible.
+    ///   - note: prints a note about ignored options of the SSH configuration.
+    /// - Throws: `UserError` for invalid flags or settings.
     package init(
         _ settings: Settings,
         _ flags: SSHAccessFlags,
@@ -42,7 +44,8 @@ package struct SSHAccessResolver: Sendable {
         let environment = SSHConfigEnvironment.current(home: NSHomeDirectory(), isInNetwork: LocalNetworks.contain)
         var file = settings.ssh.explicitKeys.contains("config") ? settings.ssh.config : nil
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
-            // Few machines have the usual file, and naming it is no slip.
+            // A missing SSH configuration file is an error, unless the settings name the default `~/.ssh/config`. Many
+            // users do not have that file.
             guard named == "\(HomeFolder.path)/.ssh/config" else {
                 throw UserError("\(named): there is no such ssh configuration: correct ssh.config")
             }
@@ -58,10 +61,10 @@ package struct SSHAccessResolver: Sendable {
         }
     }
 
-    /// How a node is reached.
+    /// Resolves a node's SSH host, port and user.
     ///
-    /// - Parameter address: the one that the cluster knows. It counts where the ssh configuration has no `HostName` for
-    ///   the node's name, and blocks for that address count, too.
+    /// - Parameter address: the node's address in the cluster. It is used if the SSH configuration has no `HostName`
+    ///   for the node. `Host` blocks for this address then apply too.
     package mutating func target(_ node: String, labels: Labels = [:], address: String? = nil) -> NodeSSHTarget {
         let way = settings.sshSettings(to: node, labels: labels)
         if let known = hosts[node], known.nodeSettings == way, known.address == address {
@@ -84,7 +87,7 @@ package struct SSHAccessResolver: Sendable {
         )
     }
 
-    /// What stands before the ssh configuration.
+    /// The options that override the SSH configuration.
     private func options(of way: NodeSSHSettings) -> [SSHConfigSetting] {
         var options: [SSHConfigSetting] = []
         if let user = flags.user ?? way.user { options.append(.user(user)) }
@@ -93,11 +96,11 @@ package struct SSHAccessResolver: Sendable {
         return options
     }
 
-    /// A node that others are reached through.
+    /// Resolves a node that serves as a gateway to other servers.
     ///
     /// - Parameters:
-    ///   - text: `[USER@]NODE[:PORT]`; what it leaves open is as for any node of that name.
-    ///   - key: where it is written, for messages.
+    ///   - text: `[USER@]NODE[:PORT]`. A missing user or port is resolved as usual for this node.
+    ///   - key: the name of the setting, for error messages.
     package mutating func gateway(_ text: String, of key: String = "kubernetes.via") throws -> NodeSSHTarget {
         guard let named = SSHJumpHost(text) else {
             throw UserError("\(key) \(text): is no node: write it as [USER@]NODE[:PORT]", isUsage: true)
@@ -108,7 +111,7 @@ package struct SSHAccessResolver: Sendable {
         return target
     }
 
-    /// What a shell needs to reach the targets that were asked for.
+    /// The shell options for all targets resolved so far.
     package func options() async throws -> SSHNodeShell.Options {
         if let failure { throw UserError("\(failure)") }
         let ask = ask.map { ask -> SSHCredentialLoader.PassphrasePrompt in
@@ -169,8 +172,8 @@ package struct SSHAccessResolver: Sendable {
         return way
     }
 
-    /// A key that was named for this command or site opens the servers on the way, too; so do those that the ssh
-    /// configuration names for them.
+    /// The credentials for a jump host: the key from the command line or the settings, then the keys that the SSH
+    /// configuration names.
     private func credentials(
         _ jump: ResolvedSSHHost,
         _ identity: String?,
@@ -183,7 +186,7 @@ package struct SSHAccessResolver: Sendable {
     }
 }
 
-/// What was answered to each question, kept in memory as long as the command runs.
+/// Keeps the entered passphrases in memory while the command runs.
 private final class PassphraseCache: Sendable {
     private let known = Mutex<[String: String]>([:])
 
@@ -195,7 +198,7 @@ private final class PassphraseCache: Sendable {
     }
 }
 
-/// What a command says about the ssh configuration, each line once however many machines it concerns.
+/// Remembers the printed notes about the SSH configuration, so that each appears once for all nodes.
 private enum SSHConfigWarningDeduplicator {
     private static let printed = Mutex<Set<String>>([])
 

@@ -4,8 +4,8 @@ import NIOPosix
 import SSH
 import Support
 
-/// The keys to log in with, in OpenSSH's order: certificates, an agent's keys, files. A file is read once, and its
-/// passphrase asked for once.
+/// Collects the credentials for a login in OpenSSH's order: certificates, agent keys, key files. Reads each file, and
+/// asks for its passphrase, only once.
 struct SSHCredentialLoader {
     typealias PassphrasePrompt = (_ question: String) throws -> String
 
@@ -16,16 +16,16 @@ struct SSHCredentialLoader {
     private var agentKeys: [String: [SSHPublicKey]] = [:]
 
     /// - Parameters:
-    ///   - agentSocket: the user's agent; nil where there is none.
-    ///   - ask: asks for a passphrase; nil where nobody can be asked.
+    ///   - agentSocket: the socket of the user's SSH agent. Nil if there is none.
+    ///   - ask: prompts for a passphrase. Nil if no prompt is possible.
     init(_ settings: SSHSettings, agentSocket: String?, ask: PassphrasePrompt?) {
         usesAgent = settings.agent
         self.agentSocket = agentSocket
         self.ask = ask
     }
 
-    /// - Parameter identity: the only key's file where somebody has named one. An agent that holds that very key spares
-    ///   the file and its passphrase.
+    /// - Parameter identity: the only key file to use, if the user named one. If an agent holds this key, the
+    ///   passphrase is not needed.
     mutating func credentials(_ host: ResolvedSSHHost, identity: String?) async throws -> [SSHCredential] {
         let paths = identity.map { [$0] } ?? host.identityFiles
         var credentials = Self.certificates(host, for: paths)
@@ -38,7 +38,7 @@ struct SSHCredentialLoader {
                 credentials.append(.agent(socket: socket, only: isRestricted ? wanted : nil))
             }
         }
-        // A file that is not there is passed over, as one of several often is.
+        // Skip missing files. With several identity files, some often do not exist.
         let existing = paths.filter { FileManager.default.fileExists(atPath: $0) }
         let usesDefaultKeys = identity == nil && host.usesDefaultIdentities
         for path in existing {
@@ -55,7 +55,8 @@ struct SSHCredentialLoader {
         return files.filter { FileManager.default.fileExists(atPath: $0) }.map { .certificateFile(path: $0) }
     }
 
-    /// Where nobody has named a key, there may be none at all, which is the same for every machine.
+    /// Handles the case that no key was found. If the user has named a key file, the error is reported later, at the
+    /// login. Otherwise throws now, because the login would fail on every node.
     private static func credentialForMissingKey(_ paths: [String], isNamed: Bool) throws -> SSHCredential {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
@@ -81,14 +82,16 @@ struct SSHCredentialLoader {
         return keys
     }
 
-    /// - Returns: nil for a key that the agent holds. What is wrong with a file is said where it is used.
+    /// Loads a key file.
+    ///
+    /// - Returns: nil if the SSH agent already holds the key. An invalid file causes an error only later, at the login.
     private mutating func file(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
         if let known = files[path] { return known }
         files[path] = try await read(path, held, isNeeded: isNeeded)
         return files[path] ?? nil
     }
 
-    /// - Parameter isNeeded: worth a question for its passphrase.
+    /// - Parameter isNeeded: true if the user should be asked for this key's passphrase.
     private func read(_ path: String, _ held: [SSHPublicKey], isNeeded: Bool) async throws -> SSHCredential? {
         guard let keyInfo = tryOrLog({ try SSHPrivateKey.publicInfo(path) }) else {
             return .privateKeyFile(path: path, passphrase: nil)

@@ -1,16 +1,17 @@
-/// What the preflight of a playbook has found on one machine.
+/// The result of a playbook's preflight checks on one node.
 package struct PlaybookPreflightResult: Hashable, Sendable {
     package struct Finding: Hashable, Sendable {
         package enum Kind: String, Sendable {
-            /// The playbook would fail on this machine, or would discard something there, such as a setting.
+            /// The playbook would fail on this node, or would discard something on the node, such as a setting.
             case problem
-            /// The check could not find out.
+            /// The check could not determine a result.
             case unknown
             case warning
         }
 
         package var kind: Kind
-        /// The name by which a waiver accepts it. It has no spaces.
+        /// The identifier of the finding. A user names this identifier in a waiver to accept the finding. Contains no
+        /// spaces.
         package var code: String
         package var text: String
         package var fix: String
@@ -21,7 +22,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         }
     }
 
-    /// A file or an image that the work needs.
+    /// A file or a container image that the maintenance needs.
     package struct RequiredArtifact: Hashable, Sendable {
         package enum Kind: String, Sendable {
             case file, image
@@ -29,15 +30,16 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
 
         package var kind: Kind
         package var name: String
-        /// The version of the upgrade that needs it; empty outside an upgrade.
+        /// The target version of the upgrade that needs this artifact. Empty outside an upgrade.
         package var version: String
         package var isPresent: Bool
     }
 
-    /// Each finding is here once, also if several minors have it.
+    /// The findings of the checks. In an upgrade through several minor versions, a finding that occurs for more than
+    /// one version is listed once.
     package private(set) var findings: [Finding] = []
     package private(set) var items: [RequiredArtifact] = []
-    /// The playbook's `needed` has said no, so nothing else was checked.
+    /// True if the playbook's `needed` script reported that there is nothing to do. The remaining checks were skipped.
     package var needsNoMaintenance = false
 
     package init(_ findings: Finding...) { self.findings = findings }
@@ -46,13 +48,15 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         if !findings.contains(finding) { findings.append(finding) }
     }
 
-    /// Takes the lines that the functions of `library/preflight.sh` have printed.
+    /// Parses the lines that the functions of `library/preflight.sh` have printed.
     ///
-    /// - Returns: whether the script has reported an obstacle, and the last line of its other output.
+    /// - Returns: whether the script reported a finding that blocks the maintenance, and the last line of the script's
+    ///   other output.
     mutating func parse(_ output: String, version: String) -> (hasObstacle: Bool, lastLine: String?) {
         var (hasObstacle, lastLine) = (false, String?.none)
         for line in output.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
-            // Missing fields are empty, so that a report with too few arguments still counts.
+            // Fill missing fields with empty strings, so that a finding is still recorded if the script reported it
+            // with too few arguments.
             let fields =
                 line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init) + ["", "", "", ""]
             if fields[0] != "evenkeel-check" {
@@ -85,6 +89,6 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     }
 
     static let defaultFix = "correct this on the node, and try again"
-    /// Longer texts are cut, in characters.
+    /// The maximum length of a text, in characters. Longer texts are cut.
     private static let maxLength = 2_000
 }

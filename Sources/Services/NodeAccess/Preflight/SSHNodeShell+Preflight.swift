@@ -4,18 +4,20 @@ import Rollout
 import SSH
 import Support
 
-/// What is checked on one machine before any node leaves service.
+/// The playbook checks to run on one node before any node is drained.
 package struct NodePreflightJob: Sendable {
     package var target: NodeSSHTarget
     package var requires: PlaybookRequirements
-    /// Nil where it is not asked.
+    /// The playbook's `needed` script, which checks whether the node needs maintenance. Nil to skip that check.
     package var needed: String?
     package var checks: [PlaybookStep]
-    /// The preparations and steps. Their files and interpreters must be there.
+    /// The playbook's preparation steps and maintenance steps. The preflight checks that the files and interpreters for
+    /// these steps exist.
     package var steps: [PlaybookStep]
-    /// The variables of the scripts, once for each version on the node's way.
+    /// The variables for the scripts: one set for each version on the node's upgrade path.
     package var variablesPerHop: [[String: String]]
-    /// A run keeps the files that were sent for the checks, because its steps need them next. A plan removes them.
+    /// True to leave the files that were uploaded for the checks on the node. A run keeps the files, because its steps
+    /// need them next. `evenkeel plan` removes the files.
     package var keepsUploads: Bool
 
     package init(
@@ -33,17 +35,18 @@ package struct NodePreflightJob: Sendable {
 }
 
 extension SSHNodeShell {
-    /// The output of one check, in bytes.
+    /// The maximum output of one check.
     private static let maxCheckOutputBytes = 1 << 20
 
-    /// Checks a machine and changes nothing on it. A lost connection is a finding, not an error.
+    /// Runs the preflight checks on a node, without changing it. A lost connection is a finding, not an error.
     ///
     /// - Throws: `CancellationError`.
     package func preflight(_ job: NodePreflightJob) async throws -> PlaybookPreflightResult {
         var result = PlaybookPreflightResult()
         do {
             try await checkRequirements(of: job, &result)
-            // On another system, or without its programs, every further check would only fail for the same cause.
+            // Stop after a finding about the operating system or a missing program. All further checks would fail for
+            // the same reason.
             guard result.findings.isEmpty else { return result }
             try await checkNeeded(job, &result)
             guard !result.needsNoMaintenance else { return result }
@@ -94,7 +97,8 @@ extension SSHNodeShell {
     }
 
     private func runChecks(of job: NodePreflightJob, _ result: inout PlaybookPreflightResult) async throws {
-        // A run sends the files next, and stops by itself if one is missing.
+        // Without preflight scripts, a run does not need to test the uploads here. The run uploads the files next
+        // anyway, and stops if a file is missing.
         if job.checks.isEmpty, job.keepsUploads { return }
         let links: PreflightUploadSymlinkFolder?
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
@@ -158,7 +162,7 @@ extension SSHNodeShell {
 }
 
 extension PlaybookPreflightResult.Finding {
-    /// The playbook's `needed` has said neither yes nor no.
+    /// The finding for a `needed` script that failed instead of answering yes or no.
     package static func neededFailed(_ reason: String) -> Self {
         let text = "it is not known whether the node needs maintenance: \(reason)"
         return Self(.unknown, code: "needed", text, fix: PlaybookPreflightResult.defaultFix)

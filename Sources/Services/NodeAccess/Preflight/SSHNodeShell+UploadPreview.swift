@@ -2,22 +2,23 @@ import Config
 import Execution
 import SSH
 
-/// A temporary folder on a node that shows preflight scripts the files which steps will upload. It has a link for each
-/// file, at the file's future path.
+/// A temporary folder on a node, in which preflight scripts can see the files that the steps will upload later. Inside
+/// this folder, each file has a symbolic link under the path at which the file will be installed.
 struct PreflightUploadSymlinkFolder {
     var folder: String
-    /// The staged files that were not on the node before, from the login folder.
+    /// The files that were newly uploaded to the node for the checks. Paths are relative to the login user's home
+    /// folder.
     var uploadedPaths: [String]
 }
 
 extension SSHNodeShell {
-    /// A script may have 96 KiB, and this many lines with long paths stay below that.
+    /// A script is limited to 96 KiB. This many lines stay below that, even with long paths.
     private static let maxLinesPerScript = 100
 
-    /// Stages the files of a job and links them.
+    /// Uploads the files of the job's steps to a staging folder on the node, and creates a folder of links to them.
     ///
-    /// - Returns: nil where the job has no files, or no checks that could look at them.
-    /// - Throws: ``UploadProblem`` for a file that is missing here or does not fit there.
+    /// - Returns: nil if the job has no files or no checks.
+    /// - Throws: ``UploadError`` for a file that is missing locally or does not fit on the node.
     func makeUploadPreview(for job: NodePreflightJob) async throws -> PreflightUploadSymlinkFolder? {
         var links: [String: String] = [:]
         var sent: [String] = []
@@ -43,7 +44,10 @@ extension SSHNodeShell {
             ? nil : PreflightUploadSymlinkFolder(folder: try await link(links, on: job.target), uploadedPaths: sent)
     }
 
-    /// - Parameter links: the staged file for each target. A file that is at its target already was not staged.
+    /// Creates a temporary folder on the node, with a symbolic link for each file.
+    ///
+    /// - Parameter links: for each target path, the path of the uploaded copy in the staging folder. A file that is
+    ///   already at its target has no such copy, so its link points to the target.
     /// - Returns: the new folder.
     private func link(_ links: [String: String], on node: NodeSSHTarget) async throws -> String {
         let make = #"mkdir -p .evenkeel; mktemp -d "$PWD/.evenkeel/preflight.XXXXXX""#
@@ -63,7 +67,8 @@ extension SSHNodeShell {
 
     func remove(_ preview: PreflightUploadSymlinkFolder, of job: NodePreflightJob) async throws {
         let paths = [preview.folder].filter { !$0.isEmpty } + (job.keepsUploads ? [] : preview.uploadedPaths)
-        // rmdir fails for a folder that still has staged files, which is right.
+        // Remove the staging folders only if they are empty. `rmdir` fails for a folder that still has uploaded files,
+        // and that failure is ignored.
         let folders = "rmdir \(RemoteScriptRenderer.quoted(".evenkeel/\(job.target.node)")) .evenkeel 2>/dev/null || :"
         let lines = paths.map { "rm -rf \(RemoteScriptRenderer.quoted($0))" } + [folders]
         try await run(lines, after: "", named: "remove the files", on: job.target)

@@ -2,19 +2,21 @@ package import Execution
 import Foundation
 import Support
 
-/// What frees the pods of a node without its machine, and keeps the record of that.
+/// The side effects that `DeadMachineController` needs: releasing the pods of a powered-off node so that they start
+/// elsewhere, and storing its own state.
 package protocol DeadMachineActions: HookNotificationSender {
-    /// Frees them if the machine is proven off.
+    /// Releases the node's pods, so that they can start elsewhere. Does so only if the command `offCheck` confirms that
+    /// the node's machine is powered off.
     ///
-    /// - Returns: what was done, in words.
-    /// - Throws: ``Ports/Objection`` that says why nothing was done.
+    /// - Returns: a description of what was done.
+    /// - Throws: `UserError` with the reason why nothing was done.
     func releasePods(node: String, offCheck: String) async throws -> String
-    /// Nil where there is none yet.
+    /// The stored state of `DeadMachineController`, as JSON. Nil if none is stored yet.
     func loadRecord() async throws -> String?
     func save(record: String) async throws
 }
 
-/// Frees pods by this program's own command.
+/// Releases pods by running `evenkeel drain` as a child process.
 package struct SubprocessDeadMachineActions: DeadMachineActions {
     private let program: AgentCommandRunner
     private let site: any ScheduledMaintenanceContext
@@ -25,7 +27,8 @@ package struct SubprocessDeadMachineActions: DeadMachineActions {
 
     package func releasePods(node: String, offCheck: String) async throws -> String {
         let result = try await program.run(["drain", node, "--off-check", offCheck] + program.options)
-        // A command that was stopped may have freed some pods.
+        // Throw `CancellationError` instead of an ordinary error. An ordinary error means that nothing was done, but a
+        // cancelled drain may have released some pods.
         try Task.checkCancellation()
         if let failure = result.failure { throw UserError(failure) }
         return result.output.trimmingCharacters(in: .newlines)

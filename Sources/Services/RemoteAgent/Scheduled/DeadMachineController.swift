@@ -4,14 +4,16 @@ import Execution
 import Foundation
 package import Support
 
-/// Frees the pods of dead machines, so that they start elsewhere: so many machines a day, and never those of a majority.
+/// Releases the pods of nodes whose machine is powered off, so that the pods start elsewhere. Handles only a limited
+/// number of nodes in 24 hours. Never moves the majority of the pods of a workload that needs a quorum.
 package struct DeadMachineController: Sendable {
-    /// What outlives the process and its pod. Older releases wrote `freed` and `told`.
+    /// The state that survives a restart of the process or its pod. Older versions wrote only the keys `freed` and
+    /// `told`.
     private struct PersistedState: Codable {
         struct ReleasedNode: Codable {
             var node: String
             var at: Instant
-            /// How many members each workload has lost that may need a majority of them.
+            /// For each workload that needs a quorum: how many of its pods ran on the node.
             var votingMembers: [String: Int]
 
             private enum CodingKeys: String, CodingKey {
@@ -21,9 +23,9 @@ package struct DeadMachineController: Sendable {
         }
 
         var released: [ReleasedNode] = []
-        /// By node: the last notice, which is not queued twice.
+        /// The last notification text for each node. It prevents queueing the same notification twice.
         var lastNotices: [String: String] = [:]
-        /// The notices that a hook has not taken yet.
+        /// The notifications that are not yet delivered to all of their hooks (webhooks or commands).
         var notices: [PendingHookNotification]?
 
         private enum CodingKeys: String, CodingKey {
@@ -51,9 +53,9 @@ package struct DeadMachineController: Sendable {
             ?? 0
     }
 
-    /// Frees what may be freed now, one node after another.
+    /// Releases the pods of dead nodes, one node after another, within the daily limit and the quorum limit.
     ///
-    /// - Parameter lockHolder: the holder of the cluster's lock; nil if the lock is free.
+    /// - Parameter lockHolder: the holder of Evenkeel's lock on the cluster. Nil if the lock is free.
     package mutating func reconcile(at cluster: Cluster, lockHolder: String? = nil) async throws {
         try await load()
         let now = time.now
@@ -78,13 +80,15 @@ package struct DeadMachineController: Sendable {
                 try await releasePods(released, node)
             }
         }
-        // The record is written before and after the delivery: a notice may come twice, and is never lost.
+        // Save the state before and after delivering the notifications. After a crash, a notification may be sent
+        // twice, but is never lost.
         try await save()
         await record.notices?.deliver(through: actions)
         try await save()
     }
 
-    /// The node is counted before it is freed, so the limits hold also if this process dies meanwhile.
+    /// Saves the node as released before releasing its pods. So the node counts toward the daily limit and the quorum
+    /// limit even if this process dies.
     private mutating func releasePods(_ released: PersistedState.ReleasedNode, _ node: Node) async throws {
         let before = record.released
         record.released = before.filter { $0.node != node.name } + [released]
@@ -98,7 +102,9 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// A kubelet writes its heartbeat into the Node only every five minutes, so the time counts from the change of Ready.
+    /// True if the node is not Ready and has been silent for at least `settings.after`. The silence starts at the last
+    /// heartbeat or at the change to NotReady, whichever is later. The heartbeat alone is not enough, because a kubelet
+    /// writes it to the Node only every five minutes.
     private func isUnresponsive(_ node: Node, at now: Instant) -> Bool {
         guard !node.ready, let since = [node.notReadySince, node.heartbeat].compactMap(\.self).max() else {
             return false
@@ -111,7 +117,8 @@ package struct DeadMachineController: Sendable {
         return Dictionary(voting.map { ("\($0)", 1) }, uniquingKeysWith: +)
     }
 
-    /// Members that were moved count for as long as their machine is away, or their workload lacks a member.
+    /// True if the quorum members that were released from a dead node must still be counted as lost. That is so while
+    /// the node is not Ready, or while their workload has too few members.
     private static func stillAffectsQuorum(_ released: PersistedState.ReleasedNode, in cluster: Cluster) -> Bool {
         if released.votingMembers.isEmpty { return false }
         if cluster.node(released.node)?.ready == false { return true }
@@ -119,7 +126,8 @@ package struct DeadMachineController: Sendable {
             guard released.votingMembers["\(workload)"] != nil, let all = cluster.quorumMemberCount(of: workload) else {
                 return false
             }
-            // A member on a silent node has not moved yet.
+            // Also count pods on nodes that are not Ready. Those pods have not been released yet, so they are not
+            // missing members.
             let placed = cluster.pods.count { pod in
                 pod.workload == workload && (pod.ready || pod.node.flatMap(cluster.node)?.ready == false)
             }
@@ -127,7 +135,8 @@ package struct DeadMachineController: Sendable {
         }
     }
 
-    /// Describes another claim on the node, such as a hold or the cluster's lock; nil if there is none.
+    /// Describes why the node must be left alone: it has a hold annotation, or another process has Evenkeel's lock on
+    /// the cluster. Nil if neither applies.
     private static func otherClaim(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
             return "it has the annotation \(MaintenanceHold.annotation)"
@@ -135,7 +144,8 @@ package struct DeadMachineController: Sendable {
         return lockHolder.map { "\($0) has the cluster's lock" }
     }
 
-    /// What the limits have against one node more; nil for nothing.
+    /// Describes the limit that releasing this node's pods would exceed: the nodes allowed in 24 hours, or the majority
+    /// of a quorum. Nil if no limit is exceeded.
     private func exceededLimit(by next: PersistedState.ReleasedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.perDay {
@@ -151,7 +161,7 @@ package struct DeadMachineController: Sendable {
         return nil
     }
 
-    /// What is still as it was has been queued.
+    /// Queues a notice, unless it is the same as the last one for this node.
     private mutating func notify(_ text: String, of node: Node) {
         guard record.lastNotices.updateValue(text, forKey: node.name) != text else { return }
         var notices = record.notices ?? []

@@ -2,26 +2,31 @@ import Config
 import Execution
 import Support
 
-/// Planning in an open window, and starting the run of that plan.
+/// Makes a plan while a maintenance window is open, and starts the run.
 ///
-/// The nodes take turns in rounds. A round may take several runs and several windows, and `served` has the nodes that are
-/// through with it. No node gets two turns in one window, whatever its `needed` says.
+/// One pass over all nodes may take several runs and several windows. The scheduler's record lists the nodes that are
+/// done in the current pass. No node is maintained twice in one window, even if the playbook's `needed` script still
+/// reports work for it.
 extension MaintenanceScheduler {
-    /// So many obstacles of one plan become notices. `evenkeel plan` shows all of them.
+    /// The maximum number of blocking findings of one plan that are sent as notifications. `evenkeel plan` shows all of
+    /// them.
     static let maxObstacles = 20
 
-    /// Whether the entry is due, and neither unreadable settings nor its last failure keep it waiting.
+    /// True if the scheduled maintenance may start now. It must be due, the settings must be readable, and the retry
+    /// delay after its last failure must have passed.
     func mayStart(_ entry: ScheduledMaintenance) -> Bool {
         isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsRetry(at: time.now) == true
     }
 
-    /// - Parameter waiting: a stopped run that keeps no node out of service. It is given up only if there is work to do.
+    /// - Parameter waiting: an earlier run that has stopped and has no node out of service. That run is aborted only if
+    ///   the new plan has work to do.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: RunSummary?) async throws {
         guard let window = record.open?[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
         let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
-        // Nodes that had their turn in an earlier window may need another one by now.
+        // Decide whether to start a new pass over all nodes after this one. Nodes that were done in an earlier
+        // maintenance window may need maintenance again.
         let startsNewRound =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
         if plan.nodes.isEmpty, startsNewRound {
@@ -40,7 +45,8 @@ extension MaintenanceScheduler {
             return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", notifies: true)
         }
         await saveAndDeliver()
-        // Planning takes time, in which a person may have changed their mind, or the window may have closed.
+        // Check again that the run may start. During planning, the user may have changed the settings or requested a
+        // pause, or the maintenance window may have closed.
         guard try await refreshState() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
             record.open?[entry.name]?.closing == window.closing, record.pause == nil
         else { return }
@@ -59,7 +65,7 @@ extension MaintenanceScheduler {
         record.open?[name]?.nodesLeft.subtract(plan.upToDate)
     }
 
-    /// Nothing is left that could be planned in this window.
+    /// Records that this scheduled maintenance has no more nodes to plan in the current maintenance window.
     mutating func finishWork(of name: String) {
         guard let window = record.open?[name] else { return }
         record.open?[name]?.isWorkDone = true
@@ -67,7 +73,8 @@ extension MaintenanceScheduler {
         if !window.hasNeededScript || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
     }
 
-    /// A node that still says that it is needed after its turn gets a notice, and no second turn.
+    /// Sends a notification for each node that was maintained in this maintenance window, but still needs maintenance
+    /// according to the playbook's `needed` script. Such a node is not maintained again in this window.
     private mutating func checkDoneNodes(
         of entry: ScheduledMaintenance,
         _ window: MaintenanceRecord.OpenWindow

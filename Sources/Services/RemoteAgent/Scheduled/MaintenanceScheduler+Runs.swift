@@ -2,20 +2,23 @@ import Execution
 import Rollout
 import Support
 
-/// What becomes of a run that is not over.
+/// Handles a run that has not ended.
 extension MaintenanceScheduler {
     enum UnfinishedRunResult {
-        /// Something was done or tried, after which more may be due.
+        /// The scheduler has tried to resume or abort the unfinished run. It must check again, because more work may be
+        /// due.
         case acted
-        /// No other run may begin.
+        /// The unfinished run stays as it is, and no other run may start.
         case blocksNewRuns
-        /// It only waits for its window, so the run of an entry that is due may take its place.
+        /// The unfinished run has no node out of service, and only waits until its maintenance may start again. Another
+        /// scheduled maintenance that is due may abort it and start its own run.
         case mayBeReplaced
     }
 
-    /// Moves a person's `evenkeel pause` into the record, which outlives the pod.
+    /// Moves a user's `evenkeel pause` request into the scheduler's record. Unlike the request file, the record
+    /// survives a replacement of Evenkeel's pod.
     ///
-    /// - Parameter run: the last run, if it is not over.
+    /// - Parameter run: the last run, if it has not ended.
     mutating func recordPauseRequest(of run: RunSummary?) async throws {
         if let pause = record.pause, run?.id != pause.run || run?.sessionCount != pause.sessionCount {
             record.pause = nil
@@ -24,7 +27,8 @@ extension MaintenanceScheduler {
         if let run {
             record.pause = MaintenanceRecord.IdleRunPauseRequest(run: run.id, sessionCount: run.sessionCount, who: who)
         } else {
-            // The pause came before the run had begun, or with its end. The next window starts as usual.
+            // There is no run to pause: the request came before a run started, or just as a run ended. Skip the current
+            // maintenance window instead. The next window starts as usual.
             for entry in entries where isDue(entry) && record.open?[entry.name]?.isWorkDone == false {
                 endWindow(of: entry.name, .skipped, "it was paused by \(who)")
             }
@@ -63,13 +67,15 @@ extension MaintenanceScheduler {
         return try await tryDiscard(run, as: "its entry has changed or is gone")
     }
 
-    /// Nil while the entries or the playbook cannot be read.
+    /// Whether the run still matches the settings of its scheduled maintenance. Nil if the settings or the playbook
+    /// cannot be read.
     private func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance?) async -> Bool? {
         guard let entry else { return areEntriesStale ? nil : false }
         return await tryOrLog { try await actions.isCurrent(run, for: entry) }
     }
 
-    /// Nodes are finished at any time, unless the run has left them at the closing because its policy is to pause then.
+    /// Resumes the run only to finish the nodes that are out of service, even outside a maintenance window. Exception:
+    /// if the policy has paused the run at the end of a window, the run waits for the next window.
     private mutating func finishOutNodes(
         of run: RunSummary,
         _ stop: RunSummary.StopCause,
@@ -98,11 +104,13 @@ extension MaintenanceScheduler {
         return .acted
     }
 
-    /// No node is out, so the run loses only its plan. Its entry plans again for the nodes that are left.
+    /// Aborts a run that has no node out of service. Only the run's plan is lost: the scheduler later makes a new plan
+    /// for the remaining nodes.
     mutating func discard(_ run: RunSummary, as reason: String) async throws {
         let name = run.conditions?.maintenance ?? Self.generalNoticeName
         actions.log("\(name): \(run.id) is given up, as \(reason)")
-        // Only an abort by a person ends the window, and the record must know the difference before the abort begins.
+        // An aborted run normally marks its maintenance window as skipped, but only an abort by a user should do that.
+        // So remove the run from the window's record, and save the record before aborting.
         if !run.isAborting { record.open?[name]?.run = nil }
         try await actions.save(record)
         try await actions.discard(run)
@@ -125,7 +133,8 @@ extension MaintenanceScheduler {
         return blockDueEntries(because: text, isPause: isPause)
     }
 
-    /// The entries that are due stay so: they start later in the same window if the cause goes away.
+    /// Records why the scheduled maintenances that are due cannot start. They stay due, and start later in the same
+    /// maintenance window if the cause goes away.
     @discardableResult
     mutating func blockDueEntries(because text: String, isPause: Bool = false) -> UnfinishedRunResult {
         for entry in entries where isDue(entry) {
@@ -135,7 +144,7 @@ extension MaintenanceScheduler {
         return .blocksNewRuns
     }
 
-    /// Adds what the last run has done since it was seen last to the open window of its entry.
+    /// Adds the run's progress since the last poll to the record of the maintenance window that is open for the run.
     mutating func recordProgress(for run: RunSummary?) {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
         record.lastRun = run.map(MaintenanceRecord.RunProgressAtLastPoll.init)
@@ -166,7 +175,7 @@ extension MaintenanceScheduler {
 }
 
 extension RunSummary {
-    /// The end of a notice.
+    /// A suffix for notices that lists the nodes that are out of service. Empty if there are none.
     var outOfServiceSuffix: String {
         cordonedNodes.isEmpty ? "" : "; out of service: \(cordonedNodes.joined(separator: ", "))"
     }

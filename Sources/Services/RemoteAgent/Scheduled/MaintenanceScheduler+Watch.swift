@@ -4,17 +4,18 @@ import Execution
 import Rollout
 import Support
 
-/// The watch over a run's process.
+/// Supervises the process of a run.
 extension MaintenanceScheduler {
-    /// How often the entries and the clock are read while a run is at work.
+    /// How often the scheduler checks the maintenance settings and the system clock during a run.
     private static let watchInterval: Duration = .seconds(5)
-    /// The clock counts as set if it has moved by more than this.
+    /// If the system clock is set forward or back by more than this during a run, the scheduler stops the run.
     private static let maxClockShift: Duration = .seconds(60)
 
-    /// Lets a process work on a run, and stops it when its entry no longer holds.
+    /// Calls `work`, which executes a run in a child process. Stops the run if its scheduled maintenance is paused,
+    /// changed or removed in the settings.
     ///
-    /// - Parameter entry: nil where the run only finishes the nodes that are out.
-    /// - Throws: why the process has not taken the run up.
+    /// - Parameter entry: the scheduled maintenance. Nil if the run only finishes the nodes that are out of service.
+    /// - Throws: the reason why the process did not start or resume the run.
     mutating func superviseRun(
         _ entry: ScheduledMaintenance?,
         _ work: @escaping @Sendable () async throws -> Void
@@ -39,14 +40,14 @@ extension MaintenanceScheduler {
         let now = time.now
         switch run.state {
         case .stopped(.crash): record.open?[name]?.retry.postpone(from: now, isFirstFree: true)
-        // The run has done what fits into this window.
+        // The run has stopped because no more work fits into the maintenance window. Record the window's result.
         case .stopped(.window):
             endWindow(of: name, .failed, "\(run.id): \(run.reason)", notifies: window.nodesDone.isEmpty)
         default: record.open?[name]?.retry = nil
         }
     }
 
-    /// - Returns: whether the run was stopped from here.
+    /// - Returns: true if this method stopped the run.
     private func watch(
         _ entry: ScheduledMaintenance?,
         during work: @escaping @Sendable () async throws -> Void
@@ -76,11 +77,13 @@ extension MaintenanceScheduler {
         _ shift: Duration,
         _ nextOpening: Instant?
     ) async -> String? {
-        // The run counts on from the clock as it was at its start.
+        // Stop the run if the system clock was set. The run reads that clock only at its start and then adds the
+        // elapsed time, so it would not notice the change.
         if max(actions.clockShift - shift, shift - actions.clockShift) > Self.maxClockShift {
             return "the clock was set"
         }
-        // A run may wait that long for a gate or a step, and knows nothing of the days in `skip`.
+        // Stop a run that lasts until the next maintenance window, for example because it waits for a health check or a
+        // step. The run does not know whether the `skip` setting excludes that window's date.
         if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
@@ -89,7 +92,9 @@ extension MaintenanceScheduler {
         return current.isSame(as: entry) ? nil : "its entry has changed"
     }
 
-    /// An editor may be writing the settings. If they stay unreadable, a person may have tried to pause the entry.
+    /// Reads the scheduled maintenances, and retries once, because an editor may be saving the settings file. If the
+    /// file stays unreadable, the caller stops the run. The user's broken edit may have been an attempt to pause the
+    /// maintenance.
     private func entriesRetryingOnce() async throws -> [ScheduledMaintenance] {
         do { return try await actions.entries() } catch  where !(error is AgentOrderRejectedError) {
             DebugLog.dropped(error)

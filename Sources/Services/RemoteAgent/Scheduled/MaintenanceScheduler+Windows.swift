@@ -4,17 +4,18 @@ import Execution
 import Rollout
 import Support
 
-/// Every window of every entry gets one outcome.
+/// Records exactly one result for each maintenance window of each scheduled maintenance.
 extension MaintenanceScheduler {
-    /// The record keeps this many outcomes.
+    /// How many results of past maintenance windows the scheduler keeps.
     private static let maxOutcomes = 60
 
-    /// Whether the entry's window is open, has no outcome yet, and the entry is not paused.
+    /// True if the scheduled maintenance is not paused, and its maintenance window is open and has no result yet.
     func isDue(_ entry: ScheduledMaintenance) -> Bool {
         openEntries.contains(entry.name) && record.open?[entry.name] != nil && !entry.entry.isPaused
     }
 
-    /// Entries with nothing but their windows, for a process that has never been able to read the real ones.
+    /// Rebuilds the scheduled maintenances from the scheduler's saved state, with only their names and maintenance
+    /// windows. Used if this process has never been able to read the settings.
     func entriesOfRecord() -> [ScheduledMaintenance] {
         (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
             var entry = ScheduledMaintenanceSettings(name: name, playbook: "")
@@ -23,7 +24,7 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// Gives an outcome to the windows that have closed, and notes those that have opened.
+    /// Records a result for each maintenance window that has closed, and records the windows that have opened.
     mutating func updateWindows() {
         let now = time.now
         for name in (record.windows ?? [:]).keys.sorted() where !entries.contains(where: { $0.name == name }) {
@@ -37,7 +38,8 @@ extension MaintenanceScheduler {
         for entry in entries {
             let closing = entry.schedule.closing(after: now)
             applyWindowChanges(of: entry, closing: closing, at: now)
-            // A window that never closes has its end a day later each day, and so gets an outcome each day.
+            // Also end the recorded maintenance window if its computed closing time has changed. For a window that is
+            // always open, that time moves forward once a day. So such a window gets one result each day.
             if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
@@ -51,7 +53,8 @@ extension MaintenanceScheduler {
         }
     }
 
-    /// New windows count from now on. One that is open by the old and by the new settings only gets another end.
+    /// Applies changed maintenance window settings, from now on and not to the past. If a window is open now under both
+    /// the old and the new settings, only its closing time changes.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
         guard record.windows?[entry.name] != windows else { return }
@@ -67,7 +70,8 @@ extension MaintenanceScheduler {
         if record.open?[name] == nil {
             if record.done[name] == closing { return }
             record.open.set(MaintenanceRecord.OpenWindow(closing: closing), for: name)
-            // What still holds is told again in each window that it costs.
+            // Forget which notifications were sent, so that a lasting problem is reported again in each maintenance
+            // window.
             record.sentNotifications[name] = nil
         }
         openEntries.insert(name)
@@ -76,11 +80,13 @@ extension MaintenanceScheduler {
         if let day = entry.skippedDay(at: now) { endWindow(of: name, .skipped, "\(day) is in `skip`") }
     }
 
-    /// Windows pass unseen while the service is down, or while another entry's run takes all of their time.
+    /// Records the maintenance windows that were missed because the scheduler was down, or busy with the run of another
+    /// maintenance.
     ///
-    /// - Returns: when the entry's next window opens.
+    /// - Returns: when the next window of `entry` opens.
     private mutating func endMissedWindows(of entry: ScheduledMaintenance, at now: Instant) -> Instant? {
-        // The clock may have been set back, or forward from 1970.
+        // Limit where the search for missed maintenance windows starts: not in the future, and at most `lookback` ago.
+        // The clock may have been set back, or may have jumped forward from 1970.
         var cursor = max(
             min(record.accountedUntil?[entry.name] ?? now, now),
             now + (.zero - ScheduledMaintenance.lookback)
@@ -115,7 +121,7 @@ extension MaintenanceScheduler {
         endWindow(of: name, window.isPaused ? .skipped : .failed, text, notifies: notifies)
     }
 
-    /// All is done that can be done in this window.
+    /// Records the result of a maintenance window in which all possible work is done.
     mutating func endWindow(ofFinished name: String) {
         guard let window = record.open?[name] else { return }
         let done = "\(window.nodesDone.count.counted("node")) done"
@@ -130,9 +136,11 @@ extension MaintenanceScheduler {
     }
 
     /// - Parameters:
-    ///   - result: a window in which nodes were done is `partlyDone` in place of `skipped` or `failed`.
-    ///   - tells: the hooks for `blocked` have not heard of the cause yet.
-    ///   - isFinal: the result stands also if nodes were done.
+    ///   - result: the result of the maintenance window. `skipped` and `failed` become `partlyDone` if any node was
+    ///     finished.
+    ///   - notifies: if true, `text` is also sent to the hooks for the `blocked` event. Pass false if they already know
+    ///     the cause.
+    ///   - isFinal: true to keep `result` even if nodes were finished.
     mutating func endWindow(
         of name: String,
         _ result: MaintenanceWindowOutcome.Result,
@@ -168,7 +176,8 @@ extension MaintenanceScheduler {
 }
 
 extension Optional {
-    /// The tables of the record are optional, because older releases did not write them.
+    /// Sets a value, and creates the dictionary if needed. The record's dictionaries are optional, because older
+    /// versions did not write them.
     mutating func set<Value>(_ value: Value, for name: String) where Wrapped == [String: Value] {
         if self == nil { self = [:] }
         self?[name] = value

@@ -4,43 +4,46 @@ import Execution
 import Rollout
 package import Support
 
-/// Does the maintenance of a site window after window, so that nobody has to be there.
+/// Runs scheduled maintenance unattended, in one maintenance window after another.
 ///
-/// Three rules hold. A run carries its own terms and says who stopped it. No run sleeps into the next window, and clock,
-/// settings and orders are read again before anything starts. Every window ends with one recorded outcome.
+/// Each run stores its own parameters and the reason why it stopped. A run does not sleep until the next window: it
+/// stops, and the scheduler resumes it. Before anything starts, the scheduler reads the clock, the settings and the
+/// signed orders again. Every window ends with one recorded result.
 ///
-/// It may be killed at any point: all that it knows is in its record and in that of the run.
+/// The process may be killed at any time, because the scheduler and the run save all their state.
 package struct MaintenanceScheduler: Sendable {
-    /// The longest time between two looks.
+    /// The maximum time between two polls.
     package static let pollInterval: Duration = .seconds(60)
 
-    /// Notices that concern no single entry have this name. No entry can have it, as it has a space.
+    /// The name that a notification shows if it is not about one specific scheduled maintenance.
     static let generalNoticeName = "unattended maintenance"
 
     let actions: any ScheduledMaintenanceActions
     let time: any WallClock
     var record = MaintenanceRecord()
     private var isLoaded = false
-    /// The entries as they were read last. Their windows still need an outcome while the settings cannot be read.
+    /// The scheduled maintenances from the last successful read of the settings. While the settings are unreadable,
+    /// this list is used to record a result for each maintenance window.
     private(set) var entries: [ScheduledMaintenance] = []
-    /// Nothing starts by entries that could not be read again.
+    /// True if the last attempt to read the scheduled maintenances failed. No new run starts while this is true.
     private(set) var areEntriesStale = false
-    /// The names of the entries whose windows were open at the last reading of the clock.
+    /// The names of the scheduled maintenances whose maintenance window was open at the last check.
     var openEntries: Set<String> = []
-    /// When the next window of any entry opens.
+    /// When the next maintenance window of any scheduled maintenance opens.
     package internal(set) var nextOpening: Instant?
-    /// Why the last look could not do all that was due; nil where it could.
+    /// The reason why the last poll could not do all due work. Nil after success.
     package private(set) var failure: String?
 
-    /// - Parameter time: must follow the machine's clock when that is set.
+    /// - Parameter time: must follow changes of the system clock.
     package init(_ actions: any ScheduledMaintenanceActions, time: any WallClock) {
         (self.actions, self.time) = (actions, time)
     }
 
-    /// Does what is due now, one thing after another. Failures become notices and outcomes.
+    /// Does all maintenance that is due now, in sequence. A failure is not thrown: it is sent as a notification and
+    /// recorded in the result of the maintenance window.
     ///
-    /// - Returns: when the next thing is due if nothing changes. Settings, clock and runs may change at any time, so the
-    ///   next look must come after ``interval`` at the latest.
+    /// - Returns: when the next work is due. Call again after ``pollInterval`` at the latest, because settings, clock
+    ///   and runs may change.
     /// - Throws: `CancellationError`.
     package mutating func reconcile() async throws -> Instant {
         failure = nil
@@ -60,7 +63,7 @@ package struct MaintenanceScheduler: Sendable {
         }
     }
 
-    /// - Returns: whether it has done something after which more may be due.
+    /// - Returns: true if an action was taken, so that more work may be due.
     private mutating func step() async throws -> Bool {
         let run = try await refreshState()
         if let run {
@@ -77,9 +80,9 @@ package struct MaintenanceScheduler: Sendable {
 
     // MARK: Reading
 
-    /// Reads the entries, the last run and the clock, and brings the record up to date with them.
+    /// Reads the scheduled maintenances, the last run and the clock, and updates the scheduler's state.
     ///
-    /// - Returns: the last run, if it is not over.
+    /// - Returns: the last run, if it has not ended.
     mutating func refreshState() async throws -> RunSummary? {
         try await loadRecord()
         let readError = try await readEntries()
@@ -97,7 +100,8 @@ package struct MaintenanceScheduler: Sendable {
             }
             throw error
         }
-        // What a run has done belongs to the window in which it began, also if that has closed since.
+        // Record the run's progress before ending expired maintenance windows. The progress belongs to the window in
+        // which the run started, even if that window is now over.
         recordProgress(for: last)
         updateWindows()
         if let readError { recordFailure(readError) } else { record.sentNotifications[Self.generalNoticeName] = nil }
@@ -107,7 +111,8 @@ package struct MaintenanceScheduler: Sendable {
         return run
     }
 
-    /// Without the record no window gets an outcome, as it may have one already. Those that pass meanwhile get it later.
+    /// Loads the scheduler's saved state, once. Until that succeeds, no result is recorded for any maintenance window,
+    /// because the saved state may already have one. Windows that pass in the meantime get their results later.
     private mutating func loadRecord() async throws {
         if isLoaded { return }
         do {
@@ -122,7 +127,7 @@ package struct MaintenanceScheduler: Sendable {
         }
     }
 
-    /// - Returns: why they cannot be read; nil where they can.
+    /// - Returns: the reason why the scheduled maintenances cannot be read. Nil on success.
     private mutating func readEntries() async throws -> String? {
         do {
             (entries, areEntriesStale) = (try await actions.entries(), false)
@@ -142,7 +147,7 @@ package struct MaintenanceScheduler: Sendable {
 
     // MARK: Failures and notices
 
-    /// A failure costs the windows that are open. Between windows it costs nothing, and only the log has it.
+    /// Records a failure for every scheduled maintenance that is due now. If none is due, only logs the failure.
     private mutating func recordFailure(_ text: String) {
         failure = text
         let due = entries.filter(isDue)
@@ -150,7 +155,7 @@ package struct MaintenanceScheduler: Sendable {
         for entry in due { recordStartFailure(text, of: entry.name) }
     }
 
-    /// The entry is tried again after a pause, in which the others have their turn.
+    /// Records a failure of one scheduled maintenance, and delays its retry so that other maintenances can run.
     ///
     /// - Throws: `CancellationError`.
     mutating func recordFailure(_ error: any Error, of entry: ScheduledMaintenance) throws {
@@ -161,7 +166,8 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[entry.name]?.retry.postpone(from: now)
     }
 
-    /// The same for the finishing or giving up of a run, which is tried also between windows.
+    /// Records a failure to finish or abort a run, and delays the retry. The retry happens even if no maintenance
+    /// window is open.
     mutating func recordFailure(_ error: any Error, of run: RunSummary) throws {
         try Task.checkCancellation()
         failure = "\(error)"
@@ -179,9 +185,10 @@ package struct MaintenanceScheduler: Sendable {
         record.open?[name]?.problem = text
     }
 
-    /// Sends a notice to the hooks for `blocked`, once until the entry's next window opens.
+    /// Sends a notification to the hooks for the `blocked` event. The same notification is not sent again until the
+    /// next maintenance window opens.
     ///
-    /// - Parameter key: stands for a text that may differ each time, for example by a port.
+    /// - Parameter key: identifies duplicates if the text varies, for example because it contains a port number.
     mutating func notifyBlocked(_ text: String, of name: String, once key: String? = nil) {
         guard record.sentNotifications[name, default: []].insert(key ?? text.truncatedForRecord).inserted else {
             return
@@ -196,7 +203,8 @@ package struct MaintenanceScheduler: Sendable {
         record.notices = notices
     }
 
-    /// The record is written before and after the delivery: a notice may come twice, and is never lost.
+    /// Delivers the queued notifications, and saves the scheduler's state before and after that. After a crash, a
+    /// notification may be sent twice, but is never lost.
     mutating func saveAndDeliver() async {
         await save()
         guard var notices = record.notices else { return }
@@ -206,7 +214,7 @@ package struct MaintenanceScheduler: Sendable {
     }
 
     private mutating func save() async {
-        // A record that could not be read must not be replaced by an empty one.
+        // Do not save if the stored state could not be read. Saving would overwrite it with an empty state.
         guard isLoaded else { return }
         do { try await actions.save(record) } catch  where !Task.isCancelled {
             let text = "its record cannot be written: \(error)"
@@ -214,21 +222,23 @@ package struct MaintenanceScheduler: Sendable {
             for entry in entries where isDue(entry) { notifyBlocked(text, of: entry.name, once: "record") }
         } catch {
             DebugLog.dropped(error)
-            // The next process finds the same run and the same windows, and comes to the same record.
+            // The task was cancelled, so the state is not saved. This is harmless: the next process rebuilds the state
+            // from the last run and the maintenance windows.
         }
     }
 }
 
 extension MaintenanceRecord.RetryBackoff? {
-    /// The pause after repeated failures doubles up to this.
+    /// The retry delay doubles after each failure, up to this limit.
     private static var maxRetryDelay: Duration { .seconds(600) }
 
-    /// A clock that was set back does not make the pause longer.
+    /// True if the retry delay has passed. Also true if the retry time is more than `maxRetryDelay` ahead, which means
+    /// that the clock was set back.
     func allowsRetry(at now: Instant) -> Bool {
         map { $0.notBefore <= now || $0.notBefore > now + Self.maxRetryDelay } ?? true
     }
 
-    /// - Parameter isFirstFree: the first failure is tried again at once.
+    /// - Parameter isFirstFree: if true, the first failure is retried without a delay.
     mutating func postpone(from now: Instant, isFirstFree: Bool = false) {
         let failures = (self?.failures ?? 0) + 1
         let pause = Swift.min(

@@ -1,8 +1,10 @@
 package import Execution
 
-/// Notices stay in a queue until every hook that listens has taken them.
+/// A queue of notifications. A notification stays in the queue until it is delivered to every hook (webhook or command)
+/// that subscribes to its event.
 extension [PendingHookNotification] {
-    /// The oldest notices are dropped beyond this, as the record must fit into a ConfigMap.
+    /// The maximum length of the queue. The oldest notifications are dropped, because the queue is saved in a
+    /// ConfigMap, which has a size limit.
     private static var maxCount: Int { 100 }
 
     /// Writes the notice to the log, and queues it for the hooks that listen.
@@ -14,8 +16,9 @@ extension [PendingHookNotification] {
         if !notice.waitingHooks.isEmpty { self = Array((self + [notice]).suffix(Self.maxCount)) }
     }
 
-    /// Tries each hook until it fails once, so that it gets its notices in order. A notice for a hook that was removed or
-    /// changed goes to the present ones.
+    /// Delivers the queued notifications. After a hook fails once, its later notifications also stay queued, so that
+    /// they arrive in order. If a hook was removed or changed in the settings, its notifications go to the hooks that
+    /// are configured now.
     package mutating func deliver(through channel: some HookNotificationSender) async {
         var failed: Set<String> = []
         for index in indices {
@@ -34,6 +37,6 @@ extension [PendingHookNotification] {
 }
 
 extension String {
-    /// A text for the record, which must fit into a ConfigMap.
+    /// The first 2,000 characters. The record that stores the text must fit into a ConfigMap.
     var truncatedForRecord: String { utf8.count <= 2_000 ? self : String(prefix(2_000)) }
 }

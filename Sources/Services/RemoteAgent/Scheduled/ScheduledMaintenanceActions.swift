@@ -3,101 +3,110 @@ package import Config
 package import Execution
 package import Rollout
 
-/// An entry under `maintenance`, with the windows that hold for it.
+/// One entry of the `maintenance` list in the settings, with the schedule of its maintenance windows.
 package struct ScheduledMaintenance: Hashable, Sendable {
-    /// Its `windows` are the site's where it has none of its own.
+    /// The settings of this maintenance. If they define no maintenance windows, `entry.windows` is filled from the
+    /// top-level `windows` setting.
     package var entry: ScheduledMaintenanceSettings
     package var schedule: WindowSchedule
-    /// The serial number of the standing order that has it; nil for an entry of the settings file.
+    /// The serial number of the signed order that has set up this maintenance. Nil if the maintenance comes from the
+    /// settings file.
     package var order: Int?
 
     package init(_ entry: ScheduledMaintenanceSettings, _ schedule: WindowSchedule, order: Int? = nil) {
         (self.entry, self.schedule, self.order) = (entry, schedule, order)
     }
 
-    /// So far back the windows are right, also across a change of summer time.
+    /// How far into the past the computed maintenance windows are correct, including changes of daylight saving time.
     static let lookback: Duration = .seconds(360 * 86_400)
 
-    /// - Throws: ``Ports/Objection`` for an unknown time zone.
+    /// - Throws: `UserError` for an unknown time zone.
     init(_ entry: ScheduledMaintenanceSettings, order: Int? = nil, at now: Instant) throws {
         self.init(entry, try WindowSchedule(entry.windows, from: now + (.zero - Self.lookback)), order: order)
     }
 
     var name: String { entry.name }
 
-    /// The schedules are not compared, as they depend on when they were made.
+    /// True if both have the same settings and come from the same signed order, if any. Does not compare `schedule`,
+    /// because its value depends on when it was computed.
     func isSame(as other: ScheduledMaintenance) -> Bool { entry == other.entry && order == other.order }
 
-    /// The day of the moment, if it is in `skip`.
+    /// The date of `moment`, if the `skip` setting excludes that date from maintenance. Otherwise nil.
     func skippedDay(at moment: Instant) -> String? {
         entry.skippedDays.isEmpty ? nil : entry.skippedDays.intersection([schedule.day(of: moment)]).first
     }
 }
 
-/// What a plan would do now.
+/// A summary of the plan for a scheduled maintenance.
 package struct MaintenancePlanSummary: Hashable, Sendable {
     package var nodes: [String]
-    /// What keeps nodes in service, each with its fix.
+    /// The findings that keep nodes from being drained, each as a text with advice on how to solve it.
     package var obstacles: [String]
-    /// The nodes that these obstacles keep in service.
+    /// The nodes that cannot be drained because of the findings in `obstacles`.
     package var blockedNodes: [String] = []
-    /// The nodes that need nothing.
+    /// The nodes that need no maintenance.
     package var upToDate: [String] = []
-    /// No machine has answered, so nothing is known. Another try may succeed.
+    /// True if the plan is empty and checks over SSH could not run, so the state of the nodes is unknown. Planning
+    /// again may succeed.
     package var isUnknown = false
-    /// Other nodes are left for a plan of their own, after this one.
+    /// True if the plan leaves out nodes that need a second plan afterwards, such as the node on which Evenkeel's own
+    /// pod runs.
     package var hasMoreParts = false
-    /// The playbook has `needed`, so the plan has only the nodes that say that they need it.
+    /// True if the playbook has a `needed` script, so the plan contains only the nodes that need maintenance.
     package var usesNeededScript = false
 
     package init(nodes: [String], obstacles: [String]) { (self.nodes, self.obstacles) = (nodes, obstacles) }
 }
 
-/// Brings notices to hooks. Each hook has a key that stays the same from one process to the next.
+/// Delivers notifications to hooks (webhooks or commands from the settings). Each hook is identified by a key that
+/// stays the same across restarts.
 package protocol HookNotificationSender: Sendable {
     /// The keys of the hooks that listen for this event.
     func hooks(for event: String) -> [String]
-    /// - Returns: whether the hook has taken the notice.
+    /// - Returns: true if the hook accepted the notice.
     func deliver(_ notice: PendingHookNotification, to hook: String) async -> Bool
     /// Writes a line to the service's log.
     func log(_ text: String)
 }
 
-/// All that ``StandingMaintenance`` needs of the world. Nothing is cached: each call reads anew.
+/// All input and output of ``MaintenanceScheduler``. Nothing is cached: each call reads again.
 package protocol ScheduledMaintenanceActions: HookNotificationSender {
-    /// The entries of the settings, or of the standing order if enough people who may sign now have signed it.
+    /// The scheduled maintenances. They come from the settings file or, for the agent, from a signed order that still
+    /// has enough valid signatures.
     func entries() async throws -> [ScheduledMaintenance]
     func loadRecord() async throws -> MaintenanceRecord
-    /// Is called at the end of each look too, so the tool may repeat a write that has failed.
+    /// Stores the scheduler's state. The scheduler also calls this at the end of each poll, so a failed write is
+    /// retried.
     func save(_ record: MaintenanceRecord) async throws
-    /// Shows that the service is alive.
+    /// Records the time of a poll, to show that the service is alive.
     func recordPoll(at now: Instant)
-    /// How far the machine's clock has been set since this process began.
+    /// How far the system clock has been changed since this process started.
     var clockShift: Duration { get }
 
-    /// The cluster's last run. For a run of an older release, `terms` names the entry whose plan it has.
+    /// The cluster's last run. Older Evenkeel versions did not record which scheduled maintenance started a run. For
+    /// such a run, the maintenance is found by comparing plans.
     func lastRun() async throws -> RunSummary?
-    /// Whether the last run has the playbook and the inputs that the entry has now.
+    /// Whether the run uses the same playbook and inputs that the scheduled maintenance `entry` has now.
     func isCurrent(_ run: RunSummary, for entry: ScheduledMaintenance) async throws -> Bool
-    /// Who has run `evenkeel pause` since the request was last cleared.
+    /// The name of the requester of a pending `evenkeel pause`. Nil if there is none.
     var pauseRequest: String? { get }
     func clearPauseRequest() throws
 
-    /// Plans for the nodes that need the maintenance.
+    /// Makes a plan for the nodes that need the maintenance.
     ///
-    /// - Parameter served: nodes that have had their turn.
+    /// - Parameter finishedNodes: the nodes to leave out, because an earlier run has already handled them.
     func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
-    /// Carries out what was planned last, and returns when its process has ended. Cancelling it stops the run safely, in
-    /// the name of the service.
+    /// Runs the plan that `plan` made last, and returns when the run's process has exited. Cancelling the task stops
+    /// the run safely. The stop is then recorded as caused by the scheduler, not by a user.
     ///
-    /// - Throws: why the process has failed. The run's own record says whether it had begun.
+    /// - Throws: the failure of the process. Use `lastRun` to find out whether the run had started.
     func run(_ entry: ScheduledMaintenance) async throws
-    /// Continues the last run in the same way.
+    /// Resumes the last run. Returns, throws and handles cancellation like `run`.
     ///
     /// - Parameters:
-    ///   - entry: nil where the entry is gone.
-    ///   - startsWaves: false only finishes the nodes that are out of service.
+    ///   - entry: the scheduled maintenance that started the run. Nil if it no longer exists.
+    ///   - startsWaves: if false, the run starts no new wave, and only finishes the nodes that are out of service.
     func resume(_ run: RunSummary, of entry: ScheduledMaintenance?, startsWaves: Bool) async throws
-    /// Gives up a stopped run that keeps no node out of service.
+    /// Aborts a stopped run that has no node out of service.
     func discard(_ run: RunSummary) async throws
 }

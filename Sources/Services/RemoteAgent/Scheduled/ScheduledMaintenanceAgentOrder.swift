@@ -4,14 +4,16 @@ import Foundation
 package import Planning
 import Support
 
-/// A maintenance that a site does in each of its windows, until another order revokes it.
+/// The content of a standing order: a signed order to run maintenance in each maintenance window, until another order
+/// revokes it.
 package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
-    /// A settings file's text that has `maintenance` and nothing else.
+    /// The text of a settings file that contains only `maintenance`.
     package let settings: String
     /// The texts of the playbooks, by the names that the settings use for them.
     private var playbooks: [String: String] = [:]
 
-    /// - Throws: ``Ports/Objection`` where the file has other settings, or a playbook is missing, wrong, or cannot run so.
+    /// - Throws: `UserError` if the file has settings other than `maintenance`. Also if a playbook is missing, invalid
+    ///   or unsuitable for unattended runs at a remote site.
     package init(file: String) throws {
         settings = try Self.text(of: file)
         let folder = URL(fileURLWithPath: file).deletingLastPathComponent().path
@@ -22,7 +24,7 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         }
     }
 
-    /// Refuses what would fail in each window.
+    /// Rejects a maintenance entry whose settings would make it fail in every maintenance window.
     private func validate(_ entry: ScheduledMaintenanceSettings, of file: String) throws {
         let (place, playbook) = ("\(file): maintenance \(entry.name)", try playbook(of: entry))
         let purposes = playbook.requires.purposes
@@ -48,7 +50,7 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         try Playbook.load(file: entry.playbook, text: playbooks[entry.playbook] ?? "")
     }
 
-    /// The files and folders that the playbook sends to the nodes. An input without a value names none.
+    /// The files and folders that the playbook uploads. Omits paths that are empty because an input has no value.
     private static func uploads(of playbook: Playbook, _ entry: ScheduledMaintenanceSettings) throws -> [String] {
         let secrets = Dictionary(uniqueKeysWithValues: playbook.secretInputs.map { ($0, "") })
         let inputs = try playbook.resolveInputs(given: entry.inputs.merging(secrets) { $1 })
@@ -59,18 +61,20 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         }
     }
 
-    /// The files that the site itself must have, sorted.
+    /// The files that must already exist at the site, sorted.
     package func requiredSiteFiles() throws -> [String] {
         Set(try entries(named: "its settings").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
-    /// A selector with a label of an anonymous snapshot chooses no node at the site, or with `!=` all of them.
+    /// Rejects node selectors with a made-up label from an anonymized snapshot. The real nodes do not have that label.
+    /// So the selector would match no node, or with `!=` all nodes.
     ///
-    /// - Parameter isReplacement: whether a word stands for another one in a snapshot of the site.
-    /// - Throws: ``Ports/Objection`` for such a selector.
+    /// - Parameter isReplacement: true if a word is a made-up name in a snapshot of the site.
+    /// - Throws: `UserError` for such a selector.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
         for entry in try entries(named: "its settings") {
-            // A replacement is some letters and at least three digits, and is never a true word of the same cluster.
+            // A made-up name in an anonymized snapshot consists of letters and at least three digits. It never equals a
+            // word that the real cluster uses.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
             guard let word = try words.first(where: isReplacement) else { continue }
             throw UserError(
@@ -80,7 +84,7 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         }
     }
 
-    /// An anonymous snapshot replaces labels word by word.
+    /// Splits a label into words, because an anonymous snapshot replaces each word separately.
     package static func words(in label: String) -> [String] {
         label.split { !$0.isLetter && !$0.isNumber }.map(String.init)
     }
@@ -102,16 +106,16 @@ package struct ScheduledMaintenanceAgentOrder: Hashable, Sendable, Codable {
         return entries
     }
 
-    /// Each entry with its playbook, for people who sign the order.
+    /// The playbook and the inputs of each entry, for review by the signers.
     package func playbooks(named file: String) throws -> [AttachedPlaybook] {
         try entries(named: file).map { entry in
             AttachedPlaybook(file: entry.playbook, text: playbooks[entry.playbook] ?? "", inputs: entry.inputs)
         }
     }
 
-    /// What the site is to do, as its own settings would have it.
+    /// Writes the playbooks to files, and returns entries that refer to these files.
     ///
-    /// - Parameter folder: gets the playbooks.
+    /// - Parameter folder: the folder for the playbooks.
     func writePlaybooks(to folder: String) throws -> [ScheduledMaintenanceSettings] {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         return try entries(named: "its settings").map { entry in

@@ -4,13 +4,14 @@ package import Execution
 package import Planning
 import Support
 
-/// The cluster's last run, with what ``ProgramMaintenance`` needs to continue it.
+/// The cluster's last run, with the data that ``SubprocessMaintenanceActions`` needs to resume it.
 package struct RecordedRun: Sendable {
     package var summary: RunSummary
     package var playbook: AttachedPlaybook?
-    /// The text of its plan file.
+    /// The text of the run's plan file.
     package var plan: String
-    /// This machine's journal has its latest state. If not, it must be taken over from the cluster's copy.
+    /// True if the journal on this computer has the run's latest state. Otherwise the run must be resumed from the copy
+    /// of its state that is stored in the cluster.
     package var isLocal: Bool
 
     package init(summary: RunSummary, playbook: AttachedPlaybook?, plan: String, isLocal: Bool) {
@@ -18,28 +19,31 @@ package struct RecordedRun: Sendable {
     }
 }
 
-/// What unattended maintenance needs of its site, for `evenkeel maintain` and the agent alike.
+/// The settings, records and hooks that scheduled maintenance needs, in both `evenkeel maintain` and the agent.
 package protocol ScheduledMaintenanceContext: HookNotificationSender {
-    /// Reads the settings file anew.
+    /// Reads the settings file again.
     func settings() throws -> Settings
     /// See ``Planning/AttachedPlaybook/digest``.
     func digest(of playbook: AttachedPlaybook) -> String
     func lastRun() async throws -> RecordedRun?
-    /// Reads a record from the state folder. A new pod reads it from the cluster.
+    /// Reads a state file of the scheduler from the state folder. If Evenkeel runs in a newly started pod, reads the
+    /// copy in the cluster instead.
     ///
-    /// - Parameter name: that of its file in ``Execution/MaintenanceFiles/folder``.
+    /// - Parameter name: the name of the file in ``Execution/ScheduledMaintenanceStateFiles/folder``.
     func record(named name: String) async throws -> String?
-    /// Writes a record to the state folder, and in a pod to the cluster too.
+    /// Writes a state file of the scheduler to the state folder. If Evenkeel runs in a pod, also stores a copy in the
+    /// cluster.
     func store(_ text: String, named name: String) async throws
 }
 
 extension Settings {
-    /// Each entry with its own windows, or else with those of these settings.
+    /// Computes the schedule of each maintenance entry. An entry without its own maintenance windows uses the top-level
+    /// `windows` setting.
     ///
     /// - Parameters:
-    ///   - source: where the entries stand, for people.
-    ///   - now: around which the clocks of the windows' zones are known.
-    /// - Throws: ``Ports/Objection`` for an entry without a window.
+    ///   - source: where the entries come from, for error messages.
+    ///   - now: the time around which the time zone offsets are computed.
+    /// - Throws: `UserError` for an entry without any window.
     package func schedule(
         _ entries: [ScheduledMaintenanceSettings],
         of source: String,

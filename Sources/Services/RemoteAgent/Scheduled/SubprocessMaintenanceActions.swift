@@ -6,7 +6,7 @@ import Planning
 import Rollout
 import Support
 
-/// Carries unattended maintenance out by this program's own commands, so that each run is one like any other.
+/// Executes scheduled maintenance by running Evenkeel commands as child processes, so that its runs are ordinary runs.
 package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
     package typealias EntryLoader = @Sendable () async throws -> [ScheduledMaintenance]
 
@@ -16,7 +16,7 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
 
     private static let recordName = "record.json"
 
-    /// - Parameter entries: reads what is to be done, each time anew.
+    /// - Parameter entries: loads the current entries. It is called again each time they are needed.
     package init(_ program: AgentCommandRunner, _ site: any ScheduledMaintenanceContext, entries: @escaping EntryLoader)
     {
         (self.program, self.site, readEntries) = (program, site, entries)
@@ -40,7 +40,8 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
 
     // MARK: The record
 
-    /// A damaged record is replaced. The run's own record still says who stopped it, and `needed` which nodes are done.
+    /// Loads the scheduler's state, or an empty state if the file is damaged. Little is lost: the run itself records
+    /// who stopped it, and the playbook's `needed` script shows which nodes are done.
     package func loadRecord() async throws -> MaintenanceRecord {
         guard let text = try await site.record(named: Self.recordName) else { return MaintenanceRecord() }
         do { return try JSONDecoder().decode(MaintenanceRecord.self, from: Data(text.utf8)) } catch {
@@ -68,7 +69,9 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         return summary
     }
 
-    /// An older release has left the plan file of each entry here. A new pod has only the playbook to go by.
+    /// Finds the scheduled maintenance that started a run, for older Evenkeel versions that did not record it. Compares
+    /// the run's plan with the saved plan files. A newly started pod has no plan files, so it compares the playbooks
+    /// instead.
     private func entry(ofOlderRun run: RecordedRun) async throws -> ScheduledMaintenance? {
         try await entries().first { entry in
             guard run.isLocal else { return try usesPlaybook(run, playbookOf: entry) }
@@ -83,7 +86,7 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
             && selector == entry.entry.selector.flatMap { LabelSelector(text: $0) } ?? LabelSelector()
     }
 
-    /// A plan has made the paths among its inputs absolute.
+    /// True if the run has the entry's playbook and inputs. Paths may differ, because a plan makes them absolute.
     private func usesPlaybook(_ run: RecordedRun, playbookOf entry: ScheduledMaintenance) throws -> Bool {
         let current = try playbook(of: entry)
         guard let planned = run.playbook, planned.text == current.text, planned.inputs.count == current.inputs.count
@@ -97,7 +100,9 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         var arguments = ["resume", "--quiet"] + (startsWaves ? [] : ["--start-no-wave"])
         arguments += entry.map(Self.maintenanceArguments) ?? ["--maintenance=\(summary.conditions?.maintenance ?? "")"]
         if let run = try await site.lastRun(), !run.isLocal {
-            // People who may write to the cluster choose the playbook of its copy, so only the entry's own may run.
+            // This run is resumed from its copy in the cluster. Any user with write access to the cluster could have
+            // changed the playbook in that copy. So resume only if the playbook equals the one in the maintenance
+            // settings.
             guard let entry, let playbook = run.playbook, playbook.text == (try self.playbook(of: entry)).text,
                 try usesPlaybook(run, playbookOf: entry)
             else {
@@ -111,7 +116,8 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         try await runCommand(arguments)
     }
 
-    /// The cluster's copy of a run without nodes out keeps no new run from beginning.
+    /// Aborts the run only if its latest state is on this computer. A run that is stored only in the cluster needs no
+    /// abort: with no node out of service, it does not block a new run.
     package func discard(_ summary: RunSummary) async throws {
         guard try await site.lastRun()?.isLocal == true else { return }
         try await runCommand(["abort", "--quiet", "--maintenance=\(summary.conditions?.maintenance ?? "")"])
@@ -154,7 +160,7 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         arguments += entry.maxOut.map { ["--max-out", "\($0)"] } ?? []
         arguments += hasNeededScript ? ["--only-needed"] : []
         arguments += finishedNodes.flatMap { ["--served", $0] }
-        // This process leaves its own node with the pod that it is: that comes last.
+        // If Evenkeel runs in a pod, plan that pod's node last, because draining the node evicts this process.
         let ownNode = program.ownNode.flatMap { finishedNodes.contains($0) ? nil : $0 }
         var planned = try await plan(scheduled, arguments + (ownNode.map { ["--skip", $0] } ?? []))
         planned.hasMoreParts = ownNode != nil
@@ -163,7 +169,7 @@ package struct SubprocessMaintenanceActions: ScheduledMaintenanceActions {
         return planned
     }
 
-    /// The key of a plan file that ``Planning/PlanFile`` does not read.
+    /// Decodes the `upToDate` key of a plan file, which ``Planning/PlanFile`` does not read.
     private struct PlanFileUpToDateNodes: Decodable {
         var upToDate: [String]?
     }

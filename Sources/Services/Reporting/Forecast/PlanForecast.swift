@@ -2,18 +2,17 @@ import Availability
 package import ClusterModel
 package import Planning
 
-/// What a plan is expected to cost the users, before anything is done: how long each workload is down, or has fewer pods
-/// than it wants, while the plan moves its pods.
+/// Predicts how long each workload is down, or has fewer pods than desired, while a plan is executed.
 ///
-/// A wave evicts of a workload as many pods at once as every budget of it allows, waits until as many are ready elsewhere,
-/// and goes on; each time lasts a round. The workload is down in a time that leaves it no pod. A pod that waits for its
-/// own node is away until that node is back.
+/// A wave evicts the pods of a workload in rounds. Each round evicts as many pods as the PDBs allow, and waits until
+/// the replacement pods are Ready. The workload is down during a round that evicts all its pods. A pod that fits on no
+/// other node is missing until its own node is back.
 package struct PlanForecast: Hashable, Sendable {
-    /// Of one workload, from the least to the most.
+    /// The expected impact on one workload, with each time as a range.
     package struct WorkloadImpact: Hashable, Sendable {
         package var down = TimeEstimate(low: 0, high: 0)
         package var belowDesired = TimeEstimate(low: 0, high: 0)
-        /// Pods that the plan moves.
+        /// The number of pods that the plan moves.
         package var moves = 0
     }
 
@@ -40,7 +39,7 @@ package struct PlanForecast: Hashable, Sendable {
         }
     }
 
-    /// How many of these pods may be away at once.
+    /// Returns how many of these pods may be evicted at the same time.
     private static func maxConcurrentEvictions(
         _ pods: [Pod],
         of workload: WorkloadID,
@@ -66,26 +65,28 @@ extension PlanForecast.WorkloadImpact {
     }
 }
 
-/// What a plan is expected to spend of the error budget of an objective.
+/// The part of the error budget of an availability objective (SLO) that a plan is expected to spend.
 package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package var objective: String
-    /// What it stands for in this cluster, `NAMESPACE/NAME`.
+    /// The workloads that the objective selects in this cluster, as `NAMESPACE/NAME`.
     package var workloads: [String]
     package var target: Double
     package var windowSeconds: Double
-    /// Whether maintenance spends of the budget.
+    /// True if maintenance counts against the error budget.
     package var plannedCounts: Bool
-    /// Down time of its workloads, each by itself.
+    /// The sum of the expected downtimes of the objective's workloads.
     package var secondsDown: TimeEstimate
     package var secondsBelowDesired: TimeEstimate
-    /// The whole window's, of all its workloads together.
+    /// The error budget in seconds for the objective's whole rolling period, summed over all workloads of the
+    /// objective.
     package var secondsAllowed: Double
-    /// Of that; 0 where maintenance is excluded.
+    /// The expected downtime as a fraction of `secondsAllowed`. 0 if the objective does not count downtime from planned
+    /// maintenance.
     package var spentShare: TimeEstimate
-    /// Those of its workloads that are expected to be down.
+    /// The workloads of the objective that are expected to be down.
     package var downWorkloads: [String]
 
-    /// Nil where it stands for no workload of the cluster.
+    /// Returns nil if the objective selects no workload of the cluster.
     package init?(_ named: NamedObjective, _ forecast: PlanForecast, in cluster: Cluster) {
         let matching = cluster.workloads.keys.filter { named.matches($0) && cluster.workloads[$0]?.replicas != nil }
             .sorted()
@@ -106,9 +107,10 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
         downWorkloads = zip(matching, effects).filter { $0.1.down.high > 0 }.map { "\($0.0.namespace)/\($0.0.name)" }
     }
 
-    /// A table for a terminal; empty without objectives.
+    /// Returns a table for the terminal. The table is empty if there are no objectives.
     package static func table(_ budgets: [ErrorBudgetForecast]) -> TextTable {
-        // An objective for one workload names it already.
+        // Omit the column that names the affected workloads if each objective has only one workload. The objective's
+        // name then already shows the workload.
         let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("DOWN WHILE MOVED")] : []
         var table = TextTable(
             [

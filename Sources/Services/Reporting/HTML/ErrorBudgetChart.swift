@@ -1,16 +1,17 @@
 import Availability
 import ClusterModel
 
-/// How an objective's error budget went, against the even pace that would spend exactly all of it.
+/// A chart of the remaining error budget of an availability objective (SLO) over time. For comparison, a second line
+/// shows the whole budget being spent at a constant rate.
 struct ErrorBudgetChart {
     let objective: PeriodReport.Objective
-    /// Where it stands in the JSON.
+    /// The path of the objective in the report's JSON.
     let path: String
     let page: HTMLPageContext
 
     private static let (left, right, top, bottom) = (56.0, 990.0, 12.0, 150.0)
 
-    /// Nothing where nothing was observed, as there is no budget then.
+    /// The chart as HTML. Empty if nothing was observed, because there is no error budget then.
     var markup: HTMLMarkup {
         let allowed = objective.counted.secondsAllowed
         guard allowed > 0, let from = Instant(text: objective.from), let to = Instant(text: objective.to) else {

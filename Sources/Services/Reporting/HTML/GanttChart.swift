@@ -2,21 +2,22 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// A run as bars: a row for each node, its way out of service and back over time, the waves behind them.
+/// Draws a run as a Gantt chart. Each node has a row with its maintenance phases, and the waves are shaded behind the
+/// rows.
 ///
-/// A long run is drawn in parts that fit a sheet of paper each.
+/// A long run is split into parts that each fit on one printed page.
 package struct GanttChart {
     private let run: PeriodReport.Run
     private let page: HTMLPageContext
 
     private static let maxRows = 600
-    /// What an A4 page holds.
+    /// The number of rows that fit on an A4 page.
     private static let rowsPerPage = 80
     private static let (label, right, top) = (210.0, 988.0, 26.0)
 
     package init(run: PeriodReport.Run, page: HTMLPageContext) { (self.run, self.page) = (run, page) }
 
-    /// Nothing where no node left service.
+    /// The chart as HTML. Empty if no node was taken out of service.
     package var markup: HTMLMarkup {
         let moved = run.maintenances.filter { !$0.spans.isEmpty }
         let shown = moved.sorted { ($0.wave, $0.spans[0].from, $0.node) < ($1.wave, $1.spans[0].from, $1.node) }
@@ -36,7 +37,7 @@ package struct GanttChart {
         }
     }
 
-    /// One part, over its own time.
+    /// Draws one part of the chart, with its own time axis.
     private func figure(_ services: [PeriodReport.NodeMaintenance]) -> HTMLMarkup {
         let numbers = services[0].wave...services[services.count - 1].wave
         let waves = run.waves.filter { numbers.contains($0.number) }

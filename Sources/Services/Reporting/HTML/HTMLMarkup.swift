@@ -1,4 +1,4 @@
-/// HTML text. What is put into it is escaped, unless it is markup itself.
+/// A piece of HTML. Interpolated strings are escaped, but interpolated `HTMLMarkup` is not.
 package struct HTMLMarkup: ExpressibleByStringInterpolation, Sendable {
     package var text: String
 
@@ -21,7 +21,7 @@ package struct HTMLMarkup: ExpressibleByStringInterpolation, Sendable {
 
         package mutating func appendInterpolation(_ markup: HTMLMarkup) { text += markup.text }
 
-        /// A coordinate of a drawing, to a tenth of a unit.
+        /// Appends an SVG coordinate, rounded to one decimal place.
         package mutating func appendInterpolation(_ value: Double) {
             let tenths = Int64((value * 10).rounded())
             text += tenths % 10 == 0 ? "\(tenths / 10)" : "\(Double(tenths) / 10)"

@@ -2,7 +2,7 @@ package import Availability
 import ClusterModel
 package import Foundation
 
-/// What all pages share: the language, the zone, how figures are written, and the parts that a page is made of.
+/// The language and time zone of an HTML page, with helpers that format figures and build common elements.
 package struct HTMLPageContext: Sendable {
     package let language: ReportLanguage
     let localTime: LocalTimeFormatter
@@ -27,28 +27,28 @@ package struct HTMLPageContext: Sendable {
 
     // MARK: Words
 
-    /// An English text of a page in its language.
+    /// Translates a fixed English text of the page into the page's language.
     package func localize(_ english: String) -> String { language.localize(english) }
 
-    /// A sentence with something in each `…`.
+    /// Translates a sentence, and fills each `…` with one of `parts`.
     package func localize(_ english: String, _ parts: HTMLMarkup...) -> HTMLMarkup { language.localize(english, parts) }
 
-    /// What a run or a tool has said, where it is known how to say it in the page's language.
+    /// Translates a text that a run or a tool has produced, if a translation is known.
     package func translate(_ text: String) -> String { language.translate(text) }
 
     func duration(_ seconds: Double) -> String { language.translate(ReportNumberFormatter.duration(seconds)) }
     func timeText(_ instant: Instant) -> String { localTime.text(instant) }
     func timeText(_ text: String) -> String { Instant(text: text).map(timeText) ?? text }
 
-    /// A moment of the JSON, for people and for programs.
+    /// Renders a timestamp of the JSON as a `<time>` element.
     package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(timeText(text))</time>" }
 
-    /// What somebody gave a name, which no browser should translate.
+    /// Marks a name so that browsers do not translate it.
     package func untranslated(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
 
     // MARK: Figures that a program can compare with the JSON
 
-    /// A figure, with the JSON's own number and where it stands there.
+    /// Renders a figure as a `<data>` element, with its exact value and its path in the JSON.
     func figure(_ figure: ReportNumber, at path: String) -> HTMLMarkup {
         guard let value = figure.value, let text = figure.text else { return "—" }
         let number = if case .count(let count) = figure { "\(count)" } else { "\(value)" }
@@ -62,11 +62,11 @@ package struct HTMLPageContext: Sendable {
 
     // MARK: Parts of a page
 
-    /// A whole page that needs nothing else: no network, no script.
+    /// Renders a complete HTML page that needs no network and no script.
     ///
     /// - Parameters:
-    ///   - header: what stands below the heading.
-    ///   - data: what programs read.
+    ///   - header: the content below the heading.
+    ///   - data: machine-readable data to embed in the page.
     package func document(
         title: String,
         heading: HTMLMarkup,
@@ -93,7 +93,7 @@ package struct HTMLPageContext: Sendable {
         return page.text
     }
 
-    /// The figures that matter most, side by side.
+    /// Renders the key figures as tiles, side by side.
     package func tiles(_ tiles: [(name: String, value: HTMLMarkup, note: HTMLMarkup)]) -> HTMLMarkup {
         let items = tiles.map { name, value, note -> HTMLMarkup in
             """
@@ -104,7 +104,7 @@ package struct HTMLPageContext: Sendable {
         return "<ul class=\"tiles\">\(items.joined)</ul>"
     }
 
-    /// Nothing where there is no content.
+    /// Renders a section with a heading. Empty if there is no content.
     package func section(_ title: String, _ content: HTMLMarkup) -> HTMLMarkup {
         if content.text.isEmpty { return "" }
         let id = title.lowercased().filter { $0.isLetter }
@@ -116,8 +116,8 @@ package struct HTMLPageContext: Sendable {
     }
 
     /// - Parameters:
-    ///   - heads: in English; an empty one for a column that explains itself.
-    ///   - left: how many of the columns begin at the left.
+    ///   - heads: the column headings in English. An empty string omits a heading.
+    ///   - left: the number of leading columns that are left-aligned.
     package func table(_ caption: String, _ heads: [String], left: Int = 1, _ rows: [HTMLMarkup]) -> HTMLMarkup {
         let cells = heads.enumerated().map { index, head -> HTMLMarkup in
             head.isEmpty
@@ -137,7 +137,7 @@ package struct HTMLPageContext: Sendable {
         "<span class=\"badge \(style)\">\(localize(text))</span>"
     }
 
-    /// A drawing of a thousand units' width, which scrolls where there is no room for it.
+    /// Renders an SVG drawing that is 1000 units wide. The drawing scrolls on narrow screens.
     package func drawing(_ name: HTMLMarkup, height: Double, _ shapes: HTMLMarkup) -> HTMLMarkup {
         """
         <div class="scroll" tabindex="0" role="group" aria-label="\(name)">\
@@ -147,7 +147,7 @@ package struct HTMLPageContext: Sendable {
 
     func note(_ text: String) -> HTMLMarkup { "<p class=\"soft small\">\(localize(text))</p>" }
 
-    /// What the colours of a drawing mean, each with its shape.
+    /// Renders the legend of a drawing: each shape with its meaning.
     package func legend(_ entries: [(shape: HTMLMarkup, name: String)]) -> HTMLMarkup {
         let items = entries.map { shape, name -> HTMLMarkup in
             "<li><svg viewBox=\"0 0 18 10\" aria-hidden=\"true\">\(shape)</svg>\(localize(name))</li>"

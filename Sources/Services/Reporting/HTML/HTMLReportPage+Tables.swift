@@ -1,4 +1,4 @@
-/// The page's tables.
+/// The tables of the HTML report.
 extension HTMLReportPage {
     private static let maxRows = 60
 
@@ -36,7 +36,7 @@ extension HTMLReportPage {
         """
     }
 
-    /// Downtime by workload, and of the cluster's API.
+    /// The downtime of each workload and of the cluster's API.
     var workloads: HTMLMarkup {
         let affected = Array(report.workloads.enumerated().filter { $0.element.figures.wasAffected })
         let unseen = report.workloadsWithoutData
@@ -59,14 +59,14 @@ extension HTMLReportPage {
             """
     }
 
-    /// How available the cluster's API was; nothing where nobody looked.
+    /// The availability of the cluster's API. Empty if the API was not observed.
     private var controlPlane: HTMLMarkup {
         guard let api = report.controlPlane, api.figures.secondsObserved > 0 else { return "" }
         let rows = [(offset: 0, element: api)]
         return page.table("Control plane", ReportColumns.api, rows, of: "controlPlane", isList: false)
     }
 
-    /// Every outage of the period, the longest first, and why it was.
+    /// All outages of the period with their causes, the longest first.
     var outages: HTMLMarkup {
         let all = report.workloads.enumerated().flatMap { place, workload in
             workload.outages.enumerated().map { ("workloads.\(place).outages.\($0)", workload.workload, $1) }
@@ -94,7 +94,7 @@ extension HTMLReportPage {
         return ": \(page.localize("… was not Ready", page.untranslated(nodes.joined(separator: ", "))))"
     }
 
-    /// The work of the period: runs, and drains by hand.
+    /// The runs and manual drains of the period.
     var runs: HTMLMarkup {
         if report.runs.isEmpty { return "<p>\(page.localize("No node was taken out of service."))</p>" }
         let rows = report.runs.enumerated().map { place, run -> HTMLMarkup in
@@ -144,7 +144,7 @@ extension HTMLReportPage {
             "<h3>\(page.localize("Nodes"))</h3>\(page.table("Nodes", ReportColumns.nodes, listed, of: "nodes"))\(page.truncatedTableNote(omits))"
     }
 
-    /// What workloads looked like from outside, beside what their ready pods said.
+    /// The availability that external probes measured, compared with the readiness of the pods.
     var probes: HTMLMarkup {
         report.probes.isEmpty
             ? ""
@@ -158,18 +158,19 @@ extension HTMLReportPage {
 }
 
 extension HTMLPageContext {
-    /// All that a table has to list, or only the longest where it would be too long.
+    /// Returns all entries if they fit in the table. Otherwise returns only the entries with the longest duration, as
+    /// given by `length`.
     func limitEntries<Entry>(_ entries: [Entry], by length: (Entry) -> Double) -> (entries: [Entry], omits: Bool) {
         let (most, longest) = (60, 20)
         guard entries.count > most else { return (entries, false) }
         return (Array(entries.sorted { length($0) > length($1) }.prefix(longest)), true)
     }
 
-    /// Says that a table lists only the longest, where it does.
+    /// If `omits` is true, renders a note that the table lists only the entries with the longest duration.
     func truncatedTableNote(_ omits: Bool) -> HTMLMarkup {
         omits ? note("These are the longest. The rest is in this file as JSON.") : ""
     }
 
-    /// Says that a drawing leaves something out, where it does.
+    /// Renders a note that the chart is incomplete, if `omits` is true.
     func truncatedChartNote(_ omits: Bool) -> HTMLMarkup { omits ? note("The rest is in this file as JSON.") : "" }
 }

@@ -1,12 +1,15 @@
 import Foundation
 import Support
 
-/// A period's report as one HTML file: was the promise kept, what was down and why, what was done, and then every detail.
+/// Renders a period's report as one HTML file: objectives, outages and their causes, maintenance work, and then the
+/// details.
 package struct HTMLReportPage {
     let report: PeriodReport
     let page: HTMLPageContext
 
-    /// Workloads whose readiness is drawn pod by pod. Where there are more, one drawing of all leads, and fewer follow.
+    /// The maximum number of readiness charts on the page, one per affected workload. If more than `maxCharts`
+    /// workloads are affected, the page shows an overview chart, followed by only `maxChartsWithOverview` readiness
+    /// charts.
     private static let (maxCharts, maxChartsWithOverview) = (12, 6)
 
     package static func render(_ report: PeriodReport, language: ReportLanguage) -> String {
@@ -58,7 +61,7 @@ package struct HTMLReportPage {
         return lines.compactMap(\.self).joined
     }
 
-    /// Whether each promise was kept, the broken ones first.
+    /// Shows whether each objective was met, the missed ones first.
     private var verdict: HTMLMarkup {
         let all = Array(report.objectives.enumerated())
         let groups = [(false as Bool?, "✗ not kept", "bad"), (nil, "not known", "plain"), (true, "✓ kept", "good")]
@@ -154,7 +157,7 @@ package struct HTMLReportPage {
         ].joined
     }
 
-    /// A run's nodes as bars, and the parts of their time.
+    /// Renders a run's Gantt chart, and a table of the maintenance phases of each node.
     private func schedule(_ index: Int, _ run: PeriodReport.Run) -> HTMLMarkup {
         let moved = run.maintenances.enumerated().filter { $0.element.outOfService > 0 }
         if moved.isEmpty { return "" }
@@ -186,7 +189,7 @@ package struct HTMLReportPage {
         ("Out of service", "from the cordon of a node until it was uncordoned, by Evenkeel or otherwise"),
     ]
 
-    /// Within a script element nothing is markup but the element's own end.
+    /// The report as JSON for a `<script>` element. Only `<` must be escaped, because it could end the element.
     private var json: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

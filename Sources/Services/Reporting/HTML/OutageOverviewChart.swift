@@ -1,13 +1,14 @@
 import Availability
 
-/// When each of many workloads was down or below a budget: a row for each, over one time axis.
+/// A chart of when workloads were down, or had fewer healthy pods than their PDB requires. Each workload has a row, and
+/// all rows share one time axis.
 struct OutageOverviewChart {
-    /// Those that felt something.
+    /// The workloads that were down, or had fewer healthy pods than their PDB requires.
     let workloads: [PeriodReport.Workload]
     let page: HTMLPageContext
 
     private static let maxRows = 400
-    /// What an A4 page holds.
+    /// The number of rows that fit on an A4 page.
     private static let rowsPerPage = 80
     private static let (label, right, top, height) = (250.0, 988.0, 6.0, 14.0)
 
@@ -16,7 +17,7 @@ struct OutageOverviewChart {
         var segments: [ReadinessSegment]
     }
 
-    /// Nothing where nobody felt anything.
+    /// The chart as HTML. Empty if no workload was down or violated its PDB.
     var markup: HTMLMarkup {
         let rows = workloads.prefix(Self.maxRows).map { workload in
             Row(
@@ -67,7 +68,8 @@ struct OutageOverviewChart {
 }
 
 extension HTMLPageContext {
-    /// Says that a drawing joins short times of these workloads, where it does.
+    /// Renders a note that explains the pale parts of the chart, if there are any. In a pale part, a workload's health
+    /// changed too often to draw each change.
     func mergedIntervalsNote(_ workloads: some Sequence<PeriodReport.Workload>) -> HTMLMarkup {
         let isCoarse = workloads.contains {
             $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }

@@ -1,4 +1,5 @@
-/// The page's looks: light, dark, and A4. Text keeps a contrast of 4.5 to 1 at least, marks one of 3 to 1.
+/// The CSS of all pages, for light mode, dark mode and A4 printing. The minimum contrast is 4.5:1 for text and 3:1 for
+/// shapes.
 package enum PageStylesheet {
     package static let text = """
         :root{color-scheme:light dark;--bg:#f6f7f9;--card:#fff;--ink:#16202c;--soft:#4d5b6b;--line:#d5dbe3;--grid:#e6eaf0;

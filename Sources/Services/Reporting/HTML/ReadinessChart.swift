@@ -1,10 +1,10 @@
 import Availability
 import ClusterModel
 
-/// A workload's healthy pods over time, with the line that its budget keeps.
+/// A chart of a workload's healthy pods over time, with a line for the minimum that its PDB requires.
 struct ReadinessChart {
     let workload: PeriodReport.Workload
-    /// Where its figures stand in the JSON.
+    /// The path of the workload's figures in the report's JSON.
     let path: String
     let page: HTMLPageContext
 
@@ -47,7 +47,7 @@ struct ReadinessChart {
         return "\(text) · \(page.localize("Budget")): \(page.untranslated(workload.budgets.joined(separator: ", ")))"
     }
 
-    /// From shortly before the first trouble to shortly after the last.
+    /// Returns the interval from shortly before the first degraded segment to shortly after the last.
     private func degradedInterval(_ pieces: [ReadinessSegment]) -> Interval? {
         let bad = pieces.filter(\.isDegraded)
         guard let first = bad.first?.interval.start, let last = bad.last?.interval.end else { return nil }
@@ -68,7 +68,8 @@ struct ReadinessChart {
         }.joined
     }
 
-    /// Grey where nobody looked, red where it was down, and as high as healthy pods elsewhere.
+    /// Draws one segment: grey if unobserved, red if the workload was down, otherwise as high as the number of healthy
+    /// pods.
     private func block(_ piece: ReadinessSegment, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         let x = axis.x(piece.interval.start)
         let width = max(piece.isDegraded ? 3 : 1, axis.x(piece.interval.end) - x)
@@ -87,7 +88,7 @@ struct ReadinessChart {
             """
     }
 
-    /// Steps; parted where there is no number.
+    /// Draws a step line, with gaps where a value is nil.
     private func line(_ values: [(Interval, Int?)], _ style: String, _ axis: TimeAxis, _ maxCount: Int) -> HTMLMarkup {
         var path = ""
         var drawing = false

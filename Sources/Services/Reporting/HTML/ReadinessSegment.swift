@@ -1,19 +1,20 @@
 import Availability
 import ClusterModel
 
-/// A time in which nothing changed of a workload's readiness.
+/// An interval in which a workload's readiness did not change.
 struct ReadinessSegment {
     var interval: Interval
     var healthy: Int?
     var wanted: Int
     var minHealthy: Int?
     var isBelowBudget: Bool
-    /// It was so only at times.
+    /// True if the segment merges many short changes, so that the workload had the shown readiness during only parts of
+    /// the interval.
     var isIntermittent: Bool
 
     var isDown: Bool { healthy == 0 && wanted > 0 }
     var isDegraded: Bool { isBelowBudget || isDown }
-    /// Of the mark that it has in a chart.
+    /// The SVG opacity attribute for drawing this segment.
     var opacity: HTMLMarkup { isIntermittent ? " fill-opacity=\"0.4\"" : "" }
 
     func clamped(to window: Interval) -> ReadinessSegment? {

@@ -1,7 +1,7 @@
 import Availability
 import ClusterModel
 
-/// A drawing's time axis: where a moment lies, and where its ticks stand.
+/// The time axis of a chart. Maps instants to x coordinates, and chooses the ticks.
 struct TimeAxis {
     let interval: Interval
     let left: Double
@@ -19,7 +19,7 @@ struct TimeAxis {
         return left + min(1, max(0, part)) * (right - left)
     }
 
-    /// The grid's lines with their labels underneath, from `top` to `bottom`.
+    /// Draws the vertical grid lines from `top` to `bottom`, with their labels underneath.
     func grid(top: Double, bottom: Double) -> HTMLMarkup {
         ticks.map { tick -> HTMLMarkup in
             let x = x(tick)
@@ -30,7 +30,7 @@ struct TimeAxis {
         }.joined
     }
 
-    /// Round moments of the zone's clock, eight at most.
+    /// The times at which the axis has ticks: about eight at most, at round times of the local time zone.
     var ticks: [Instant] {
         let offset = localTime.offset(at: interval.start)
         let start = interval.start.milliseconds + offset

@@ -1,4 +1,5 @@
-/// What a plan says of a cluster, in Korean, by the `id` of its messages. `$1` is the first `…`, and so on.
+/// The Korean texts of a plan's findings, keyed by message `id`. In an `id`, each `…` is a placeholder for a value. The
+/// Korean text refers to these values as `$1`, `$2` and so on.
 enum KoreanFindings {
     static let translations: [String: String] = [
         counts, headlines, budgets, pods, operators, scheduling, volumes, jobs, nodes, versions, sources,
@@ -7,7 +8,7 @@ enum KoreanFindings {
         podAdvice, nodeAdvice, connectors, machines,
     ].reduce(into: [:]) { all, part in all.merge(part) { $1 } }
 
-    /// What is counted.
+    /// The Korean texts for nouns with a number, such as a number of pods.
     private static let counts: [String: String] = [
         "1 pod": "파드 1개", "… pods": "파드 $1개", "1 other pod": "다른 파드 1개", "… other pods": "다른 파드 $1개",
         "1 unready pod": "준비되지 않은 파드 1개", "… unready pods": "준비되지 않은 파드 $1개", "1 Job pod": "Job 파드 1개",
@@ -31,7 +32,7 @@ enum KoreanFindings {
         "pods": "파드",
     ]
 
-    /// What several findings have in common; it stands behind their number, as `파드 2개: `.
+    /// Headlines for groups of findings. A headline follows a count such as `파드 2개: `.
     private static let headlines: [String: String] = [
         "will start from the beginning": "작업을 처음부터 다시 시작합니다",
         "may take the API down while it is out": "서비스에서 빠진 동안 API가 중단될 수 있습니다",
@@ -122,7 +123,7 @@ enum KoreanFindings {
         "have nothing to do": "할 일이 없습니다", "of …": "규칙: $1",
     ]
 
-    /// Budgets, and what they say of their pods.
+    /// Findings about PDBs and their pods.
     private static let budgets: [String: String] = [
         "… has … of … …s healthy, as … is not Ready: its healthy ones leave one at a time all the same":
             "$1: 정상 $4 수가 $3개 중 $2개입니다. $5 항목이 Ready가 아니지만, 정상인 것은 그래도 하나씩 내보냅니다",
@@ -165,7 +166,7 @@ enum KoreanFindings {
         "… lets": "$1 설정에서 허용함", "no … counts …, which lets": "$2에 적용되는 $1 없음",
     ]
 
-    /// Pods, and what an eviction does to them.
+    /// Findings about pods and the effects of their eviction.
     private static let pods: [String: String] = [
         "has no controller: once evicted, it will not be recreated": "컨트롤러가 없어서 축출하면 다시 만들어지지 않습니다",
         "… on … must stay: …": "$1 ($2): 옮기면 안 됩니다. $3",
@@ -256,7 +257,7 @@ enum KoreanFindings {
         "1 …, …, waits": "$1 1개($2)가", "… …s wait": "$2 $1개가", "… and …": "$1, $2",
     ]
 
-    /// What operators do with their budgets, and when.
+    /// The Korean texts of findings about Kubernetes operators that manage their own PDBs.
     private static let operators: [String: String] = [
         "takes it away once the node is cordoned and the users of its volumes have left":
             "노드가 코든되고 볼륨을 쓰는 파드가 모두 나가면 PDB를 없앱니다",
@@ -278,7 +279,8 @@ enum KoreanFindings {
         "Elasticsearch is green": "Elasticsearch가 green 상태임",
     ]
 
-    /// Why pods find no other place, and why they cannot wait for their own node; both follow a name.
+    /// The Korean texts of the reasons why a pod fits on no other node, or cannot stay Pending until its own node is
+    /// back. In a message, each text comes after a name.
     private static let scheduling: [String: String] = [
         "can run on no other node: …": "다른 노드에서 실행할 수 없습니다. $1",
         "can run on no other node: …; and it cannot wait for ……": "다른 노드에서 실행할 수 없습니다. $1. $2 노드의 복귀를 기다릴 수도 없습니다$3",
@@ -380,7 +382,7 @@ enum KoreanFindings {
         "……": "$1$2", ", and … will be gone too": ". 그 밖에 $1도 함께 없어집니다",
     ]
 
-    /// Volumes and claims.
+    /// The Korean texts of findings about volumes and PVCs.
     private static let volumes: [String: String] = [
         "the volume of claim": "클레임 볼륨", "its claim … does not exist": "$1 클레임이 없습니다",
         "its claim … is not bound to a volume": "$1 클레임에 바인딩된 볼륨이 없습니다",
@@ -413,7 +415,7 @@ enum KoreanFindings {
         " and …": " 외 $1",
     ]
 
-    /// Jobs and other work that ends.
+    /// The Korean texts of findings about Jobs and other pods that run to completion.
     private static let jobs: [String: String] = [
         "is a … of a Job": "Job에 속한 $1입니다",
         "runs until its work is done, as the …s of Jobs do": "Job에 속한 $1처럼 작업이 끝날 때까지 실행됩니다",
@@ -444,7 +446,7 @@ enum KoreanFindings {
             "인덱스와 Job 전체(maxFailedIndexes $1)가 완전히 실패하게 됩니다",
     ]
 
-    /// Nodes, their control plane, and who else is at work there.
+    /// The Korean texts of findings about nodes, the control plane, and maintenance that Evenkeel did not start.
     private static let nodes: [String: String] = [
         "… is not Ready, so what a drain does there cannot be seen": "$1 노드가 Ready가 아니어서 드레인 결과를 확인할 수 없습니다",
         "new pods may not start on …, as … there is not Ready":
@@ -486,7 +488,7 @@ enum KoreanFindings {
         "no node of the cluster is chosen": "선택된 노드가 없습니다",
     ]
 
-    /// Versions and their skew.
+    /// The Korean texts of findings about versions and version skew.
     private static let versions: [String: String] = [
         "… runs … already": "$1 노드는 이미 $2 버전입니다",
         "… does not say which version its kubelet has": "$1 노드의 kubelet 버전을 알 수 없습니다",
@@ -519,7 +521,8 @@ enum KoreanFindings {
         "… …, and no patch of it is named for the playbook": "$2: 플레이북에 쓸 패치 버전이 지정되지 않았습니다",
     ]
 
-    /// Snapshots, waivers, and what else a plan was made from.
+    /// The Korean texts of findings about a plan's inputs, such as snapshots and waivers (findings that the user has
+    /// accepted).
     private static let sources: [String: String] = [
         "the snapshot …: …": "스냅샷이 완전하지 않습니다. $1. $2", "has only the pods of …": "다음 네임스페이스의 파드만 있습니다: $1",
         "holds no …": "없는 항목: $1",
@@ -575,7 +578,7 @@ enum KoreanFindings {
         "…; waived until …: …": "$1. $2까지 예외로 승인됨: $3",
     ]
 
-    /// What helps pods that find no other place.
+    /// The Korean texts of the advice for pods that fit on no other node.
     private static let schedulingAdvice: [String: String] = [
         "add a node": "노드를 추가하세요", "add a node, or …": "노드를 추가하세요. 또는 $1",
         "bring … back to service first": "먼저 $1 노드를 서비스에 복귀시키세요",
@@ -726,7 +729,7 @@ enum KoreanFindings {
         "nothing to do while the waiver holds": "예외 승인이 유효한 동안은 할 일이 없습니다",
     ]
 
-    /// What helps with budgets.
+    /// The Korean texts of the advice for problems with PDBs.
     private static let budgetAdvice: [String: String] = [
         "repair … first, or accept that fewer are healthy for a short time": "먼저 $1 파드를 복구하거나, 잠시 정상 파드가 줄어드는 것을 감수하세요",
         """
@@ -795,7 +798,7 @@ enum KoreanFindings {
         "lower the default budget to 1": "기본 PDB를 1로 낮추세요", "… in …": "$1 ($2에서)",
     ]
 
-    /// What helps with pods, Jobs and webhooks.
+    /// The Korean texts of the advice for problems with pods, Jobs and webhooks.
     private static let podAdvice: [String: String] = [
         ", or make the anti-affinity a preferred one": ". 또는 안티어피니티를 preferred로 바꾸세요",
         "its DaemonSet would make it again right here": "DaemonSet이 바로 이 노드에 다시 만듭니다",
@@ -936,7 +939,7 @@ enum KoreanFindings {
         "make room for pending …s first, or delete them": "먼저 대기 중인 $1 자리를 마련하거나, 삭제하세요",
     ]
 
-    /// What helps with nodes, versions and snapshots.
+    /// The Korean texts of the advice for problems with nodes, versions and snapshots.
     private static let nodeAdvice: [String: String] = [
         "repair …, or skip it…": "$1 노드를 복구하거나, 작업에서 제외하세요$2",
         "; if its machine is off, `evenkeel drain … --powered-off …` lets its pods start elsewhere":
@@ -1024,7 +1027,7 @@ enum KoreanFindings {
         "remove the obstacle, or have it waived again": "문제를 해결하거나, 예외를 다시 승인받으세요",
     ]
 
-    /// What puts parts together.
+    /// The Korean templates that combine several messages into one.
     private static let connectors: [String: String] = [
         "…": "$1", "… …": "$1: $2", "… … …": "$1 $2 $3", "………": "$1$2$3", "(…)": "($1)", "….…": "$1.$2", " and ": ", ",
     ]

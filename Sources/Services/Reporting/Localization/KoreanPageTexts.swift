@@ -1,9 +1,10 @@
 import Foundation
 import Support
 
-/// The texts of all pages in Korean, by the English that stands in the source. `$1` is the first `…`, and so on.
+/// The Korean texts of all HTML pages, keyed by the English source text. In the English text, each `…` is a placeholder
+/// for a value. The Korean text refers to these values as `$1`, `$2` and so on.
 package enum KoreanPageTexts {
-    /// For the script of a page.
+    /// The translations as JSON, for the JavaScript of a page.
     package static var json: String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
@@ -11,7 +12,7 @@ package enum KoreanPageTexts {
     }
 
     static let translations: [String: String] = [
-        // What all pages share.
+        // Texts that all pages share.
         "Skip to the content": "본문으로 건너뛰기", "Node": "노드", "Nodes": "노드", "Workload": "워크로드", "Workloads": "워크로드",
         "State": "상태", "waiting": "대기", "starting": "시작", "moving pods": "파드 이동", "in maintenance": "점검 중",
         "being checked": "확인 중",
@@ -30,12 +31,12 @@ package enum KoreanPageTexts {
         "of the observed time": "관측 시간 기준", "Downtime in total": "총 중단 시간", "planned": "계획", "unplanned": "비계획",
         "Mean time to repair": "평균 복구 시간(MTTR)", "Maintenance of nodes": "노드 점검", "failed": "실패",
         "Notices of steps": "단계의 알림", "Notice": "알림",
-        // Promises.
+        // Availability objectives.
         "No objective is set for these workloads.": "설정된 가용성 목표가 없습니다.", "maintenance counted": "점검 시간 포함",
         "maintenance excluded": "점검 시간 제외", "without maintenance": "점검 제외 시", "with maintenance": "점검 포함 시",
         "Objective": "대상", "Target": "목표치", "Observed": "관측률", "Error budget: spent": "오류 예산: 사용", "Left": "잔여",
         "Allowed": "허용",
-        // What was down, and what was done.
+        // Outages and maintenance work.
         "No workload was down or below a budget.": "중단되거나 최소 파드 수에 미달한 워크로드가 없습니다.",
         "No data of workloads.": "워크로드 데이터가 없습니다.",
         "All other workloads stayed healthy, as far as health checks tell.": "그 밖의 워크로드는 상태 검사 기준으로 계속 정상이었습니다.",
@@ -46,14 +47,14 @@ package enum KoreanPageTexts {
         "Work": "작업", "Took": "소요 시간", "Pods moved": "이동한 파드",
         "These are the longest. The rest is in this file as JSON.": "가장 긴 항목만 표시했습니다. 나머지는 이 파일에 JSON으로 들어 있습니다.",
         "The rest is in this file as JSON.": "나머지는 이 파일에 JSON으로 들어 있습니다.",
-        // Columns.
+        // Column headings.
         "Kind": "종류", "Down": "중단", "Unplanned": "비계획", "Below budget": "최소 파드 수 미달", "Zone": "영역",
         "Out of service": "서비스 제외", "Maintenances": "점검 횟수", "Failed": "실패", "Not Ready": "NotReady", "Step": "단계",
         "Times": "횟수", "Retries": "재시도", "Median": "중앙값", "Mean": "평균", "Longest": "최장", "Probe": "프로브",
         "At most": "최대",
         "By ready pods": "준비된 파드 기준", "Failed checks": "확인 실패", "drain": "드레인", "service": "작업", "reboot": "재부팅",
         "verify": "검증", "return": "복귀", "recovery": "회복",
-        // Drawings.
+        // Charts.
         "Nodes over time": "노드별 작업 일정", "Parts of each node's time": "노드별 시간 구성",
         "Readiness of the affected workloads": "영향을 받은 워크로드의 준비 상태", "Error budget over time": "오류 예산 추이",
         "Durations by step": "단계별 소요 시간", "Seen from outside": "외부 측정 결과",
@@ -66,7 +67,7 @@ package enum KoreanPageTexts {
             "변경이 너무 잦은 구간은 옅게 표시했습니다. 그 구간에서는 일부 시간에만 중단되거나 최소 파드 수에 미달했습니다.",
         "Error budget of …: … spent, … left": "$1의 오류 예산: $2 사용, $3 잔여", "Error budget left": "남은 오류 예산",
         "even pace": "균등 소진 기준선",
-        // What the figures mean.
+        // The glossary of the report.
         "a workload has no healthy pod although it wants some": "파드가 필요하지만 정상 파드가 하나도 없는 상태",
         "fewer pods are healthy than a PodDisruptionBudget is to keep":
             "정상 파드 수가 PodDisruptionBudget이 유지해야 하는 수보다 적은 상태",
@@ -84,7 +85,7 @@ package enum KoreanPageTexts {
         "mean observed length of the outages that ended": "종료된 중단의 평균 관측 시간", "Error budget": "오류 예산",
         "the downtime that the objective allows in the time that is judged": "판정 기간 전체에 대해 목표가 허용하는 중단 시간",
         "from the cordon of a node until it was uncordoned, by Evenkeel or otherwise": "노드를 코든한 때부터 코든을 해제한 때까지의 시간",
-        // The board.
+        // The live dashboard of a run.
         "RUNNING": "진행 중", "STOPPING": "멈추는 중", "PAUSED": "일시 정지", "HALTED": "중단됨", "CRASHED": "비정상 종료",
         "ABORTING": "취소하는 중", "ABORTED": "취소됨", "DONE": "완료", "In maintenance now": "지금 점검 중", "For": "경과",
         "What happens": "진행 내용", "Ready pods": "준비된 파드", "Must keep": "최소 유지", "Next": "다음", "What happened": "기록",
@@ -96,7 +97,7 @@ package enum KoreanPageTexts {
             "Evenkeel에 연결할 수 없습니다. 마지막으로 알려진 상태이며, 다시 연결하고 있습니다.",
         "The run has stopped. Open the page again with: evenkeel board":
             "실행이 멈췄습니다. 페이지를 다시 열려면: evenkeel board",
-        // Sites.
+        // Texts of the `evenkeel sites` page, which shows the state of clusters at remote locations.
         "Sites": "사이트", "Site": "사이트", "All sites": "모든 사이트", "What they need": "필요한 조치", "Last runs": "최근 실행",
         "As their reports said until … (UTC).": "$1(UTC)까지의 보고 기준입니다.",
         "Made by Evenkeel. Availability is that of all workloads over the last 30 days.":
@@ -107,7 +108,7 @@ package enum KoreanPageTexts {
         "Last report": "최근 보고", "Release": "릴리스", "Order": "지시", "good": "양호", "Note": "참고", "Run": "실행",
         "Reason": "이유",
         "None yet.": "아직 없습니다.",
-        // Rehearsals.
+        // Simulations (`evenkeel rehearse`).
         "When the last node is back": "마지막 노드가 복귀하는 때", "The worst run": "가장 나쁜 경우", "Who notices": "영향을 받는 워크로드",
         "If another node fails": "다른 노드에 장애가 나면", "If the update is bad for every node": "업데이트가 모든 노드에서 잘못되면",
         "What would help": "도움이 되는 변경", "This is a simulation.": "모의 실행입니다.", "within …": "$1 이내",
@@ -119,7 +120,7 @@ package enum KoreanPageTexts {
         "No workload was down in any run.": "어느 경우에도 중단된 워크로드가 없습니다.", "Down in so many runs": "중단된 비율",
         "Number": "회차", "With": "변경", "Runs by the time that they take, from … to …": "소요 시간별 횟수, $1부터 $2까지",
         "the window closes": "점검 시간대 종료", "Faults": "장애 비율",
-        // Plans.
+        // Texts of the page that shows a plan.
         "Planned … (UTC)": "계획 작성: $1 (UTC)",
         "Made by Evenkeel. Nothing has been changed yet.": "Evenkeel이 작성했습니다. 아직 바뀐 것은 없습니다.",
         "… of … nodes": "$1: 노드 $2대", "… of 1 node": "$1: 노드 1대", "Nodes that cannot be done": "작업할 수 없는 노드",
@@ -138,7 +139,7 @@ package enum KoreanPageTexts {
         "and … more (--verbose)": "그 밖에 $1개 (--verbose)",
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks":
             "문제가 없다면 조치하지 않아도 됩니다. 그렇지 않으면 --verbose로 각각 무엇이 부족한지 확인하세요",
-        // Their verdict.
+        // Texts that say whether a plan is safe to run.
         "The waves have been changed since they were proven: check them with `evenkeel verify`.":
             "검증한 뒤에 웨이브가 바뀌었습니다. `evenkeel verify`로 확인하세요.",
         "… of … nodes can be …. … … blocked.": "노드 $2대 중 $1대: $3할 수 있습니다. $4대는 막혀 있습니다.",
@@ -166,7 +167,8 @@ package enum KoreanPageTexts {
         "…, …": "$1, $2", ", …": ", $1",
     ]
 
-    /// What orchestrators call things, where a sentence has it as a name.
+    /// Korean translations of single words that are inserted into messages. Such words depend on the orchestrator, for
+    /// example "pod", "task" or "container".
     static let terms = [
         "pod": "파드", "task": "태스크", "container": "컨테이너", "budget": "PDB", "control-plane node": "컨트롤 플레인 노드",
         "etcd node": "etcd 노드", "emptyDir volumes": "emptyDir 볼륨", "it": "해당",
@@ -174,7 +176,7 @@ package enum KoreanPageTexts {
 
     private static let units = ["ms": "밀리초", "s": "초", "min": "분", "h": "시간", "d": "일"]
 
-    /// `1 h 20 min`; nil for what is no length of time.
+    /// Translates a duration such as `1 h 20 min`. Nil if the text is not a duration.
     static func duration(_ text: String) -> String? {
         if let gap = text.firstRange(of: " to ") {
             let ends = [text[..<gap.lowerBound], text[gap.upperBound...]].compactMap { duration(String($0)) }

@@ -1,13 +1,14 @@
-/// What a run says of itself, in Korean.
+/// Translates the progress messages of a run into Korean.
 ///
-/// A phrase is found by its English text, in which `…` stands for anything: names, numbers, or another phrase.
+/// Each phrase is matched by its English text, in which `…` stands for a name, a number or another phrase.
 package enum KoreanPhrases {
-    /// - Returns: nil where no phrase is like the text.
+    /// - Returns: nil if no phrase matches the text.
     package static func translation(of text: String) -> String? {
         KoreanPageTexts.translations[text] ?? phrase(of: text)
     }
 
-    /// A part of a phrase may be a name that a page has a word for: only phrases and lengths of time are looked up.
+    /// Translates a phrase or a duration, including the values of the phrase's placeholders. Does not use the
+    /// translations of single words. Otherwise a node named `Zone`, for example, would have its name translated.
     private static func phrase(of text: String) -> String? {
         if let length = KoreanPageTexts.duration(text) { return length }
         for phrase in phrases {
@@ -22,7 +23,7 @@ package enum KoreanPhrases {
     }
 
     private struct Phrase {
-        /// What stands around the gaps.
+        /// The fixed English texts around the `…` placeholders.
         let pieces: [String]
         let korean: String
 
@@ -31,7 +32,8 @@ package enum KoreanPhrases {
             self.korean = korean
         }
 
-        /// What fills the gaps, each as short as it can be; the last takes the rest.
+        /// Matches `text` against the phrase, and returns the values of the `…` placeholders. Each value is as short as
+        /// possible, and the last value takes the rest of the text.
         func parts(of text: String) -> [String]? {
             guard let first = pieces.first, let last = pieces.last, text.hasPrefix(first), text.hasSuffix(last) else {
                 return nil
@@ -49,10 +51,10 @@ package enum KoreanPhrases {
         }
     }
 
-    /// The first that fits counts.
+    /// All phrases. The first match is used.
     private static let phrases: [Phrase] = nodes + waits + pages + logLines
 
-    /// What happens on a node.
+    /// Phrases about the steps on a node.
     private static let nodes = [
         Phrase("done", "완료"),
         Phrase("waits for wave …", "웨이브 $1 차례를 기다립니다"),
@@ -109,7 +111,7 @@ package enum KoreanPhrases {
         Phrase("returning", "복귀 중"),
     ]
 
-    /// Why a run waits or stops.
+    /// Reasons why a run waits or stops.
     private static let waits = [
         Phrase("the canary is watched for … before the others start", "다른 노드를 시작하기 전에 카나리를 $1 동안 지켜봅니다"),
         Phrase(
@@ -145,7 +147,7 @@ package enum KoreanPhrases {
         Phrase("Way back to …", "$1 버전으로 되돌리기"),
     ]
 
-    /// What pages say of sites and rehearsals.
+    /// Phrases on the HTML pages of `evenkeel sites` and `evenkeel rehearse`.
     private static let pages = [
         Phrase("…: last window: …; last success: …; reason: …", "$1: 최근 점검 시간대: $2, 최근 성공: $3, 이유: $4"),
         Phrase("…: last window: …; last success: …", "$1: 최근 점검 시간대: $2, 최근 성공: $3"),
@@ -218,7 +220,7 @@ package enum KoreanPhrases {
         Phrase("… of … people have signed it", "서명해야 하는 $2명 중 $1명이 서명했습니다"),
     ]
 
-    /// The log, in the order of `RunLines`.
+    /// Log lines, in the order of `RunLogFormatter`.
     private static let logLines = [
         Phrase("wave …: checked on the live cluster, starts now", "웨이브 $1: 현재 클러스터에서 확인했고, 지금 시작합니다"),
         Phrase(

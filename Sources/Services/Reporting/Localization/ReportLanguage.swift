@@ -4,12 +4,12 @@ package import ClusterModel
 package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     case en, ko
 
-    /// A text of a page, which is written in English in the source.
+    /// Translates a fixed text of a page from the English in the source code.
     package func localize(_ english: String) -> String {
         self == .en ? english : KoreanPageTexts.translations[english] ?? translate(english)
     }
 
-    /// A message whose names and numbers stay as they are.
+    /// Translates a message, and keeps its names and numbers unchanged.
     package func text(_ message: LocalizableMessage) -> String {
         guard let korean = translation(of: message) else { return "\(message)" }
         return message.parts.enumerated().reduce(korean) { result, part in
@@ -21,7 +21,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
         self == .en ? nil : KoreanPageTexts.translations[message.id] ?? KoreanFindings.translations[message.id]
     }
 
-    /// The ids of what can only be said in English, without names and commands.
+    /// Returns the IDs of the message and its nested messages that have no translation. Names and commands are ignored.
     package func untranslatedIDs(in message: LocalizableMessage) -> [String] {
         let hasWords = message.literals.contains { $0.contains(where: \.isLetter) }
         let own = self != .en && hasWords && translation(of: message) == nil ? [message.id] : []
@@ -38,7 +38,8 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// A text with something in each `…`; the translation calls the parts `$1`, `$2` and so on.
+    /// Translates a text, and fills each `…` with one of `parts`. The translation refers to them as `$1`, `$2` and so
+    /// on.
     func localize(_ english: String, _ parts: [HTMLMarkup]) -> HTMLMarkup {
         guard self == .ko, let korean = KoreanPageTexts.translations[english] else {
             let pieces = english.split(separator: "…", omittingEmptySubsequences: false).map {
@@ -51,7 +52,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// What a run or a tool has said, where it is known how to say it.
+    /// Translates a text that a run or a tool has produced, if a translation is known.
     package func translate(_ text: String) -> String {
         self == .en ? text : KoreanPhrases.translation(of: text) ?? text
     }

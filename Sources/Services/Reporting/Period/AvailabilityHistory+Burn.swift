@@ -1,23 +1,23 @@
 import Availability
 package import ClusterModel
 
-/// How fast the error budget of an objective went in the time up to a moment.
+/// The burn rate of an objective's error budget in a recent interval.
 package struct RecentErrorBudgetBurnRate: Hashable, Sendable {
-    /// The objective, as the settings write it, and what it promises.
+    /// The objective's name as written in the settings.
     package var name: String
     package var availability: Double
-    /// How far back from the moment.
+    /// The length of the interval.
     package var length: Duration
     package var spent: Duration
-    /// What the objective allows in that time, of all its workloads together.
+    /// The downtime that the objective allows in the interval, summed over all its workloads.
     package var allowed: Duration
-    /// That had pods down.
+    /// The workloads that had downtime.
     package var workloads: [WorkloadID]
 
-    /// 1 spends exactly the budget over the objective's window.
+    /// The burn rate. At a rate of 1, the error budget is used up exactly at the end of the objective's rolling period.
     package var rate: Double { spent / allowed }
 
-    /// What is wrong, with the numbers; nil where the rate is below the limit.
+    /// Describes by how much the burn rate is too high. Nil if the rate is below `limit`.
     package func excess(over limit: Double) -> String? {
         if rate < limit { return nil }
         let down = workloads.prefix(3).map { "\($0.namespace)/\($0.name)" }.joined(separator: ", ")
@@ -31,10 +31,11 @@ package struct RecentErrorBudgetBurnRate: Hashable, Sendable {
 }
 
 extension AvailabilityHistory {
-    /// Time that nobody looked at counts as time without an outage here, so that a run's first minute alone does not make
-    /// a fire of a spark.
+    /// Computes the burn rate of the error budget over the most recent period of `length`. Unobserved time counts as
+    /// uptime. Otherwise a short outage would give a very high rate at the start of a run, when little has been
+    /// observed.
     ///
-    /// - Returns: nil where nobody has seen a workload of the objective.
+    /// - Returns: nil if no workload of the objective was observed.
     package func burn(of named: NamedObjective, over length: Duration) -> RecentErrorBudgetBurnRate? {
         let window = Interval(from: now + (.zero - length), to: now)
         let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }

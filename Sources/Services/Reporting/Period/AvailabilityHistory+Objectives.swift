@@ -2,11 +2,13 @@ import Availability
 import ClusterModel
 
 extension AvailabilityHistory {
-    /// The times over which a budget's burning is shown; the objective's own window comes last.
+    /// The lengths of the recent periods for which a report shows burn rates: one hour, one day and three days. The
+    /// report also shows the rate for the objective's own rolling period.
     private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
 
-    /// How the promise was kept over its window up to the period's end, or over the whole period where that is longer; nil
-    /// where it does not belong to what the report is about.
+    /// Evaluates an availability objective (SLO) over its rolling period, which ends with the report's period. If the
+    /// report's period is longer, evaluates that whole period instead. Nil if the objective is outside the report's
+    /// scope.
     func objective(
         _ named: NamedObjective,
         about focus: ReportScope,
@@ -42,7 +44,7 @@ extension AvailabilityHistory {
         )
     }
 
-    /// Nil where too little was seen; what is spent is broken, whatever else there was.
+    /// True if the objective was met, and nil if too little was observed. An overspent error budget always gives false.
     private static func isMet(
         _ budget: ErrorBudget,
         _ objective: AvailabilityObjective,
@@ -51,7 +53,8 @@ extension AvailabilityHistory {
         let availability = objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned
         guard let availability else { return nil }
         if !budget.isMet { return false }
-        // What was seen may fall short, and the time that nobody saw decides.
+        // The error budget is not overspent, but the observed availability may still be below the target. The result
+        // then depends on what happened in the unobserved time, so it is unknown.
         return MonitoringCoverageThreshold.isEnough(tally.coverage) && availability >= objective.availability
             ? true : nil
     }
@@ -90,12 +93,13 @@ extension AvailabilityHistory {
         }
     }
 
-    /// What the workloads went through in the window while they were there, and how long that was, of all together.
+    /// Sums the availability figures of the workloads, and the time for which they existed in the window.
     private func total(of workloads: [WorkloadID], in window: Interval) -> (tally: AvailabilityTotals, time: Duration) {
         var (tally, time) = (AvailabilityTotals(), Duration.zero)
         for id in workloads {
             tally = tally + self.tally(of: id, in: window)
-            // One without a number of pods is never down, so it has no budget to spend.
+            // `presence` is nil for a workload without a replica count. Such a workload never counts as down, so it
+            // must not increase the allowed downtime either.
             time += presence(of: id, in: window)?.duration ?? .zero
         }
         return (tally, time)

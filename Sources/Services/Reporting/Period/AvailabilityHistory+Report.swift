@@ -2,9 +2,9 @@ package import Availability
 package import ClusterModel
 import Foundation
 
-/// A promise of availability for the workloads it matches.
+/// An availability objective, together with the selector for its workloads.
 package struct NamedObjective: Sendable {
-    /// As the settings write it.
+    /// The name as written in the settings.
     package var name: String
     package var objective: AvailabilityObjective
     package var matches: @Sendable (WorkloadID) -> Bool
@@ -16,7 +16,7 @@ package struct NamedObjective: Sendable {
     }
 }
 
-/// Whom a report is for.
+/// The customer and contract for which a report is made.
 package struct ReportCustomerAndContract: Hashable, Sendable {
     package var customer: String?
     package var contract: String?
@@ -27,7 +27,7 @@ package struct ReportCustomerAndContract: Hashable, Sendable {
     }
 }
 
-/// What a report is about.
+/// The scope of a report: the whole cluster, some workloads, or one node.
 package enum ReportScope: Sendable {
     case everything
     case workloads(@Sendable (WorkloadID) -> Bool)
@@ -35,7 +35,7 @@ package enum ReportScope: Sendable {
 }
 
 extension AvailabilityHistory {
-    /// Draws up the report, and compares it with the period before where there is one and somebody looked then.
+    /// Builds the report, and adds a comparison with the previous period if that period was observed.
     package func report(
         on period: ReportPeriod,
         after previous: ReportPeriod?,
@@ -52,7 +52,7 @@ extension AvailabilityHistory {
         return report
     }
 
-    /// Draws up the report. What lies after `now` belongs to no figure.
+    /// Builds the report. Time after `now` is not counted in any figure.
     package func report(
         on period: ReportPeriod,
         about focus: ReportScope = .everything,
@@ -109,7 +109,8 @@ extension AvailabilityHistory {
         }.map(\.element)
     }
 
-    /// A report on workloads lists no nodes, and yet the runs that served them.
+    /// Returns the nodes that are included in the report's count of node maintenances. A report on selected workloads
+    /// has no table of nodes, but its count still includes all nodes.
     private func maintainedNodes(
         _ listed: [PeriodReport.Node],
         in window: Interval,

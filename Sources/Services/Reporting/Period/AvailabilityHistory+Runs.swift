@@ -2,7 +2,7 @@ import Availability
 import ClusterModel
 import Rollout
 
-/// What was done in the period.
+/// The runs and playbook steps of a period.
 extension AvailabilityHistory {
     func runs(in window: Interval, about focus: ReportScope) -> [PeriodReport.Run] {
         let owners = PodOwnerResolver(knownWorkloads)
@@ -41,7 +41,7 @@ extension ReportScope {
 
     func includes(node: String) -> Bool { if case .node(let name) = self { name == node } else { true } }
 
-    /// Whether the move of a pod belongs to what the report is about.
+    /// True if the event, an eviction or deletion of a pod, is within the report's scope.
     func includes(_ event: RunEvent, _ owners: PodOwnerResolver) -> Bool {
         switch self {
         case .everything: true
@@ -52,7 +52,7 @@ extension ReportScope {
 }
 
 extension RunEvent {
-    /// The pod that was to leave, whether it was let go or not.
+    /// The pod of an eviction or deletion event, whether the API server accepted or refused the request.
     fileprivate var movedPod: PodID? {
         switch self {
         case .evictionAdmitted(_, let pod, _), .deletionAdmitted(_, let pod, _, _),

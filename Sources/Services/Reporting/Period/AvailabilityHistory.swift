@@ -3,19 +3,19 @@ package import ClusterModel
 package import Planning
 package import Rollout
 
-/// Everything that runs and observers wrote down of a cluster, ready to be asked about any period.
+/// All records of a cluster from runs and from `evenkeel watch`. Reports for any period are computed from them.
 package struct AvailabilityHistory: Sendable {
-    /// A run as its journal holds it.
+    /// A run as stored in its journal.
     package struct RunEntry: Sendable {
         package var run: RunRecord
         package var plan: Plan
         package var events: [RecordedEvent]
         package var samples: [RunHealthSample]
-        /// The earliest first.
+        /// The run's requests to evict or delete pods, the earliest first.
         package var evictionRequests: [EvictionRequest] = []
-        /// False where no process goes on with it.
+        /// False if no process is executing the run.
         package var isActive = true
-        /// A drain of one node without a plan.
+        /// True for a manual drain of one node, without a plan.
         package var isManualDrain: Bool { plan.request.awaitsUncordon }
 
         package init(run: RunRecord, plan: Plan, events: [RecordedEvent], samples: [RunHealthSample]) {
@@ -25,12 +25,13 @@ package struct AvailabilityHistory: Sendable {
             self.samples = samples
         }
 
-        /// From the run's begin to its end, or to `now` while it goes on.
+        /// Returns the interval from the run's start to its end, or to `now` if it is still running.
         package func interval(now: Instant) -> Interval {
             RunTimeSpan(of: run, events: events, samples: samples, now: now, isActive: isActive).interval
         }
 
-        /// The same, and of a drain by hand the time until the node was uncordoned: a person works on it.
+        /// Returns the run's interval. For a manual drain, the interval lasts until the uncordon, because a person
+        /// works on the node until then.
         package func maintenanceInterval(now: Instant) -> Interval {
             let interval = interval(now: now)
             if !isManualDrain { return interval }
@@ -41,23 +42,23 @@ package struct AvailabilityHistory: Sendable {
 
     let cluster: String
     let now: Instant
-    /// Whom its reports are for.
+    /// The customer and contract to name in reports.
     package var recipient = ReportCustomerAndContract()
-    /// Runs that somebody has removed from the record.
+    /// The number of runs that were removed from the journal.
     package var missingRuns = 0
-    /// Nil lists every run of the period.
+    /// The ID of the only run that a report lists. Nil lists every run of the period.
     private(set) var onlyRun: String?
-    /// The earliest first.
+    /// All recorded runs, the earliest first.
     let runs: [AnalyzedRun]
-    /// When runs held any node out of service, and shortly after it, as two clocks may differ.
+    /// The intervals in which runs had any node out of service, slightly extended because clocks may differ.
     private let outOfServiceIntervals: [Interval]
-    /// The same of nodes that serve the API, or have a member of etcd.
+    /// The intervals in which a node with an API server or an etcd member was out of service.
     let controlPlaneMaintenance: [Interval]
-    /// When each node was out of service, by its name.
+    /// The out-of-service periods of each node, by node name.
     private let outOfServiceByNode: [String: [NodeCordonPeriod]]
-    /// When runs moved the pods of single workloads.
+    /// For each workload, the intervals in which runs disrupted the workload by evicting its pods.
     let disruptions: VoluntaryDisruptions
-    /// When anybody looked.
+    /// The intervals in which a run or `evenkeel watch` observed the cluster.
     let observedIntervals: [Interval]
 
     private(set) var workloads: [WorkloadID: HealthTimeline] = [:]
@@ -67,10 +68,10 @@ package struct AvailabilityHistory: Sendable {
     /// When each node ceased to be Ready, the earliest first.
     private let nodeLosses: [(at: Instant, node: String)]
     let zones: [String: String]
-    /// By workload and name.
+    /// The measurements of the external probes, sorted by workload and probe name.
     let probes: [ProbeRecord]
 
-    /// - Parameter now: Up to when what has not ended counts.
+    /// - Parameter now: the time up to which unfinished intervals are counted.
     package init(
         cluster: String,
         watch: RecordedClusterHealth = RecordedClusterHealth(),
@@ -108,7 +109,8 @@ package struct AvailabilityHistory: Sendable {
         }
     }
 
-    /// The earliest first. Only one can be at work, and a clock that was set may have made it start before others.
+    /// Returns the runs, the earliest first. At most one run is active. If the system clock was set back, the active
+    /// run may not be the last in the list.
     private static func analyzedRuns(of runs: [RunEntry], now: Instant) -> [AnalyzedRun] {
         let ordered = runs.sorted { ($0.run.startedAt, $0.run.id) < ($1.run.startedAt, $1.run.id) }
         let activeIndex = ordered.lastIndex(where: \.isActive)
@@ -137,21 +139,24 @@ package struct AvailabilityHistory: Sendable {
         return (workloads.mapValues(HealthTimeline.counted), budgets.mapValues(HealthTimeline.counted), selections)
     }
 
-    /// When what befell the workload was a run's doing. Nobody evicts the pods of a DaemonSet: they go with their node.
+    /// Returns the intervals in which an outage of the workload counts as planned. Usually, these intervals follow the
+    /// evictions of the workload's pods. DaemonSet pods are never evicted, so for a DaemonSet the maintenance of any
+    /// node is used.
     func maintenance(of workload: WorkloadID) -> [Interval] {
         workload.kind == "DaemonSet" ? outOfServiceIntervals : disruptions.intervals(workload)
     }
 
-    /// From when on one must know what was seen, to tell of every moment from `start` on whether an outage is planned: this
-    /// depends on how it began, and on what the workload had before a run came.
+    /// Returns from when on records must be loaded, to classify all outages after `start` as planned or unplanned. If a
+    /// run may still affect workloads at `start`, the result is shortly before that run began. The classification needs
+    /// the beginning of each outage, and the workload's health before the run.
     package static func earliestRelevantInstant(of runs: [RunEntry], reachingTo start: Instant, now: Instant) -> Instant
     {
         let reach = runs.map { VoluntaryDisruptions.impactInterval(of: $0.maintenanceInterval(now: now)) }.union
         return reach.first { $0.containsInstant(start) }?.start ?? start
     }
 
-    /// Workloads that may have been down already when the window began, and came up in it; and those that nobody saw come up
-    /// after it. What was seen of them outside tells how long they were down, and whether they still are.
+    /// Returns the workloads whose outages may cross the start or the end of the window. Records outside the window are
+    /// needed to know how long these outages lasted.
     package func crossingOutages(of window: Interval) -> (start: Set<WorkloadID>, end: Set<WorkloadID>) {
         var (start, end): (Set<WorkloadID>, Set<WorkloadID>) = ([], [])
         for (id, timeline) in workloads {
@@ -166,14 +171,16 @@ package struct AvailabilityHistory: Sendable {
         return (start, end)
     }
 
-    /// The same ledger, of whose runs a report lists one; the figures remain those of everything that happened.
+    /// Returns a copy whose reports list only this run. The availability figures still include all outages, also those
+    /// that have nothing to do with this run.
     package func showing(onlyRun id: String) -> AvailabilityHistory {
         var ledger = self
         ledger.onlyRun = id
         return ledger
     }
 
-    /// The runs that a report on the window lists; one that crashed at once has a place in it, and no length.
+    /// Returns the runs that a report on the window lists. This includes a run that crashed at once and has no
+    /// duration.
     func listedRuns(in window: Interval) -> [AnalyzedRun] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
         return runs.filter { !$0.isCordonOnly }.filter {
@@ -181,7 +188,7 @@ package struct AvailabilityHistory: Sendable {
         }
     }
 
-    /// What the workload went through in the window while it was there: one that is gone is not up.
+    /// Returns the workload's availability figures for the part of the window in which it existed.
     func tally(of id: WorkloadID, in window: Interval) -> AvailabilityTotals {
         AvailabilityTotals(
             own: workloads[id],
@@ -192,12 +199,13 @@ package struct AvailabilityHistory: Sendable {
         )
     }
 
-    /// The part of the window in which the workload may have been there; nil of a kind without a number of pods.
+    /// Returns the part of the window in which the workload may have existed. Nil for a kind without a replica count.
     func presence(of id: WorkloadID, in window: Interval) -> Interval? {
         workloads[id]?.presence(in: window, observed: observedIntervals)
     }
 
-    /// Whether the workload has a part in the window: somebody had spoken of it, and it did not want nothing all the time.
+    /// True if the workload has records from before the end of `window`. False if the workload was scaled to zero
+    /// during all of `window`.
     func hasRecords(_ id: WorkloadID, in window: Interval) -> Bool {
         if let own = workloads[id], !own.isWanted(in: window) { return false }
         let timelines =
@@ -205,7 +213,7 @@ package struct AvailabilityHistory: Sendable {
         return timelines.contains { $0.steps.first.map { $0.at < window.end } ?? false }
     }
 
-    /// Every workload that has been spoken of.
+    /// All workloads that appear in the records.
     var knownWorkloads: [WorkloadID] { Set(workloads.keys).union(budgetsByWorkload.keys).sorted() }
 
     /// Every node that was watched or taken out of service.
@@ -213,8 +221,8 @@ package struct AvailabilityHistory: Sendable {
         Set(nodes.keys).union(outOfServiceByNode.keys).union(runs.flatMap { $0.nodeTimelines.map(\.name) }).sorted()
     }
 
-    /// Nodes that ceased to be Ready within a minute of the moment: as long a cluster takes to give up on a node's pods. Nil where
-    /// there is none.
+    /// Returns the nodes that became NotReady up to a minute before or after `moment`. The margin is needed because a
+    /// cluster can take a minute to treat a failed node's pods as lost. Nil if there are no such nodes.
     func nodesLost(around moment: Instant) -> [String]? {
         let lost = nodeLosses.drop { $0.at < moment + .seconds(-60) }.prefix { $0.at <= moment + .seconds(60) }
         return lost.isEmpty ? nil : Set(lost.map(\.node)).sorted()
@@ -224,7 +232,7 @@ package struct AvailabilityHistory: Sendable {
     func outOfServiceIntervals(of node: String) -> [NodeCordonPeriod] { outOfServiceByNode[node, default: []] }
 }
 
-/// One run's share of the ledger.
+/// The data of one run in the `AvailabilityHistory`: its events, node timelines and health samples.
 struct AnalyzedRun: Sendable {
     let run: RunRecord
     let plan: Plan
@@ -256,7 +264,8 @@ struct AnalyzedRun: Sendable {
         observedIntervals = observedIntervals.union
     }
 
-    /// Of nodes that had an API server or a member of etcd, which the kubelet runs from files. Workers have other such pods.
+    /// The out-of-service intervals of nodes that ran an API server or an etcd member as a static pod. Other static
+    /// pods do not count.
     fileprivate var controlPlaneMaintenance: [Interval] {
         let nodes = events.compactMap { entry -> String? in
             guard case .measured(let node, let fitness) = entry.event else { return nil }
@@ -266,13 +275,14 @@ struct AnalyzedRun: Sendable {
         return outOfServiceIntervals { nodes.contains($0) }
     }
 
-    /// A person has drained one node without a plan.
+    /// True for a manual drain of one node, without a plan.
     var isManualDrain: Bool { plan.request.awaitsUncordon }
 
-    /// Somebody has cordoned the node, and that is all: it is no work, and the node is out of service all the same.
+    /// True if the user only cordoned the node, without draining it. Reports count this time as out of service, but not
+    /// as maintenance.
     var isCordonOnly: Bool { isManualDrain && events.isCordonOnly }
 
-    /// When the run, or the person who drained a node by hand, had nodes out of service to work on them.
+    /// Returns the intervals in which the run or the manual drain had the selected nodes out of service.
     func outOfServiceIntervals(of isIncluded: (String) -> Bool = { _ in true }) -> [Interval] {
         let all = nodeTimelines.filter { isIncluded($0.name) }.flatMap { $0.outOfServicePeriods.map(\.interval) }
         return isManualDrain ? all : all.compactMap { $0.intersection(window.interval) }
@@ -291,7 +301,7 @@ struct AnalyzedRun: Sendable {
 }
 
 extension [RecordedEvent] {
-    /// Whether nothing was done but to cordon a node, and to uncordon it.
+    /// True if the events only cordon and uncordon a node.
     package var isCordonOnly: Bool {
         allSatisfy { entry in
             switch entry.event {

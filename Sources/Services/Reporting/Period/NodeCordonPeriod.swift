@@ -1,20 +1,20 @@
 import Availability
 import ClusterModel
 
-/// A time in which a node was out of service: from its cordon until it was uncordoned, whoever did either.
+/// A period in which a node was out of service: from its cordon to its uncordon, by Evenkeel or by any other actor.
 struct NodeCordonPeriod {
     var interval: Interval
-    /// The part in which somebody worked on the node: until the run came to its end, or a person was done. What fails later in
-    /// a node that was forgotten fails for a reason of its own.
+    /// The part of the period in which the run or a person worked on the node. A run may end and leave the node
+    /// cordoned. If the node fails after that, the downtime counts as unplanned.
     private(set) var maintenanceInterval: Interval
-    /// Evenkeel has drained the node, in a run or for a person.
+    /// True if Evenkeel drained the node, in a run or in a manual drain.
     var isMaintenance: Bool
     /// The node failed in the run.
     var failed: Bool
-    /// Until when the cordon is certain, where nobody has written down its end.
+    /// The last time at which the node is known to have been cordoned. Set only if the uncordon was not recorded.
     private var knownCordonedUntil: Instant?
 
-    /// By node, as runs, drains by hand and watchers tell it.
+    /// Returns the periods by node name, combined from runs, manual drains and `evenkeel watch`.
     static func all(
         _ runs: [AnalyzedRun],
         _ schedulable: [String: HealthTimeline],
@@ -35,7 +35,8 @@ struct NodeCordonPeriod {
             let known = all[node, default: []].map(\.interval)
             guard let first = seen.steps.first?.at else { continue }
             let cordons = seen.outages(in: Interval(from: first, to: now)).map { Interval(from: $0.start, to: $0.end) }
-            // What a watcher sees of a cordon that a record tells of begins with that, and may end a look later.
+            // Skip a cordon that `evenkeel watch` saw if it begins within a period that a run or a manual drain has
+            // recorded. Both records describe the same cordon, even if `evenkeel watch` saw the uncordon later.
             all[node, default: []] += cordons.filter { cordon in !known.contains { $0.containsStart(of: cordon) } }.map
             {
                 NodeCordonPeriod(interval: $0, isMaintenance: false, failed: false)
@@ -50,7 +51,8 @@ struct NodeCordonPeriod {
         )
     }
 
-    /// - Parameter seen: what a watcher has seen of the node's cordon, which ends one that no record ends.
+    /// - Parameter seen: the node's cordon state over time, as recorded by `evenkeel watch`. If no run has recorded the
+    ///   uncordon, the end of the period is taken from `seen`.
     private init(_ absence: NodeTimeline.OutOfServicePeriod, in run: AnalyzedRun, _ seen: HealthTimeline?) {
         self.init(interval: absence.interval, isMaintenance: !run.isCordonOnly, failed: absence.failed)
         let end = run.window.interval.end
@@ -58,7 +60,8 @@ struct NodeCordonPeriod {
         if absence.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let seen else { return }
-        // What was seen before that is older than the cordon.
+        // Search for the uncordon only from this time on. Earlier observations may show the node as it was before the
+        // cordon.
         let first = max(end, interval.start + VoluntaryDisruptions.clockTolerance)
         let steps = seen.steps[max(0, seen.indexOfStep(after: first) - 1)...]
         if let open = steps.first(where: { $0.observed && !$0.isDown }) {
@@ -66,7 +69,9 @@ struct NodeCordonPeriod {
         }
     }
 
-    /// The same once another run has cordoned the node anew: somebody had uncordoned it before, and nobody knows when.
+    /// Shortens a period without a recorded uncordon, if another run cordoned the node again at `next`. The node must
+    /// have been uncordoned at some unknown time before `next`. So the period ends at the last time when the node is
+    /// known to have been cordoned.
     private func endingBefore(_ next: Instant) -> NodeCordonPeriod {
         guard let knownCordonedUntil, interval.end > next else { return self }
         var ended = self

@@ -1,8 +1,8 @@
 import ClusterModel
 import Foundation
 
-/// A report as comma-separated values (RFC 4180) for a spreadsheet: a line for each thing that has figures, for each promise,
-/// each outage and each run. Times are those of the report's zone.
+/// Renders a report as CSV (RFC 4180). The cluster and each objective, workload, outage, run, zone, node and probe has
+/// a row. Times are in the report's time zone.
 package enum PeriodCSVRenderer {
     package static func render(_ report: PeriodReport) -> String {
         var rows: [Row] = []
@@ -35,7 +35,7 @@ package enum PeriodCSVRenderer {
         return text(rows, report)
     }
 
-    /// Programs count the columns, so a new one comes last.
+    /// Add new columns at the end, because programs rely on the column positions.
     private static let columns = [
         "cluster", "from", "to", "scope", "name", "kind", "zone", "seconds_observed", "seconds_unobserved",
         "seconds_down",
@@ -60,11 +60,11 @@ package enum PeriodCSVRenderer {
             }.joined(separator: ",")
         }
         let text = ([columns.joined(separator: ",")] + lines).map { $0 + "\r\n" }.joined()
-        // Excel reads other letters by the machine's old code page, unless a byte order mark says that this is UTF-8.
+        // Without a byte order mark, Excel decodes non-ASCII text with the machine's legacy code page instead of UTF-8.
         return text.utf8.allSatisfy { $0 < 0x80 } ? text : "\u{FEFF}" + text
     }
 
-    /// What a line has in each column; empty in the others.
+    /// The cells of one row, by column name. Other columns stay empty.
     private struct Row {
         var cells: [String: String] = [:]
 
@@ -124,19 +124,19 @@ package enum PeriodCSVRenderer {
 
     private static func number(_ value: Double?) -> String? { value.map { "\($0)" } }
 
-    /// `99.95`, cut like everywhere.
+    /// Formats a fraction as a percentage such as `99.95`. The value is truncated, not rounded, as in all reports.
     private static func percent(_ share: Double?) -> String? {
         share.map { String(ReportNumberFormatter.percent($0).dropLast(2)) }
     }
 
-    /// `26:03:05`, which a spreadsheet adds up.
+    /// Formats seconds as `26:03:05`, which a spreadsheet can sum.
     private static func durationText(_ seconds: Double) -> String {
         let whole = Int(abs(seconds).rounded())
         func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
         return "\(seconds < 0 ? "-" : "")\(whole / 3600):\(two(whole / 60 % 60)):\(two(whole % 60))"
     }
 
-    /// In quotes where it must be; a name that a spreadsheet would take for a formula gets an apostrophe.
+    /// Quotes a field if necessary. A field that a spreadsheet would read as a formula gets a leading apostrophe.
     private static func quoted(_ field: String) -> String {
         let isFormula = field.first.map { "=+@".contains($0) } ?? false
         let field = isFormula ? "'" + field : field

@@ -18,7 +18,8 @@ extension PeriodMetricsRenderer {
         }
     }
 
-    /// A probe that was changed in the period is there once as it was, and once as it is.
+    /// Returns the metric labels of a probe. The labels include the probe's source and interval. So if these settings
+    /// changed during the report's period, the probe has two series.
     private static func labels(_ probe: PeriodReport.Probe, _ cluster: (String, String)) -> [(String, String)] {
         let parts = probe.workload.split(separator: "/", maxSplits: 1).map(String.init)
         return [

@@ -107,7 +107,9 @@ package enum PeriodMetricsRenderer {
         }
     }
 
-    /// One workload may have several promises, which differ in what they promise.
+    /// Returns the metric labels of an availability objective. A workload may have several objectives, so the labels
+    /// must distinguish them. They include the target, the length of the rolling period, and whether planned downtime
+    /// counts.
     private static func labels(
         _ objective: PeriodReport.Objective,
         _ cluster: (String, String)
@@ -143,7 +145,7 @@ package enum PeriodMetricsRenderer {
     }
 }
 
-/// Lines of the OpenMetrics text format (openmetrics.io, version 1.0).
+/// Builds text in the OpenMetrics format (openmetrics.io, version 1.0).
 struct OpenMetricsWriter {
     typealias Value = (labels: [(String, String)], value: Double)
 
@@ -151,7 +153,7 @@ struct OpenMetricsWriter {
 
     var finished: String { lines.map { $0 + "\n" }.joined() + "# EOF\n" }
 
-    /// A family; one without values is left out.
+    /// Appends a gauge metric family. A family without values is omitted.
     mutating func gauge(
         _ name: String,
         unit: String?,
@@ -166,7 +168,7 @@ struct OpenMetricsWriter {
         var written: Set<String> = []
         for (labels, value) in values {
             let text = labels.map { "\($0)=\"\(Self.escaped($1))\"" }.joined(separator: ",")
-            // Settings may promise the same twice, and Prometheus refuses a series that is there twice.
+            // Skip duplicates: the settings may define an objective twice, and Prometheus rejects duplicate series.
             if written.insert(text).inserted { lines.append("\(name){\(text)} \(value)") }
         }
     }

@@ -1,17 +1,17 @@
 package import Availability
 import ClusterModel
 
-/// How much of a time somebody has to have looked, before a figure speaks for all of it.
+/// Decides whether enough of a period was observed for a figure to represent the whole period.
 package enum MonitoringCoverageThreshold {
-    /// - Parameter share: of the time, from 0 to 1; nil where nothing was there to be seen.
+    /// - Parameter share: the observed fraction of the time, from 0 to 1. Nil if there was nothing to observe.
     package static func isEnough(_ share: Double?) -> Bool { share ?? 0 >= 0.9 }
 }
 
 extension PeriodReport {
-    /// The measures of one thing, or of many together.
+    /// The availability figures of one workload, node or probe, or the total of several.
     package struct AvailabilityStatistics: Hashable, Sendable, Codable {
         package var secondsObserved: Double
-        /// Observed time as a part of the period, without what came before the thing was there.
+        /// The observed fraction of the period. Time before the object existed is not counted.
         package var coverage: Double?
         package var secondsUnobserved: Double
         package var secondsDown: Double
@@ -52,36 +52,38 @@ extension PeriodReport {
         }
 
         package var wasAffected: Bool { secondsDown > 0 || secondsBelowBudget > 0 }
-        /// Enough of the time was observed to speak of the availability in the whole of it.
+        /// True if enough of the period was observed to state an availability for all of it.
         var isKnown: Bool { availability != nil && MonitoringCoverageThreshold.isEnough(coverage) }
     }
 
-    /// A promise of availability, and how it was kept.
+    /// An availability objective, and how well it was met.
     package struct Objective: Hashable, Sendable, Codable {
-        /// As the settings write it; it may stand for several workloads.
+        /// The workload pattern as written in the settings. The pattern may match several workloads.
         package var workload: String
-        /// What it stood for.
+        /// The workloads that matched.
         package var workloads: [String]
         package var target: Double
-        /// That the promise speaks of.
+        /// The length of the rolling period over which the objective applies, in seconds.
         package var windowSeconds: Double
-        /// What was judged: the window up to the period's end, or the whole period where that is longer.
+        /// The start of the time range over which the objective is evaluated. The range ends with the report's period.
+        /// Its length is the objective's rolling period or the report's period, whichever is longer.
         package var from: String
         package var to: String
         package var plannedCounts: Bool
-        /// Over what was judged, as the contract counts; absent where nothing was observed.
+        /// The availability in the evaluated time range. Planned downtime is included or excluded as the objective
+        /// specifies. Nil if nothing was observed.
         package var availability: Double?
         package var counted: ErrorBudgetUsage
-        /// The same with planned downtime in it, and without.
+        /// The use of the error budget if planned downtime is counted as downtime too.
         package var withPlanned: ErrorBudgetUsage
         package var withoutPlanned: ErrorBudgetUsage
         package var secondsUnobserved: Double
-        /// Observed time as a part of what was judged; absent where nothing was there.
+        /// The observed fraction of the evaluated time. Nil if no workload existed.
         package var coverage: Double?
         package var burnRates: [BurnRate]
-        /// How the budget went, outage by outage.
+        /// The consumption of the error budget, outage by outage.
         package var spending: [OutageErrorBudgetCost]
-        /// Absent where too little was observed to tell.
+        /// True if the objective was met. Nil if too little was observed.
         package var isMet: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -99,14 +101,16 @@ extension PeriodReport {
         package var spentShare: Double?
     }
 
-    /// An outage that spent budget, and what was spent in all by its end.
+    /// An outage that used a part of the error budget. Also has the total that all outages had used when this outage
+    /// ended.
     package struct OutageErrorBudgetCost: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
         package var secondsSpent: Double
     }
 
-    /// How fast the budget goes: 1 spends exactly all of it in the window.
+    /// The burn rate of the error budget. At a rate of 1, the budget is used up exactly at the end of the objective's
+    /// rolling period.
     package struct BurnRate: Hashable, Sendable, Codable {
         package var seconds: Double
         package var rate: Double

@@ -5,11 +5,11 @@ extension PeriodReport {
     package struct Node: Hashable, Sendable, Codable {
         package var node: String
         package var zone: String?
-        /// From each cordon until the node was uncordoned, whoever did it.
+        /// The total time from each cordon to its uncordon, by Evenkeel or by any other actor.
         package var secondsOutOfService: Double
         package var maintenanceCount: Int
         package var failed: Int
-        /// Of the node itself: down is not Ready.
+        /// The availability of the node itself. A node is down while it is not Ready.
         package var figures: AvailabilityStatistics
         package var outages: [Outage]
 
@@ -29,7 +29,7 @@ extension PeriodReport {
 }
 
 extension AvailabilityHistory {
-    /// Nil for one that was neither out of service in the window nor there.
+    /// Returns the node's report entry. Nil if the node neither existed nor was out of service in the window.
     func node(_ name: String, in window: Interval) -> PeriodReport.Node? {
         let absences = outOfServiceIntervals(of: name)
         let out = absences.map(\.interval).union
@@ -51,7 +51,7 @@ extension AvailabilityHistory {
         )
     }
 
-    /// What the node went through in the window while it was there.
+    /// Returns the node's availability figures for the part of the window in which it existed.
     func tally(ofNode name: String, in window: Interval) -> AvailabilityTotals {
         AvailabilityTotals(
             own: nodes[name],
@@ -72,7 +72,7 @@ extension AvailabilityHistory {
     }
 
     private func zone(named name: String, _ nodes: [PeriodReport.Node], in window: Interval) -> PeriodReport.Zone {
-        // In whole milliseconds, so that no rounding adds up.
+        // Sum whole milliseconds, so that rounding errors do not accumulate.
         let out = nodes.reduce(0.0) { $0 + ($1.secondsOutOfService * 1000).rounded() } / 1000
         let tally = nodes.reduce(AvailabilityTotals()) { $0 + self.tally(ofNode: $1.node, in: window) }
         return PeriodReport.Zone(
@@ -87,6 +87,6 @@ extension AvailabilityHistory {
 extension Interval {
     func containsInstant(_ instant: Instant) -> Bool { start <= instant && instant < end }
 
-    /// The same with a later end.
+    /// Returns the interval with its end moved later by `length`.
     func extended(by length: Duration) -> Interval { Interval(from: start, to: end + length) }
 }

@@ -2,25 +2,27 @@ import Availability
 import ClusterModel
 
 extension PeriodReport {
-    /// What a workload looked like from outside.
+    /// The availability of a workload as measured by an external probe.
     package struct Probe: Hashable, Sendable, Codable {
-        /// `NAMESPACE/NAME`
+        /// The probed workload, as `NAMESPACE/NAME`.
         package var workload: String
         package var name: String
-        /// `http`, `tcp`, `command`, `prometheus` or `api`.
+        /// The kind of probe: `http`, `tcp`, `command`, `prometheus` or `api`.
         package var source: String
-        /// Of the cluster's own API.
+        /// True if the probe checks the cluster's own API.
         var isControlPlane: Bool { source == "api" }
-        /// Between two looks.
+        /// The time between two probe attempts.
         package var secondsInterval: Double
-        /// From the first failed look to the first good one after it.
+        /// Availability figures in which an outage lasts from the first failed attempt to the next successful one.
         package var figures: AvailabilityStatistics
-        /// From the last good look before to the first good one after: no outage can have been longer.
+        /// The upper bound of the downtime: from the last successful attempt before each outage to the first one after
+        /// it.
         package var secondsDownAtMost: Double
-        /// The same workload's downtime by its ready pods, where those were counted.
+        /// For comparison with the probe: the workload's downtime in seconds according to the readiness of its pods.
+        /// Nil if the readiness was not recorded.
         package var secondsDownByReadiness: Double?
         package var outages: [Outage]
-        /// Absent where looks are not counted.
+        /// The numbers of the probe's attempts, by result. Nil if no counts were recorded for this probe.
         package var attempts: ProbeAttemptCounts?
 
         private enum CodingKeys: String, CodingKey {
@@ -32,9 +34,9 @@ extension PeriodReport {
     package struct ProbeAttemptCounts: Hashable, Sendable, Codable {
         package var succeeded: Int
         package var failed: Int
-        /// That went wrong on our side.
+        /// The number of attempts that could not be made, because of an error on the computer that runs the probe.
         package var missed: Int
-        /// Of the good ones, how long the answer took; absent where there was none.
+        /// The response times of the successful attempts. Nil if there were none.
         package var latency: Latency?
 
         private enum CodingKeys: String, CodingKey {
@@ -43,7 +45,7 @@ extension PeriodReport {
         }
     }
 
-    /// Each of the first three at most 0.8 % too long, to the microsecond.
+    /// Response times, to the microsecond. Each percentile may be up to 0.8 % too high.
     package struct Latency: Hashable, Sendable, Codable {
         package var secondsP50: Double
         package var secondsP90: Double
@@ -53,9 +55,10 @@ extension PeriodReport {
 }
 
 extension PeriodReport.Probe {
-    /// - Parameter ready: by the same workload's ready pods.
+    /// - Parameter ready: the figures of the same workload according to its ready pods.
     init(_ record: ProbeRecord, in window: Interval, maintenance: [Interval], ready: AvailabilityTotals?) {
-        // It notices the end of an outage with its next look.
+        // Extend each maintenance interval by one probe interval. The probe notices the end of an outage only with its
+        // next attempt, and that delay must not count as unplanned downtime.
         let maintenance = maintenance.map { $0.extended(by: record.id.interval) }
         self.init(
             workload: record.id.workload,
@@ -130,7 +133,10 @@ extension AvailabilityHistory {
 }
 
 extension ReportScope {
-    /// - Parameter workload: `NAMESPACE/NAME`; a probe does not know the kind.
+    /// True if the report covers the workload.
+    ///
+    /// - Parameter workload: the workload as `NAMESPACE/NAME`. A probe does not record the workload's kind, such as
+    ///   Deployment.
     fileprivate func includes(_ workload: String) -> Bool {
         switch self {
         case .everything: return true

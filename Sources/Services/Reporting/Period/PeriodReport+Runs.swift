@@ -4,15 +4,16 @@ import Planning
 package import Rollout
 
 extension PeriodReport {
-    /// What was done: one run, as far as it lies in the period.
+    /// The summary of one run in the period.
     package struct Run: Hashable, Sendable, Codable {
         package var id: String
         package var purpose: String
-        /// Names a trial or a rollback for people, because their `purpose` is "service"; absent for other runs.
+        /// The display name of a rollback, or of a trial upgrade (a control-plane upgrade that can still be rolled
+        /// back). For these runs, `purpose` only has the general value "service". Nil for other runs.
         package var label: String?
         package var startedBy: String
         package var startedAt: String
-        /// Absent while the run goes on.
+        /// The time when the run ended. Nil while the run is in progress.
         package var endedAt: String?
         package var state: SingleRunReport.Run.State
         package var reason: String?
@@ -20,22 +21,23 @@ extension PeriodReport {
         package var nodes: Int
         package var returned: Int
         package var failed: Int
-        /// Nodes that the campaign was about and that were not served.
+        /// The requested nodes that were skipped.
         package var skippedNodes: [SkippedNodeEntry]
         /// Every node that turned NotReady during the run; absent if none did.
         package var nodesNotReady: [NotReadyPeriod]?
-        /// Nodes that are back in service although no pod has started on them; absent if there is none.
+        /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
-        /// What playbook steps wrote for the report; absent if they wrote nothing.
+        /// The lines that playbook steps wrote for the report. Nil if there are none.
         package var notices: [ScriptReportMessage]?
         package var evictions: Int
         package var refusals: Int
-        /// Attempts at steps beyond each one's first.
+        /// The total number of retries of playbook steps in the run.
         package var retries: Int
-        /// Between waves, until the next one's proof and gates held.
+        /// The seconds that the run waited between waves. Before a wave starts, it must be validated against the live
+        /// cluster, and the user's conditions (gates) must be met.
         package var secondsWaiting: Double
         package var nodeMeanTimeOut: Double?
-        /// Evictions for each pod that the plan moves; absent before the run has finished.
+        /// The mean number of evictions per pod that the plan moves. Nil before the run has finished.
         package var movesPerPod: Double?
         package var waves: [Wave]
         package var maintenances: [NodeMaintenance]
@@ -56,7 +58,7 @@ extension PeriodReport {
         package var finished: Bool
     }
 
-    /// A node's way out of service and back.
+    /// The maintenance of one node, with the duration of each phase in seconds.
     package struct NodeMaintenance: Hashable, Sendable, Codable {
         package var node: String
         package var wave: Int
@@ -64,7 +66,8 @@ extension PeriodReport {
         package var outOfService: Double
         package var drain: Double
         package var service: Double
-        /// Parts of `service`.
+        /// The seconds that the node's reboot took. This time and `verify` are also included in the duration of the
+        /// maintenance phase.
         package var reboot: Double
         package var verify: Double
         package var `return`: Double
@@ -83,7 +86,7 @@ extension PeriodReport {
         package var to: String
     }
 
-    /// A playbook's step over all nodes and runs of the period.
+    /// The statistics of one playbook step over all nodes and runs of the period.
     package struct StepStatistics: Hashable, Sendable, Codable {
         package var name: String
         package var count: Int
@@ -96,7 +99,7 @@ extension PeriodReport {
 }
 
 extension AnalyzedRun {
-    /// - Parameter stories: of the nodes that the report is about.
+    /// - Parameter timelines: the timelines of the nodes in the report's scope.
     func summary(
         _ timelines: [NodeTimeline],
         about focus: ReportScope,
@@ -141,7 +144,7 @@ extension AnalyzedRun {
         return periods.isEmpty ? nil : periods
     }
 
-    /// When nodes turned NotReady while they could have pods.
+    /// The times at which nodes became NotReady outside their maintenance.
     var nodeLosses: [(at: Instant, node: String)] {
         events.compactMap { entry in
             if case .nodeNotReady(let node, _, inMaintenance: false) = entry.event { (entry.at, node) } else { nil }
@@ -171,7 +174,7 @@ extension AnalyzedRun {
         return waves
     }
 
-    /// From one wave's end to the next one's begin, while the run was at work.
+    /// The total time from the end of each wave to the start of the next, while the run was active.
     private var timeBetweenWaves: Duration {
         var since: Instant?
         var sum = Duration.zero
@@ -181,7 +184,8 @@ extension AnalyzedRun {
             case .waveAdmitted:
                 if let begun = since { sum += entry.at.since(begun) }
                 since = nil
-            // Between a halt, or a kill, and the resumption nobody was at work.
+            // The run was stopped or killed, and is now resumed. Do not count the time without a process as waiting
+            // between waves.
             case .resumed: since = since.map { _ in entry.at }
             default: break
             }

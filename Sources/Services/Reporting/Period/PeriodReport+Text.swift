@@ -1,17 +1,18 @@
 import Rollout
 
-/// What every form of a report says in words: the terminal, the page and the spreadsheet.
+/// Texts that all report formats share: terminal, HTML and CSV.
 extension PeriodReport {
-    /// The run that the report is about; nil where it is about a time.
+    /// The run that the report covers. Nil if the report covers a period of time.
     var run: Run? { runs.first { $0.id == period.name } }
 
-    /// Whom it is for, in one line; nil where nobody says so.
+    /// The customer and the contract in one line. Nil if neither is set.
     var recipientText: String? {
         let parts = [customer, contract].compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
-    /// How many workloads nobody looked at. A kind without replicas has no time of its own: its budgets tell.
+    /// The number of workloads for which no health data was recorded. For a workload without a replica count, the
+    /// health data of its PDBs is used.
     var workloadsWithoutData: Int {
         workloads.map(\.figures).count { figures in
             let isSeenByBudgets = figures.coverage == nil && figures.secondsUnobserved < period.seconds
@@ -19,7 +20,7 @@ extension PeriodReport {
         }
     }
 
-    /// The outages of all workloads, the longest first, each with where it stands in the JSON.
+    /// The outages of all workloads, the longest first, each with its path in the JSON.
     var outages: [(path: String, workload: String, outage: Outage)] {
         workloads.enumerated().flatMap { index, workload in
             workload.outages.enumerated().map { ("workloads.\(index).outages.\($0)", workload.workload, $1) }
@@ -28,7 +29,7 @@ extension PeriodReport {
 }
 
 extension PeriodReport {
-    /// Outages that had begun before the run cordoned its first node, and so are none of the run's.
+    /// The outages that began before the run cordoned its first node. The run did not cause them.
     var preexistingOutages: [(path: String, workload: String, outage: Outage)] {
         let cordon = run?.maintenances.flatMap { $0.spans.map(\.from) }.min() ?? period.to
         return outages.filter { $0.outage.from <= cordon }
@@ -36,14 +37,14 @@ extension PeriodReport {
 }
 
 extension PeriodReport.Objective {
-    /// What came of the promise.
+    /// The label and style that show whether the objective was met.
     var verdict: (word: String, style: TextStyle) {
         isMet.map { $0 ? ("kept", .good) : ("not kept", .bad) } ?? ("not known", .warning)
     }
 }
 
 extension PeriodReport.Outage {
-    /// Why it was, as far as anybody knows; empty where nobody does.
+    /// The cause of the outage. Empty if the cause is unknown.
     var reason: String {
         if let cause { return "a pod moved from \(cause.node), by \(cause.run)" }
         return nodesNotReady.map { "\($0.joined(separator: ", ")) was not Ready" } ?? ""
@@ -51,15 +52,16 @@ extension PeriodReport.Outage {
 }
 
 extension PeriodReport.Run {
-    /// `Upgrade to v1.36.2`
+    /// The run's title, such as `Upgrade to v1.36.2`.
     var title: String { label ?? purposeTitle }
 
-    /// The same, but "Maintenance" for a trial and a rollback too: scripts select rows of the CSV by it.
+    /// The run's title for CSV output. Unlike `title`, it is "Maintenance" for trial upgrades (which can still be
+    /// rolled back) and for rollbacks too. Users' scripts select CSV rows by this text.
     var purposeTitle: String {
         purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
     }
 
-    /// As `evenkeel status` calls its state.
+    /// The run's state, in the words of `evenkeel status`.
     var stateLabel: String {
         switch state {
         case .interrupted: reason == SingleRunReport.Run.State.aborted ? "aborted" : "paused"
@@ -67,13 +69,13 @@ extension PeriodReport.Run {
         }
     }
 
-    /// All that it was about, also what it has left out.
+    /// The number of the run's nodes, including the skipped ones.
     var totalNodeCount: Int { Set(skippedNodes.map(\.node)).subtracting(maintenances.map(\.node)).count + nodes }
 
-    /// How it ended, and how far it came: `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
+    /// The run's result and progress, such as `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
     var headline: String { "\(title) \(stateLabel): \(returned) of \(totalNodeCount) nodes done" }
 
-    /// Nodes that it was at, or that had failed, when it stopped before its end; nil where there are none.
+    /// Names the nodes that were in progress or had failed when the run stopped early. Nil if there are none.
     var unfinishedNodesText: String? {
         if [.finished, .running].contains(state) { return nil }
         let open = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
@@ -89,7 +91,7 @@ extension PeriodReport.Run {
         }
     }
 
-    /// A node's state. Nothing goes on any more once the run has ended.
+    /// Returns the label of a node's state. After the run has ended, a node that was in progress shows as "not done".
     func nodeStateLabel(for service: PeriodReport.NodeMaintenance) -> String {
         let isInProgress = [.admitted, .draining, .inMaintenance, .verifying, .returning].contains(service.state)
         return isInProgress && state != .running ? "not done" : service.state.label

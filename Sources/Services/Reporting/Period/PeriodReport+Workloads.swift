@@ -3,50 +3,55 @@ import ClusterModel
 
 extension PeriodReport {
     package struct Workload: Hashable, Sendable, Codable {
-        /// `NAMESPACE/NAME`
+        /// The workload, as `NAMESPACE/NAME`.
         package var workload: String
         package var kind: String
         package var budgets: [String]
         package var figures: AvailabilityStatistics
         package var outages: [Outage]
-        /// Of a workload that felt something.
+        /// The workload's readiness over time. Set only if the workload was down, or had fewer healthy pods than a PDB
+        /// requires.
         package var readiness: [ReadinessSample]?
-        /// True where there were too many steps, so that short ones are joined to the worst of them; else absent.
+        /// True if the readiness changed too often to list every change. Consecutive short entries of `readiness` were
+        /// then merged into one entry with the worst state. Otherwise nil.
         package var readinessJoined: Bool?
     }
 
     package struct Outage: Hashable, Sendable, Codable {
         package var from: String
         package var to: String
-        /// Observed time down.
+        /// The observed downtime.
         package var seconds: Double
-        /// A run caused all of its part in the period.
+        /// True if the outage is attributed to a run's maintenance. Only the part of the outage within the report's
+        /// period is considered, and all of that part must be planned.
         package var planned: Bool
-        /// It was seen to end, be it after the period.
+        /// True if the end of the outage was observed, even if the end was after the report's period.
         package var over: Bool
-        /// The work that moved a pod of the workload as the outage began; absent where there was none.
+        /// The run that evicted a pod of the workload when the outage began. Nil if there was none.
         package var cause: OutageCause?
-        /// Nodes that were not Ready any more as it began; absent where there was none, or Evenkeel was the cause.
+        /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
+        /// outage.
         package var nodesNotReady: [String]?
     }
 
-    /// A run, or a drain by hand, and the node that the pod had to leave.
+    /// The run or manual drain that evicted a pod, and the pod's node.
     package struct OutageCause: Hashable, Sendable, Codable {
         package var run: String
         package var node: String
     }
 
-    /// What held from a moment on.
+    /// A workload's readiness from one instant until the next entry.
     package struct ReadinessSample: Hashable, Sendable, Codable {
         package var at: String
-        /// Absent where nobody looked.
+        /// The number of healthy pods. Nil if the workload was not observed.
         package var healthy: Int?
         package var wanted: Int?
-        /// The most that a budget of it wants to keep.
+        /// The highest number of healthy pods that any PDB of the workload requires.
         package var minHealthy: Int?
-        /// True while a budget of it was broken, else absent.
+        /// True while a PDB of the workload was violated, otherwise nil.
         package var belowBudget: Bool?
-        /// True where this held only at times: short steps are joined to the worst of them. Else absent.
+        /// True if this entry merges several short entries, and shows the worst state among them. The workload then had
+        /// this state only part of the time. Otherwise nil.
         package var isIntermittent: Bool?
 
         private enum CodingKeys: String, CodingKey {
@@ -59,7 +64,7 @@ extension PeriodReport {
 }
 
 extension AvailabilityHistory {
-    /// Steps of a readiness timeline beyond which a report joins short ones.
+    /// If a workload's readiness timeline has more entries than this, the report merges consecutive short entries.
     static let readinessLimit = 2000
 
     func workload(_ id: WorkloadID, _ tally: AvailabilityTotals, in window: Interval) -> PeriodReport.Workload {
@@ -78,7 +83,7 @@ extension AvailabilityHistory {
         )
     }
 
-    /// The same outage with what it came from, as far as that can be told.
+    /// Returns the outage with its cause added, if the cause is known.
     private func withCause(_ outage: PeriodReport.Outage, of id: WorkloadID) -> PeriodReport.Outage {
         guard let start = Instant(text: outage.from) else { return outage }
         var outage = outage
@@ -109,8 +114,8 @@ extension AvailabilityHistory {
         }
     }
 
-    /// Of too many steps, short ones that follow each other become one, which is as bad as the worst of them. A long one
-    /// stays as it is.
+    /// Shortens a readiness timeline that has too many entries. Consecutive short entries are merged into one entry
+    /// with the worst state among them. Long entries stay unchanged.
     private static func mergeShortSteps(_ steps: [ReadinessStep], until end: Instant) -> [PeriodReport.ReadinessSample]
     {
         guard steps.count > readinessLimit, let start = steps.first?.at else { return steps.map(\.state) }
@@ -132,7 +137,8 @@ extension AvailabilityHistory {
 }
 
 extension PeriodReport.ReadinessSample {
-    /// Down, below a budget, not seen, then by healthy pods.
+    /// Compares two readiness states. The order from worst to best is: down, PDB violated, unobserved. Among all other
+    /// states, fewer healthy pods is worse.
     fileprivate func isWorse(than other: Self) -> Bool {
         (rank, healthy ?? 0) < (other.rank, other.healthy ?? 0)
     }

@@ -1,37 +1,37 @@
-/// What a cluster's users and nodes went through in a period: the result of `report` for a month or any other time.
+/// The availability and maintenance of a cluster in a month or any other period, as `evenkeel report` prints it.
 ///
-/// `docs/period-report.schema.json` describes the JSON, `docs/metrics.md` each figure. Times of day are RFC 3339 in UTC,
-/// lengths are seconds; what cannot be said is left out.
+/// `docs/period-report.schema.json` describes the JSON, and `docs/metrics.md` each figure. Timestamps are RFC 3339 in
+/// UTC, and durations are seconds. Unknown values are omitted.
 package struct PeriodReport: Hashable, Sendable, Codable {
     package var apiVersion = "evenkeel/v1"
     package var kind = "PeriodReport"
     package var cluster: String
-    /// For whom the report is, and under which contract, as the settings have it.
+    /// The customer for whom the report is made, from the settings.
     package var customer: String?
     package var contract: String?
     package var period: Period
-    /// Over all workloads, or of the node that the report is about.
+    /// The totals of all workloads, or the figures of the node if the report covers one node.
     package var totals: AvailabilityStatistics
     package var changes: MaintenanceCounts
     package var observation: MonitoringCoverage
-    /// Runs that were begun and are not in the record any more: somebody has removed them. Absent where there is none.
+    /// The number of runs that were started but later removed from the journal. Nil if there are none.
     package var missingRuns: Int?
-    /// The cluster's API as those saw it who ran and watched; absent where nobody looked.
+    /// The availability of the cluster's API, as probed by runs and by `evenkeel watch`. Nil if it was not observed.
     package var controlPlane: Probe?
     package var objectives: [Objective]
-    /// Those that felt something first, the most down leading; then by namespace and name.
+    /// Affected workloads come first, by descending downtime. The rest is sorted by namespace and name.
     package var workloads: [Workload]
-    /// By workload and name.
+    /// The results of the external probes, sorted by workload and probe name.
     package var probes: [Probe]
-    /// By name.
+    /// The figures of each node, sorted by node name.
     package var nodes: [Node]
-    /// By name; nodes whose zone is not known are in none.
+    /// The figures of each zone, sorted by zone name. Nodes with an unknown zone are not included.
     package var zones: [Zone]
-    /// The earliest first.
+    /// The runs in the report's period, the earliest first.
     package var runs: [Run]
-    /// By name.
+    /// The statistics of each playbook step, sorted by step name.
     package var steps: [StepStatistics]
-    /// The time before of the same length, or the month before, for comparison; absent where nobody looked then.
+    /// The previous month, or the previous period of the same length, for comparison. Nil if it was not observed.
     package var previous: PreviousPeriod?
 
     package struct PreviousPeriod: Hashable, Sendable, Codable {
@@ -48,11 +48,11 @@ package struct PeriodReport: Hashable, Sendable, Codable {
         package var seconds: Double
     }
 
-    /// How often something was changed, and how often that failed.
+    /// The number of node maintenances, and how many of them failed.
     package struct MaintenanceCounts: Hashable, Sendable, Codable {
-        /// Times that a run took a node out of service.
+        /// The number of times that a run took a node out of service.
         package var maintenances: Int
-        /// Of these, those in which the node failed.
+        /// The number of maintenances in which the node failed.
         package var failed: Int
         package var failureRate: Double?
 
@@ -62,7 +62,7 @@ package struct PeriodReport: Hashable, Sendable, Codable {
         }
     }
 
-    /// When anybody looked, in runs or between them.
+    /// How much of the period was observed, by runs or by `evenkeel watch`.
     package struct MonitoringCoverage: Hashable, Sendable, Codable {
         package var secondsObserved: Double
         package var secondsUnobserved: Double

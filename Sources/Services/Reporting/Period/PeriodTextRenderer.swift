@@ -1,11 +1,12 @@
 import ClusterModel
 import Rollout
 
-/// A report for a terminal: the verdict, what was promised, what was down and why, and what was done.
+/// Renders a report for the terminal: a summary, the objectives, the outages with their causes, and the maintenance
+/// work.
 package enum PeriodTextRenderer {
     /// - Parameters:
-    ///   - width: the terminal's, in columns.
-    ///   - height: the terminal's, in rows; nil for a file, which has room for everything.
+    ///   - width: the terminal's width in columns.
+    ///   - height: the terminal's height in rows. Nil for a file, where nothing is cut.
     ///   - color: false for a file, a pipe or `NO_COLOR`.
     package static func render(_ report: PeriodReport, width: Int, height: Int? = nil, color: Bool) -> String {
         let head = TextWrapper.text(summaryLines(report), width: width, color: color)
@@ -17,7 +18,7 @@ package enum PeriodTextRenderer {
             : [objectives(report), workloads, nodes(report), outages, probes]
         tables.removeAll(where: \.rows.isEmpty)
         let rest = footer(report)
-        // Below the tables stand an empty line, two of text and the prompt.
+        // Reserve four terminal lines below the tables: an empty line, two lines of text and the shell prompt.
         let shown = tables.fitted(into: height.map { $0 - head.split(separator: "\n").count - 4 })
         let texts = shown.map { table, omitted in
             table.render(width: width, color: color) + (omitted > 0 ? "and \(omitted) more\n" : "")
@@ -84,7 +85,7 @@ package enum PeriodTextRenderer {
         "from \(page.timeText(period.from)) to \(page.timeText(period.to)), \(period.timeZone)"
     }
 
-    /// Whether what was promised was kept, and what was not.
+    /// Summarizes whether the objectives were met, and names those that were not.
     private static func objectivesSummary(_ report: PeriodReport) -> String {
         let (all, broken) = (report.objectives, report.objectives.filter { $0.isMet == false }.map(\.workload))
         if all.isEmpty { return "no objective is set" }
@@ -96,7 +97,7 @@ package enum PeriodTextRenderer {
         return all.count == 1 ? "the objective was kept" : "all \(all.count) objectives were kept"
     }
 
-    /// No percentage stands for a time of which too little was seen.
+    /// Describes the availability. If too little of the time was observed, the text calls it unknown.
     private static func availability(_ figures: PeriodReport.AvailabilityStatistics) -> String {
         let seen = "seen \(ReportNumberFormatter.coverage(figures.coverage)) of the time"
         if figures.isKnown { return "\(ReportNumberFormatter.percent(figures.availability)) available, \(seen)" }
@@ -116,7 +117,7 @@ package enum PeriodTextRenderer {
         return parts.joined(separator: ", ")
     }
 
-    /// The period before, for comparison.
+    /// Summarizes the previous period, for comparison.
     private static func previousPeriodText(_ report: PeriodReport) -> String? {
         report.previous.map { "the period before (\($0.period.name)): \(figures($0.totals))" }
     }
@@ -178,7 +179,8 @@ package enum PeriodTextRenderer {
         return table
     }
 
-    /// Of a run the way of each node, those first that are not back; of a time how long each was out of service.
+    /// For a run, lists the phases of each node, unfinished nodes first. For a period, lists how long each node was out
+    /// of service.
     private static func nodes(_ report: PeriodReport) -> TextTable {
         guard let run = report.run else {
             let moved = report.nodes.filter { $0.secondsOutOfService > 0 || $0.figures.outages > 0 }
@@ -207,7 +209,7 @@ package enum PeriodTextRenderer {
         return table
     }
 
-    /// What stands in no table because there is nothing to say of it.
+    /// Counts the workloads and nodes that are in no table, because nothing happened to them or there is no data.
     private static func footer(_ report: PeriodReport) -> String {
         let affected = report.workloads.count(where: \.figures.wasAffected)
         let unseen = report.workloadsWithoutData
@@ -229,14 +231,15 @@ package enum PeriodTextRenderer {
 }
 
 extension [TextTable] {
-    /// The tables cut to so many lines in all, with what each leaves out: the longest gives first.
+    /// Removes rows until all tables together fit in `maxLines`. Rows are removed from the longest table first. Returns
+    /// each table with the number of its omitted rows.
     fileprivate func fitted(into maxLines: Int?) -> [(table: TextTable, omitted: Int)] {
         guard let maxLines else { return map { ($0, 0) } }
         var counts = map(\.rows.count)
-        // A title, an empty line before it, and a line that counts the rest.
+        // Each table also needs an empty line and a header, and one more line if rows are omitted.
         func lines() -> Int { zip(counts, self).reduce(0) { $0 + $1.0 + ($1.0 < $1.1.rows.count ? 3 : 2) } }
         while lines() > maxLines, let most = counts.max(), let index = counts.lastIndex(of: most) {
-            // Where two rows of each are too much, the last tables are left out.
+            // If even two rows per table do not fit, drop the last tables.
             if most > 2 { counts[index] -= 1 } else if counts.count > 1 { counts.removeLast() } else { break }
         }
         return zip(self, counts).map { ($0.prefix($1), $0.rows.count - $1) }

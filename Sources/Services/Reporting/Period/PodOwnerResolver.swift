@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// Finds the workload of a pod, whose name is all that a run writes down of it.
+/// Finds the workload of a pod from the pod's name, which is all that a run records about a pod.
 struct PodOwnerResolver {
-    /// By namespace and name: several kinds may use the same one.
+    /// The known workloads, keyed by namespace and name. Workloads of different kinds may share a key.
     private var workloads: [String: [WorkloadID]] = [:]
-    /// Those with names too long for their pods', by namespace and the part that pods have of it.
+    /// The workloads whose names are truncated in pod names, keyed by namespace and truncated name.
     private var byTruncatedName: [String: [WorkloadID]] = [:]
 
-    /// Kubernetes cuts what it puts before the last, random part of a pod's name.
+    /// Kubernetes truncates the prefix of a generated pod name to this length, before it adds the random suffix.
     private static let maxPrefixLength = 58
     private static let randomSuffixLength = 5
 
@@ -19,14 +19,18 @@ struct PodOwnerResolver {
         }
     }
 
-    /// Controllers add one or two parts to their name: `web-5d8f7c9b4-x2vkq`, `db-0`. If several workloads fit, the one whose kind
-    /// names its pods in this way is the owner. Nil if two fit equally well.
+    /// Returns the pod's workload, or nil if two workloads match equally well.
+    ///
+    /// Controllers add one or two parts to the workload's name: `web-5d8f7c9b4-x2vkq` for a Deployment, `db-0` for a
+    /// StatefulSet. If several workload names match, the form of this suffix decides which kind of workload owns the
+    /// pod.
     func owner(of pod: PodID) -> WorkloadID? {
         let isCut = pod.name.count == Self.maxPrefixLength + Self.randomSuffixLength
         let named = candidates(in: pod)
         let usual = named.filter { Self.isUsualSuffix($0.rest, of: $0.id.kind, isCut: isCut) }
         if let found = usual.first {
-            // One with a shorter name is less likely meant.
+            // Choose the workload with the longest matching name. The result is ambiguous only if another matching
+            // workload has exactly the same name.
             return usual.dropFirst().contains { $0.id.name == found.id.name } ? nil : found.id
         }
         let long =
@@ -34,7 +38,8 @@ struct PodOwnerResolver {
         return long.count == 1 ? long[0] : named.first?.id
     }
 
-    /// The workloads whose whole name the pod's begins with, the longest first, and what comes behind it.
+    /// Returns the workloads whose name is a prefix of the pod's name, the longest first, each with the remaining
+    /// suffix.
     private func candidates(in pod: PodID) -> [(id: WorkloadID, rest: Substring)] {
         var found: [(id: WorkloadID, rest: Substring)] = []
         var name = pod.name[...]

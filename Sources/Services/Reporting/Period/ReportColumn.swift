@@ -1,16 +1,16 @@
-/// A column of a table in a report: one description for the terminal and for the page.
+/// Defines a column of a report table, for both the terminal and the HTML page.
 struct ReportColumn<Row> {
-    /// On a terminal.
+    /// The column header in the terminal.
     let title: TextTable.Column
     let cell: (Row) -> TextTable.Cell
-    /// On the page, in English.
+    /// The column heading on the HTML page, in English.
     let heading: String
-    /// The whole element, of a row that stands at `path` in the JSON; nil for a column that the page does not have.
+    /// Renders the HTML cell of the row at `path` in the JSON. Nil if the HTML page omits this column.
     let markup: ((Row, HTMLPageContext, _ path: String) -> HTMLMarkup)?
 }
 
 extension ReportColumn {
-    /// The first column: what the row speaks of.
+    /// Creates the first column, which holds the name of the row's subject.
     static func name(_ title: String, _ heading: String, _ name: @escaping (Row) -> String) -> ReportColumn {
         ReportColumn(
             title: .left(title, mayShrink: true),
@@ -20,7 +20,7 @@ extension ReportColumn {
         )
     }
 
-    /// A word on the thing, for which a narrow terminal has no room.
+    /// Creates a column with a short text. By default, the column is omitted if the terminal is too narrow.
     static func word(
         _ title: String,
         _ heading: String,
@@ -36,9 +36,9 @@ extension ReportColumn {
     }
 
     /// - Parameters:
-    ///   - key: where the figure stands in the JSON, seen from its row; nil where the page has no such column.
-    ///   - isExtra: a narrow terminal leaves it out.
-    ///   - alarm: how a terminal shows what is more than zero.
+    ///   - key: the figure's JSON path, relative to its row. Nil if the HTML page omits the column.
+    ///   - isExtra: whether a narrow terminal omits the column.
+    ///   - alarm: the terminal style for values above zero.
     static func figure(
         _ title: String,
         _ heading: String,
@@ -59,16 +59,17 @@ extension ReportColumn {
     }
 }
 
-/// A figure, and the way in which people read it; nil where nobody can tell.
+/// A number in a report, together with its display format. The value is nil if it is unknown.
 enum ReportNumber {
     case count(Int)
     case duration(Double?)
     case latency(Double?)
-    /// An availability, cut and not rounded.
+    /// An availability, shown as a percentage. The value is truncated, so that it never looks better than it is.
     case percent(Double?)
-    /// How much of the time somebody looked.
+    /// The fraction of the time that was observed.
     case coverage(Double?)
-    /// What is spent or failed, rounded up.
+    /// A fraction for which more is worse, such as the used part of an error budget or the share of failures. It is
+    /// rounded up for display.
     case fraction(Double?)
 
     var value: Double? {
@@ -92,7 +93,7 @@ enum ReportNumber {
 }
 
 extension TextTable {
-    /// The rows as a terminal shows them.
+    /// Creates a terminal table from column definitions and rows.
     init<Row>(_ columns: [ReportColumn<Row>], _ rows: some Sequence<Row>) {
         self.init(columns.map(\.title))
         for row in rows { add(columns.map { $0.cell(row) }) }
@@ -100,11 +101,12 @@ extension TextTable {
 }
 
 extension HTMLPageContext {
-    /// The rows as a page shows them.
+    /// Renders the rows as an HTML table. Each figure in the table is marked with its path in the report's JSON.
     ///
     /// - Parameters:
-    ///   - rows: each with its place in the JSON's list.
-    ///   - list: what the JSON calls that list; one that stands alone has no place.
+    ///   - rows: each row with its index in the JSON array.
+    ///   - list: the JSON key of that array. If `isList` is false, the key names a single object, and the paths have no
+    ///     index.
     func table<Row>(
         _ caption: String,
         _ columns: [ReportColumn<Row>],

@@ -1,4 +1,4 @@
-/// What the tables of a report say of each workload, node, step and probe, on a terminal and on the page.
+/// The columns of the report's tables of workloads, nodes, steps and probes, for the terminal and the HTML page.
 enum ReportColumns {
     static var workloads: [ReportColumn<PeriodReport.Workload>] {
         [
@@ -30,7 +30,7 @@ enum ReportColumns {
         ]
     }
 
-    /// A node's way out of service and back.
+    /// The columns for the maintenance phases of each node of a run.
     static func maintenances(of run: PeriodReport.Run) -> [ReportColumn<PeriodReport.NodeMaintenance>] {
         [
             .name("NODE", "Node") { $0.node },
@@ -57,12 +57,12 @@ enum ReportColumns {
         ]
     }
 
-    /// The cluster's API.
+    /// The columns for the availability of the cluster's API.
     static var api: [ReportColumn<PeriodReport.Probe>] {
         [.name("", "Control plane") { _ in "API" }] + commonProbeColumns
     }
 
-    /// What everybody sees who looks from outside.
+    /// The availability columns that all probe tables share.
     private static var commonProbeColumns: [ReportColumn<PeriodReport.Probe>] {
         [
             .figure("AVAILABLE", "Availability", at: "figures.availability") { .percent($0.figures.availability) },
@@ -72,7 +72,7 @@ enum ReportColumns {
         ]
     }
 
-    /// Workloads as they looked from outside.
+    /// The columns for the external probes of workloads.
     static var probes: [ReportColumn<PeriodReport.Probe>] {
         [.name("PROBED", "Workload") { $0.workload }, probe] + commonProbeColumns + [
             .figure("AT MOST", "At most", at: "secondsDownAtMost", isExtra: true) { .duration($0.secondsDownAtMost) },
@@ -91,7 +91,7 @@ enum ReportColumns {
         ]
     }
 
-    /// The page has room to say how it looks, and how often.
+    /// The column with the probe's name. The HTML page also shows the probe's source and interval.
     private static var probe: ReportColumn<PeriodReport.Probe> {
         ReportColumn(
             title: .left("PROBE", mayShrink: true),

@@ -2,10 +2,10 @@ package import Availability
 package import ClusterModel
 package import Foundation
 
-/// The time a report speaks of, in the zone whose days and months it means.
+/// The period that a report covers, with the time zone that defines its days and months.
 package struct ReportPeriod: Hashable, Sendable {
     package var interval: Interval
-    /// `2026-10`, `last 30 d`, or the run.
+    /// The period's name: `2026-10`, `last 30 d`, or a run ID.
     package var name: String
     package var zone: TimeZone
 
@@ -15,7 +15,8 @@ package struct ReportPeriod: Hashable, Sendable {
         self.zone = zone
     }
 
-    /// The calendar month `YYYY-MM`, from its first midnight to the next month's, summer time heeded.
+    /// Creates the calendar month `YYYY-MM`, from its first midnight to that of the next month. Respects daylight
+    /// saving time.
     package init?(month text: String, zone: TimeZone) {
         let parts = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard text.count == 7, parts.count == 2, let year = parts[0], let month = parts[1] else { return nil }
@@ -27,7 +28,7 @@ package struct ReportPeriod: Hashable, Sendable {
         self.init(Interval(from: start, to: end), name: text, zone: zone)
     }
 
-    /// The month before, or the time before of the same length.
+    /// The previous month, or the previous period of the same length.
     package var previous: ReportPeriod {
         let parts = name.split(separator: "-").compactMap { Int($0) }
         if parts.count == 2, ReportPeriod(month: name, zone: zone) == self {
@@ -40,7 +41,7 @@ package struct ReportPeriod: Hashable, Sendable {
         return ReportPeriod(Interval(from: start, to: interval.start), name: "before \(name)", zone: zone)
     }
 
-    /// A moment as `2026-10-01` (its midnight in the zone), `2026-10-01T09:30` (in the zone) or RFC 3339 in UTC.
+    /// Parses `2026-10-01` (midnight in `zone`), `2026-10-01T09:30` (in `zone`), or RFC 3339 in UTC.
     package static func parseInstant(_ text: String, zone: TimeZone) -> Instant? {
         if let instant = Instant(text: text) { return instant }
         let halves = text.split(separator: "T", omittingEmptySubsequences: false)
@@ -65,13 +66,13 @@ package struct ReportPeriod: Hashable, Sendable {
         var calendar = Calendar(identifier: .gregorian)
         calendar.timeZone = zone
         let parts = DateComponents(year: year, month: month, day: day, hour: hour, minute: minute)
-        // No calendar has a 30th of February.
+        // Reject dates that do not exist, such as February 30.
         guard let date = calendar.date(from: parts), calendar.component(.day, from: date) == day else { return nil }
         return Instant(milliseconds: Int64((date.timeIntervalSince1970 * 1000).rounded()))
     }
 }
 
-/// Moments as people in a zone read them.
+/// Formats instants in a time zone.
 package struct LocalTimeFormatter: Sendable {
     package var zone: TimeZone
 
@@ -79,18 +80,18 @@ package struct LocalTimeFormatter: Sendable {
         self.zone = zone
     }
 
-    /// `2026-10-01 09:30:15`
+    /// Formats the instant as `2026-10-01 09:30:15`.
     package func text(_ instant: Instant) -> String {
         String(shifted(instant).description.prefix(19)).replacingOccurrences(of: "T", with: " ")
     }
 
-    /// `10-01 09:30`, for axes.
+    /// Formats the instant as `10-01 09:30`, for chart axes.
     package func short(_ instant: Instant) -> String { String(text(instant).dropFirst(5).dropLast(3)) }
 
-    /// `09:30:15`
+    /// Formats the instant as `09:30:15`.
     package func clock(_ instant: Instant) -> String { String(text(instant).suffix(8)) }
 
-    /// Written as if the zone's wall clock were UTC's.
+    /// Adds the zone's offset, so that the instant's UTC text shows the local time.
     private func shifted(_ instant: Instant) -> Instant {
         let date = Date(timeIntervalSince1970: Double(instant.milliseconds) / 1000)
         return Instant(milliseconds: instant.milliseconds + Int64(zone.secondsFromGMT(for: date)) * 1000)

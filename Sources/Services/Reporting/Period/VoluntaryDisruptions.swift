@@ -2,22 +2,25 @@ package import Availability
 import ClusterModel
 import Rollout
 
-/// When runs disturbed single workloads by moving their pods. Only what begins then is planned: a workload that fails while
-/// some node is out, and had no pod there, fails for a reason of its own.
+/// The intervals in which runs disrupted each workload by evicting its pods. Only an outage that begins in such an
+/// interval counts as planned. For example, if a workload had no pod on the drained node, its outage during the drain
+/// is unplanned.
 package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [Interval]] = [:]
     private var causes: [WorkloadID: [(time: Interval, cause: PeriodReport.OutageCause)]] = [:]
 
-    /// Samples and events are written by two hands, so that either may come first.
+    /// The margin for comparing the times of health samples with the times of a run's events. Both are written
+    /// independently, so a sample may be slightly earlier than the eviction that caused it.
     static let clockTolerance: Duration = .seconds(5)
 
-    /// How long after a run's work on a node a workload may still suffer from it. The run itself waits so long for workloads,
-    /// if the settings say nothing else.
+    /// How long a workload may still be affected after a run has finished a node. This equals the run's default timeout
+    /// for workload recovery.
     static let recoveryTimeout: Duration = .seconds(900)
 
-    /// - Parameter workloads: what was seen of each.
+    /// - Parameter workloads: the recorded health of each workload.
     init(_ runs: [AnalyzedRun], _ workloads: [WorkloadID: HealthTimeline]) {
-        // An Argo Rollout may take its pods' template from a Deployment of the same name, which then wants none itself.
+        // Ignore workloads that always had zero desired pods. An example is a Deployment that only provides the
+        // template for an Argo Rollout of the same name. Pod names would otherwise match both workloads.
         let wanting = workloads.filter { $0.value.steps.contains { $0.wanted > 0 } }
         let owners = PodOwnerResolver(wanting.keys.sorted())
         for move in runs.flatMap({ $0.recordedEvictions + $0.evictionsWithLateResponses }) {
@@ -29,45 +32,50 @@ package struct VoluntaryDisruptions {
         times = times.mapValues(\.union)
     }
 
-    /// When a run may have a part in what befalls workloads, also as a slow probe sees it.
+    /// Returns the interval in which a run may affect workloads, with a margin for slow probes.
     package static func impactInterval(of run: Interval) -> Interval {
         Interval(from: run.start + (.zero - clockTolerance * 2), to: run.end + recoveryTimeout * 2)
     }
 
     func intervals(_ workload: WorkloadID) -> [Interval] { times[workload, default: []] }
 
-    /// What moved a pod of the workload at that moment, the latest where there were several.
+    /// Returns the run and node whose eviction disrupted the workload at `moment`. If there were several, returns the
+    /// latest.
     func cause(of workload: WorkloadID, at moment: Instant) -> PeriodReport.OutageCause? {
         causes[workload, default: []].filter { $0.time.containsInstant(moment) }.max { $0.time.start < $1.time.start }?
             .cause
     }
 
-    /// Until as many pods are healthy as before, and not for ever. Nil where none was: what is down already cannot be taken down.
+    /// Returns the interval in which one eviction disrupted the workload. The interval ends when as many pods are
+    /// healthy as before the eviction. It ends at the latest `recoveryTimeout` after the run's work on the node. Nil if
+    /// the workload was already down.
     private static func time(of move: RecordedEviction, _ seen: HealthTimeline) -> Interval? {
         let start = move.at + (.zero - clockTolerance)
         let before = seen.maxHealthy(from: start, through: move.at)
         if before == 0 { return nil }
         let limit = move.workedUntil + recoveryTimeout
-        // A new pod may be Ready long before the old one has ended.
+        // Search for the drop in healthy pods until the evicted pod is gone. A new pod may be Ready long before the old
+        // pod has ended, so the drop can come late.
         let loss = seen.loss(of: before, since: start, by: move.at, to: move.goneAt + clockTolerance)
         let end = seen.next(healthy: before, from: loss ?? move.goneAt + clockTolerance) ?? limit
         return Interval(from: start, to: min(end, limit))
     }
 }
 
-/// A pod that a run sent away.
+/// A pod that a run has evicted or deleted.
 private struct RecordedEviction {
     var pod: PodID
     var at: Instant
-    /// When it was no longer there; the same as `at` where nobody saw that.
+    /// The time when the evicted pod was gone. If that was not observed, the time of the eviction (`at`).
     var goneAt: Instant
-    /// When the run's work on the pod's node ended or broke off.
+    /// When the run's work on the pod's node ended or was interrupted.
     var workedUntil: Instant
     var cause: PeriodReport.OutageCause
 }
 
 extension AnalyzedRun {
-    /// The last one first, as what follows an eviction tells how long it was felt.
+    /// The run's evictions, the latest first. The journal is read backwards, because each eviction needs data from
+    /// later events, such as when the pod was gone.
     fileprivate var recordedEvictions: [RecordedEviction] {
         var moves: [RecordedEviction] = []
         var gone: [String: Instant] = [:]
@@ -91,10 +99,11 @@ extension AnalyzedRun {
             case .uncordoned(let node), .left(let node, _), .skipped(let node, _, _), .retired(let node),
                 .deleted(let node):
                 returns[node] = entry.at
-            // Who drains a node by hand works on it afterwards, until somebody uncordons it.
+            // After a manual drain, the work on the node lasts until the node is uncordoned.
             case .finished where isManualDrain: end = outOfServiceIntervals().last?.end ?? entry.at
             case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
-            // The process before this one had ended with the entry before.
+            // A new process continues the run here. So the work of the previous process ended at the time of the
+            // previous event.
             case .takenUp, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
             default: break
             }
@@ -104,10 +113,11 @@ extension AnalyzedRun {
 }
 
 extension AnalyzedRun {
-    /// How long the client repeats one request for an eviction, with the timeout of its last try.
+    /// The maximum time for which the client retries one eviction request, including the timeout of the last attempt.
     private static let maxRequestDuration: Duration = .seconds(200)
 
-    /// Evictions whose answer was recorded late, or never. The pod may have left at any time since the request.
+    /// The evictions for which the journal recorded the API server's response late, or never. Such a pod may have been
+    /// evicted at any time after the request was sent.
     fileprivate var evictionsWithLateResponses: [RecordedEviction] {
         var answers: [String: [(at: Instant, event: RunEvent)]] = [:]
         for entry in events {
@@ -140,26 +150,27 @@ extension AnalyzedRun {
 }
 
 extension HealthTimeline {
-    /// The most pods that were seen to be healthy at once; nil where nobody looked.
+    /// Returns the highest number of healthy pods in the interval. Nil if nothing was observed.
     fileprivate func maxHealthy(from start: Instant, through end: Instant) -> Int? {
         observedSteps(from: start, through: end).map(\.healthy).max()
     }
 
-    /// When fewer pods were first seen than this, after as many were last seen by the eviction. Nil where there never were fewer.
+    /// Returns when the number of healthy pods fell below `count` because of an eviction. The search starts at the last
+    /// time, up to `eviction`, at which `count` pods were healthy. Nil if the number did not fall.
     fileprivate func loss(of count: Int?, since start: Instant, by eviction: Instant, to end: Instant) -> Instant? {
         let seen = observedSteps(from: start, through: end)
         let whole = seen.lastIndex { $0.at <= eviction && $0.hasHealthyPods(count) }
         return seen.dropFirst(whole.map { $0 + 1 } ?? 0).first { !$0.hasHealthyPods(count) }?.at
     }
 
-    /// The first moment from then on at which so many pods were seen to be healthy, or all that were wanted then.
+    /// Returns the first instant from `start` on at which `count` pods, or all desired pods, were healthy.
     fileprivate func next(healthy count: Int?, from start: Instant) -> Instant? {
         if let step = step(at: start), step.hasHealthyPods(count) { return start }
         return steps[indexOfStep(after: start)...].first { $0.hasHealthyPods(count) }?.at
     }
 
-    /// What was seen last at the start, and then until the end. A campaign asks for thousands of pods: none may cost a look at
-    /// all steps.
+    /// Returns the observed timeline entries that are valid between `start` and `end`. This method is called for
+    /// thousands of pods, so it must not scan the whole timeline.
     private func observedSteps(from start: Instant, through end: Instant) -> [Step] {
         let next = indexOfStep(after: start)
         let first = Array(steps[max(next - 1, 0)..<next])
@@ -168,6 +179,6 @@ extension HealthTimeline {
 }
 
 extension HealthTimeline.Step {
-    /// So many pods were seen to be healthy, or all that were wanted.
+    /// True if `count` pods, or all desired pods, were observed to be healthy.
     fileprivate func hasHealthyPods(_ count: Int?) -> Bool { observed && healthy >= min(count ?? wanted, wanted) }
 }

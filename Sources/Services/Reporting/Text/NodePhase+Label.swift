@@ -1,7 +1,7 @@
 package import Rollout
 
 extension NodePhase {
-    /// As screens show it; the raw value is for programs.
+    /// The name of the node's phase as shown to users. Machine-readable output uses the raw value instead.
     package var label: String {
         switch self {
         case .pending: "waiting"

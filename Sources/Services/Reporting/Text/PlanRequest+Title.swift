@@ -2,7 +2,8 @@ import ClusterModel
 package import Planning
 
 extension PlanRequest {
-    /// `trial` or `rollback`; nil for every other run.
+    /// `trial` for a control-plane upgrade that can still be rolled back, and `rollback` for the run that reverts such
+    /// an upgrade. Nil for every other run.
     package var trialOrRollback: String? {
         switch trialPhase?.kind {
         case .trial?: "trial"
@@ -11,7 +12,7 @@ extension PlanRequest {
         }
     }
 
-    /// What a run does: `Upgrade to v1.36.2`.
+    /// The title of the run, such as `Upgrade to v1.36.2`.
     package var title: String {
         switch trialPhase?.kind {
         case .trial?: return "Trial of \(trialPhase?.to.description ?? "") on the control plane"

@@ -1,24 +1,27 @@
 import ClusterModel
 
-/// Figures as people read them; the same in every form of a report.
+/// Formats durations, percentages and ratios, in the same way for all report formats.
 package enum ReportNumberFormatter {
     static func duration(_ seconds: Double) -> String {
         DurationFormatter.text(.milliseconds(Int64((seconds * 1000).rounded())))
     }
 
-    /// `61 %`, cut, or `0 %`: how much of the time somebody looked.
+    /// Formats the observed fraction of a period as a whole percentage, rounded down: `61 %`. Nil gives `0 %`.
     static func coverage(_ share: Double?) -> String { "\(Int64(((share ?? 0) * 100 + 1e-6).rounded(.down))) %" }
 
-    /// `53.4 %`, rounded up: what is spent or failed must not look like less.
+    /// Formats a fraction as `53.4 %`. Rounds up, so that a used part of an error budget, or a share of failures, never
+    /// appears smaller than it is.
     static func fraction(_ share: Double) -> String {
         let tenths = Int64((share * 1000 - 1e-6).rounded(.up))
         return tenths % 10 == 0 ? "\(tenths / 10) %" : "\(tenths / 10).\(tenths % 10) %"
     }
 
-    /// `99.95 %`, up to five decimals, cut and not rounded: what falls short of a target must not look as if it met it.
+    /// Formats an availability as `99.95 %`, with up to five decimals. Truncates, so that a missed target never appears
+    /// as met.
     package static func percent(_ share: Double?) -> String {
         guard let share else { return "—" }
-        // A share that stands for 99.95 % may lie a hair below it.
+        // Add a tiny value before rounding down. In floating point, 99.95 % may be stored as 99.9499… %, and would
+        // otherwise be shown too low.
         let units = Int64((share * 10_000_000 + 1e-6).rounded(.down))
         let digits = String(units % 100_000)
         var decimals = String(repeating: "0", count: 5 - digits.count) + digits
@@ -26,13 +29,13 @@ package enum ReportNumberFormatter {
         return decimals.isEmpty ? "\(units / 100_000) %" : "\(units / 100_000).\(decimals) %"
     }
 
-    /// `1`, `1.25`
+    /// Formats a number with up to two decimals: `1`, `1.25`.
     static func ratio(_ value: Double) -> String {
         let rounded = (value * 100).rounded() / 100
         return rounded == rounded.rounded() ? "\(Int(rounded))" : "\(rounded)"
     }
 
-    /// `0.84 ms`, `12.3 ms`, `1.52 s`: three digits.
+    /// Formats a latency with about three digits: `0.84 ms`, `12.3 ms`, `1.52 s`.
     static func latency(_ seconds: Double) -> String {
         let (value, unit) = seconds < 1 ? (seconds * 1000, "ms") : (seconds, "s")
         let decimals = value < 10 ? 100.0 : value < 100 ? 10 : 1

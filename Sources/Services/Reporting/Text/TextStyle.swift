@@ -1,8 +1,8 @@
-/// How text looks on a terminal that has colours (ECMA-48 SGR).
+/// A text style for color terminals (ECMA-48 SGR).
 package enum TextStyle: Hashable, Sendable {
     case plain, bold, dim, good, warning, bad
 
-    /// The text in this style; as it is where there is no colour, or no text.
+    /// Returns the text in this style. Returns it unchanged if `color` is false or the text is empty.
     package func apply(to text: String, color: Bool) -> String {
         guard color, let code, !text.isEmpty else { return text }
         return "\u{1B}[\(code)m\(text)\u{1B}[0m"

@@ -1,8 +1,9 @@
 /// Rows of text in aligned columns, for a terminal or a file.
 ///
-/// A cell takes one line. Widths are those a terminal shows, so that names in any script line up; control characters
-/// in a cell become spaces. Where a width is given, the columns that may shrink are cut, the widest first, until the
-/// table fits or they are eight columns wide. If that is not enough, extra columns are left out, the last one first.
+/// Each cell takes one line, and control characters become spaces. Widths are measured in terminal columns, so that
+/// wide characters, such as Korean ones, line up. If the table is too wide, columns with `mayShrink` are truncated, the
+/// widest first, down to a width of eight. If that is not enough, columns with `isExtra` are omitted, the last one
+/// first.
 ///
 ///     var table = TextTable([.left("NODE", mayShrink: true), .right("WAVE")])
 ///     table.add([.init("worker-1"), .init("1")])
@@ -14,7 +15,7 @@ package struct TextTable: Hashable, Sendable {
         package var title: String
         package var alignment: Alignment
         package var mayShrink: Bool
-        /// Not there where the table would be wider than the terminal.
+        /// True if the column is omitted when the table is wider than the terminal.
         package var isExtra: Bool
 
         package static func left(_ title: String, mayShrink: Bool = false, isExtra: Bool = false) -> Column {
@@ -43,22 +44,22 @@ package struct TextTable: Hashable, Sendable {
         self.columns = columns
     }
 
-    /// Adds a row; cells that are missing are empty, and those beyond the last column are left out.
+    /// Adds a row. Missing cells stay empty, and cells beyond the last column are dropped.
     package mutating func add(_ cells: [Cell]) {
         let missing = max(0, columns.count - cells.count)
         rows.append(cells.prefix(columns.count) + Array(repeating: Cell(""), count: missing))
     }
 
-    /// The same with its first rows only.
+    /// Returns a copy with only the first `count` rows.
     package func prefix(_ count: Int) -> TextTable {
         var table = self
         table.rows = Array(rows.prefix(count))
         return table
     }
 
-    /// The titles and the rows, each ending with a newline; nothing where there are no rows.
+    /// Renders the titles and the rows, each ending with a newline. Empty if there are no rows.
     ///
-    /// - Parameter width: what the terminal has room for, in columns; nil cuts nothing.
+    /// - Parameter width: the terminal's width in columns. With nil, nothing is truncated.
     package func render(width: Int? = nil, color: Bool) -> String {
         if rows.isEmpty { return "" }
         if let width, minWidth > width, let extra = columns.lastIndex(where: \.isExtra) {
@@ -87,7 +88,7 @@ package struct TextTable: Hashable, Sendable {
         return columns.indices.map { column in lines.map { TerminalText.width($0[column].text) }.max() ?? 0 }
     }
 
-    /// How wide the table is once all that may shrink has.
+    /// The table's width after all shrinkable columns have been shrunk.
     private var minWidth: Int {
         zip(columns, naturalWidths).reduce(Self.gap.count * max(0, columns.count - 1)) { sum, column in
             sum + (column.0.mayShrink ? min(column.1, Self.minColumnWidth) : column.1)

@@ -1,11 +1,12 @@
-/// Running text in lines of a terminal's width.
+/// Wraps text to the width of a terminal.
 package enum TextWrapper {
-    /// Breaks at spaces; a word that is longer than a line keeps one to itself, so that it can be copied.
+    /// Breaks the text at spaces. A word that is longer than a line gets its own line, unbroken, so that it can be
+    /// copied.
     ///
     /// - Parameters:
-    ///   - width: of the whole line, in columns.
-    ///   - first: what the first line begins with.
-    ///   - rest: what every other line begins with.
+    ///   - width: the width of a whole line, in columns.
+    ///   - first: the prefix of the first line.
+    ///   - rest: the prefix of all other lines.
     package static func lines(_ text: String, width: Int, first: String = "", rest: String = "") -> [String] {
         var lines = [first]
         var isEmpty = true
@@ -22,14 +23,15 @@ package enum TextWrapper {
         return lines
     }
 
-    /// Paragraphs, each in its own style.
+    /// Wraps several paragraphs, each in its own style.
     static func text(_ paragraphs: [(String, TextStyle)], width: Int, color: Bool) -> String {
         paragraphs.flatMap { text, style in
             lines(text, width: width).map { style.apply(to: $0, color: color) + "\n" }
         }.joined()
     }
 
-    /// Names with commas between them, as many as `most` lines hold; `more` says what becomes of the others.
+    /// Wraps a comma-separated list of names to at most `maxLines` lines. `more` gives the text for the number of
+    /// omitted names.
     package static func list(
         _ names: [String],
         width: Int,
@@ -48,7 +50,7 @@ package enum TextWrapper {
                 .map { $0.replacing("\u{A0}", with: " ") }
         }
         guard let maxLines else { return lines(names.count) }
-        // No line holds more names than it has columns.
+        // Start with an upper bound for the number of names that fit. Each name takes at least one terminal column.
         var count = min(names.count, maxLines * max(1, width))
         var result = lines(count)
         while result.count > maxLines, count > 1 {

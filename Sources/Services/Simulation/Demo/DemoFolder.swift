@@ -1,10 +1,10 @@
 import Foundation
 
-/// Everything the demo writes, in one temporary folder.
+/// The temporary folder that holds all files of the demo.
 package struct DemoFolder: Sendable {
     package let root: String
 
-    /// Makes the folder, with the playbook in it.
+    /// Creates the folder, and writes the playbook into it.
     package init() throws {
         let name = "evenkeel-demo-\(UUID().uuidString.prefix(8).lowercased())"
         root = NSTemporaryDirectory() + name
@@ -18,18 +18,18 @@ package struct DemoFolder: Sendable {
         try write(Self.playbook(machines: root + "/machines"), to: "upgrade.yaml")
     }
 
-    /// Where a file of this name lies.
+    /// Returns the path of a file in the folder.
     package func path(_ name: String) -> String { root + "/" + name }
 
-    /// Writes a file of this name.
+    /// Writes a file in the folder.
     package func write(_ text: String, to name: String) throws {
         try Data(text.utf8).write(to: URL(fileURLWithPath: path(name)))
     }
 
-    /// Takes everything away that the demo has written.
+    /// Deletes the folder with all its files.
     package func remove() { try? FileManager.default.removeItem(atPath: root) }
 
-    /// Writes the settings file, by which all nodes answer at this port.
+    /// Writes the settings file, in which all nodes use this SSH port.
     package func writeSettings(port: Int) throws {
         let settings = """
             cluster: practice
@@ -42,7 +42,7 @@ package struct DemoFolder: Sendable {
         try write(settings, to: "evenkeel.yaml")
     }
 
-    /// What the playbook has installed on each machine by now.
+    /// Returns the version that the playbook has installed so far on each node of the demo.
     func installedVersions() -> [String: String] {
         let folder = path("machines")
         let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
@@ -53,7 +53,7 @@ package struct DemoFolder: Sendable {
         }
     }
 
-    /// Every fleet has one.
+    /// The demo node on which the playbook step is deliberately slow.
     private static let slowMachine = "worker-4"
 
     private static func playbook(machines: String) -> String {
@@ -73,7 +73,7 @@ package struct DemoFolder: Sendable {
         """
     }
 
-    /// The demo keeps its promise or fails: every node serviced, no budget broken.
+    /// Throws unless the report shows that all nodes are back and that no PDB was violated.
     package func verifyReport() throws {
         struct ReportExcerpt: Decodable {
             struct Totals: Decodable {
@@ -94,7 +94,7 @@ package struct DemoFolder: Sendable {
     }
 }
 
-/// Why the demo cannot go on, in one line.
+/// An error that ends the demo, with a one-line message.
 struct DemoError: Error, CustomStringConvertible {
     let description: String
 

@@ -1,11 +1,12 @@
-/// What the playbook does to the machines shows in the practice cluster: a kubelet of another version reports itself.
+/// Simulates the kubelets of the demo. When the playbook has installed a version on a node, reports that version to the
+/// fake API server.
 package struct DemoKubeletVersionReporter: Sendable {
     private let server: FakeAPIServer
     private let folder: DemoFolder
 
     package init(server: FakeAPIServer, folder: DemoFolder) { (self.server, self.folder) = (server, folder) }
 
-    /// Goes on until it is cancelled.
+    /// Runs until the task is cancelled.
     package func run() async throws {
         var reported: [String: String] = [:]
         while true {

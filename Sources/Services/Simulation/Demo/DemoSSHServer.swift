@@ -1,12 +1,12 @@
 import Foundation
 
-/// A real sshd on loopback addresses that stands for the nodes, with keys of its own.
+/// A real sshd on loopback addresses, with its own keys, that stands in for the demo's nodes.
 package struct DemoSSHServer: Sendable {
     package let port: Int
     private let program: String
     private let folder: DemoFolder
 
-    /// Makes keys, configuration and known_hosts; nothing runs yet.
+    /// Creates the keys, the configuration and known_hosts. Does not start sshd.
     package static func prepare(in folder: DemoFolder, addresses: [String]) async throws -> DemoSSHServer {
         guard
             let program = ["/usr/sbin/sshd", "/usr/local/sbin/sshd"].first(where: FileManager.default.isExecutableFile)
@@ -25,7 +25,7 @@ package struct DemoSSHServer: Sendable {
         return DemoSSHServer(port: port, program: program, folder: folder)
     }
 
-    /// Serves until cancelled.
+    /// Runs sshd until the task is cancelled.
     package func run() async throws {
         let arguments = ["-D", "-f", folder.path("sshd_config"), "-E", folder.path("sshd.log")]
         try await DemoSubprocess.run(program, arguments)
@@ -38,7 +38,8 @@ package struct DemoSSHServer: Sendable {
         _ session: String
     ) -> String {
         let listening = addresses.map { "ListenAddress \($0)" }.joined(separator: "\n")
-        // An account without a password counts as locked unless PAM is asked, and only root may ask it.
+        // Without PAM, sshd treats an account without a password as locked, and refuses the login. But sshd can use PAM
+        // only if it runs as root.
         return """
             Port \(port)
             \(listening)
@@ -63,7 +64,7 @@ package struct DemoSSHServer: Sendable {
         return addresses.map { "[\($0)]:\(port) \(key)" }.joined()
     }
 
-    /// A port that is free at this moment on loopback.
+    /// Returns a loopback port that is currently free.
     private static func freePort() throws -> Int {
         let socket = Foundation.socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { Foundation.close(socket) }

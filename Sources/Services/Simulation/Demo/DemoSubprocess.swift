@@ -2,12 +2,12 @@ import Foundation
 import Subprocess
 import SystemPackage
 
-/// Programs that the demo runs; cancelling the task ends them.
+/// Runs the demo's child processes. Cancelling the task ends them.
 package enum DemoSubprocess {
-    /// Runs a program and insists on its success.
+    /// Runs a program, and throws if it fails.
     static func run(_ name: String, _ arguments: [String]) async throws {
         var options = PlatformOptions()
-        // Ctrl-C is for the demo, which then ends what it has started.
+        // Use a separate process group, so that Ctrl-C reaches only the demo, which then stops its children.
         options.processGroupID = 0
         let executable: Executable = name.contains("/") ? .path(FilePath(name)) : .name(name)
         let result = try await Subprocess.run(
@@ -22,17 +22,17 @@ package enum DemoSubprocess {
         }
     }
 
-    /// Where this very program lies.
+    /// The path of the running executable.
     package static var executablePath: String { Bundle.main.executablePath ?? CommandLine.arguments[0] }
 
     /// Runs a program whose output goes to the terminal.
     ///
-    /// - Parameter folder: where it may write; it is empty again afterwards.
-    /// - Returns: whether it exited with 0.
+    /// - Parameter folder: the program's temporary folder, which is empty again afterwards.
+    /// - Returns: true if the program exited with 0.
     package static func runInTerminal(_ program: String, _ arguments: [String], in folder: String) async throws -> Bool
     {
         var options = PlatformOptions()
-        // What it has started ends with it.
+        // Shut the program down gracefully, so that it can stop its own children.
         options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(10))]
         let result = try await Subprocess.run(
             .path(FilePath(program)),
@@ -45,10 +45,10 @@ package enum DemoSubprocess {
         return result.terminationStatus.isSuccess
     }
 
-    /// Runs this very program, as somebody would who stands in `folder`.
+    /// Runs `evenkeel` itself, with `folder` as the working folder.
     ///
-    /// - Parameter output: the file that takes its results; nil shows them.
-    /// - Returns: whether it exited with 0.
+    /// - Parameter output: the file for its standard output. Nil prints to the terminal.
+    /// - Returns: true if the program exited with 0.
     package static func evenkeel(_ arguments: [String], in folder: String, output: String?) async throws -> Bool {
         let program = Executable.path(FilePath(executablePath))
         let environment = Environment.inherit.updating([

@@ -1,26 +1,26 @@
 import Foundation
 
-/// What tells a practice machine from all others: the ids that Linux has in `/etc/machine-id` and
-/// `/proc/sys/kernel/random/boot_id`.
+/// The IDs of a simulated machine, as Linux has them in `/etc/machine-id` and `/proc/sys/kernel/random/boot_id`.
 ///
-/// They follow from its address alone. So a practice cluster and an sshd that stands for its machines say the same, and
-/// need not know of each other.
+/// The IDs are derived from the machine's address. So the fake cluster and the demo's sshd report the same IDs for a
+/// node, although they never communicate.
 package struct FakeMachineIdentity: Hashable, Sendable {
     package let machineID: String
     package let bootID: String
 
     package init(address: String) {
-        // FNV-1a, which is the same in each process.
+        // Hash with FNV-1a, which gives the same value in every process.
         let seed = address.utf8.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         var random = FakeClusterRandomGenerator(seed: seed)
         machineID = random.uuid().filter { $0 != "-" }
         bootID = random.uuid()
     }
 
-    /// Writes what an sshd needs to answer as another machine at each address.
+    /// Writes the files that let a single sshd simulate several machines. The sshd then reports a different machine ID
+    /// and boot ID at each address.
     ///
-    /// - Parameter folder: has to stay as long as the sshd serves, and whoever logs in has to be able to read it.
-    /// - Returns: the command that the sshd has to force on all sessions, for `ForceCommand`.
+    /// - Parameter folder: must exist while the sshd runs, and must be readable by the login user.
+    /// - Returns: the command for the sshd's `ForceCommand`.
     package static func forcedCommand(for addresses: [String], in folder: String) throws -> String {
         let files = FileManager.default
         for address in addresses {
@@ -36,7 +36,9 @@ package struct FakeMachineIdentity: Hashable, Sendable {
         return script
     }
 
-    /// All machines share the files of this one; a command that names one of the two gets that of the dialled address.
+    /// Returns the script that runs the command of each SSH session. All simulated machines share the local file
+    /// system, so they would have the same machine ID and boot ID. The script therefore replaces the paths of these two
+    /// ID files in each command.
     private static func sessionScript(in folder: String) -> String {
         #"""
         #!/bin/sh

@@ -1,10 +1,11 @@
 import Foundation
 
-/// A Docker Swarm on this machine: hosts with an engine, an sshd and an address each, that share nothing but the kernel.
+/// A Docker Swarm on the local computer. Each Swarm host has its own Docker engine, sshd and address. The hosts share
+/// only the kernel.
 ///
-/// It is made by the shell scripts in `Engines`, which the program brings along.
+/// Shell scripts that are embedded in Evenkeel set the swarm up.
 package struct LocalSwarmLab: Sendable {
-    /// What it needs, and the Debian package that has it.
+    /// The required programs, each with its Debian package.
     private static let requiredPrograms = [
         ("dockerd", "docker.io"), ("docker", "docker.io"), ("iptables", "iptables"), ("busybox", "busybox-static"),
         ("sshd", "openssh-server"), ("ssh-keygen", "openssh-client"), ("ip", "iproute2"), ("unshare", "util-linux"),
@@ -16,7 +17,7 @@ package struct LocalSwarmLab: Sendable {
         ("waiting.sh", PackageResources.waiting_sh), ("tour.sh", PackageResources.tour_sh),
     ]
 
-    /// Why this machine cannot run one, in one line; nil where it can.
+    /// Returns the reason why the local computer cannot run the swarm, in one line. Nil if it can.
     package static func obstacle(user: UInt32, path: [String]) -> String? {
         if user != 0 { return "Docker engines need root: run it with sudo" }
         let missing = requiredPrograms.filter { program in

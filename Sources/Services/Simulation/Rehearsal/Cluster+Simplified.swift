@@ -1,10 +1,11 @@
 import ClusterModel
 
 extension Cluster {
-    /// Without pods that stay where they are, whatever a run does, and have no say in where others may stand. What they ask
-    /// for is subtracted from what their nodes offer.
+    /// The cluster without the pods that cannot affect a simulation, such as most DaemonSet pods. A run never evicts
+    /// these pods, and they do not restrict where other pods run. Their requests are subtracted from their nodes'
+    /// allocatable resources.
     ///
-    /// A night costs what may change in it.
+    /// So the CPU time of a simulated run depends only on the pods that can change.
     var withoutInertPods: Cluster {
         let areCounted = mapByTemplate { pod in pod.isDaemon && budgets.contains { $0.selects(pod) } }
         var taken: [String: Resources] = [:]
@@ -25,7 +26,8 @@ extension Cluster {
         return other
     }
 
-    /// The same cluster once all pods have ended that are about to; those that nobody has replaced yet are there again.
+    /// The cluster as it will be after all terminating pods have ended. If a terminating pod has no replacement pod
+    /// yet, the pod is kept as Running and Ready, in place of its replacement.
     var withoutTerminatingPods: Cluster {
         var staying: [WorkloadID: Int] = [:]
         for pod in pods where !pod.terminating && !pod.isFinished {
@@ -48,7 +50,8 @@ extension Cluster {
 }
 
 extension Pod {
-    /// Belongs to a DaemonSet or has come to its end, and no rule of a pod counts it.
+    /// True for a DaemonSet pod or a finished pod that cannot affect a run. For example, such a pod has no pod affinity
+    /// rules, host ports or PVCs.
     fileprivate var isInert: Bool {
         (isDaemon || isFinished) && !isMirror && podAffinity.isEmpty && podAntiAffinity.isEmpty && hostPorts.isEmpty
             && claims.isEmpty && maintenanceHold == nil && !isPrimary

@@ -1,10 +1,11 @@
-/// What a run costs that brings the same bad image or package to every node.
+/// The result of simulating an update that breaks every node, such as a bad image or package.
 package struct BadUpdateSimulationResult: Sendable, Hashable, Encodable {
     package var runs: Int
-    /// How many nodes are out of service once the run has stopped: in half of the nights at most, and in the worst.
+    /// The number of nodes that are out of service when the run has stopped, as the median of all simulated runs.
+    /// `worst` is the maximum.
     package var median: Int
     package var worst: Int
-    /// Nights in which the run did not stop before its end.
+    /// The number of simulated runs that finished without noticing the bad update.
     package var unnoticed: Int
 
     private enum CodingKeys: String, CodingKey {
@@ -15,7 +16,7 @@ package struct BadUpdateSimulationResult: Sendable, Hashable, Encodable {
 }
 
 extension PlanSimulator {
-    /// The same nights, in each of which no node is Ready after its service.
+    /// Simulates runs in which no node is Ready after its maintenance.
     package func simulateBadUpdate(runs count: Int) async -> BadUpdateSimulationResult {
         progress.begin("simulating an update that is bad for every node", of: count)
         var bad = self

@@ -1,11 +1,11 @@
 import Planning
 
-/// The first waves of a plan, for a window that is too short for all of it.
+/// The first waves of a plan that fit in a maintenance window. Used if the window is too short for the whole plan.
 package struct WavesFittingMaintenanceWindow: Sendable, Hashable, Encodable {
-    /// The last wave.
+    /// The number of the last included wave.
     package var wave: Int
     package var nodes: Int
-    /// The share of nights in which these waves are done in time.
+    /// The fraction of simulated runs in which the included waves finish within the maintenance window.
     package var finishRate: Double
 
     private enum CodingKeys: String, CodingKey {
@@ -15,14 +15,16 @@ package struct WavesFittingMaintenanceWindow: Sendable, Hashable, Encodable {
 }
 
 extension PlanSimulator {
-    /// So many nights may come to their end too late.
+    /// Waves count as fitting in the maintenance window if at most this fraction of the simulated runs finishes too
+    /// late.
     private static let maxLateFraction = 0.05
 
-    /// The most waves that hardly ever take longer than the window; nil where that is not one, or all.
+    /// Finds how many of the plan's first waves finish within the maintenance window in almost all simulated runs. Nil
+    /// if not even one wave fits.
     ///
     /// - Parameters:
-    ///   - window: seconds.
-    ///   - count: how many nights are played for each part that is tried.
+    ///   - window: the length of the maintenance window in seconds.
+    ///   - count: the number of runs to simulate for each number of waves that is tried.
     package func fittingPrefix(within window: Double, runs count: Int) async -> WavesFittingMaintenanceWindow? {
         progress.begin("looking for the part that is done in time", of: 0)
         var (low, high) = (0, plan.waves.count)
@@ -46,7 +48,7 @@ extension PlanSimulator {
         return best
     }
 
-    /// Whether a window is too short for the whole plan in more than a few nights.
+    /// True if the whole plan takes longer than the maintenance window in more than a few simulated runs.
     package static func isWindowTooShort(_ window: Double, for results: [SimulatedRun]) -> Bool {
         Double(results.count { $0.duration ?? 0 > window }) > Double(results.count) * maxLateFraction
     }

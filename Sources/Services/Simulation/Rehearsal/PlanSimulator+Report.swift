@@ -4,7 +4,7 @@ package import Planning
 import Support
 
 extension PlanSimulator {
-    /// - Throws: ``Ports/Objection`` where the plan was made for another cluster; a run refuses it as well.
+    /// - Throws: `UserError` if the plan was made for another cluster. A real run refuses such a plan too.
     package static func check(_ plan: Plan, on cluster: Cluster) throws {
         let missing = plan.nodes.filter { cluster.node($0) == nil }
         guard let first = missing.first else { return try plan.requireOwnNodes(in: cluster) }
@@ -14,11 +14,12 @@ extension PlanSimulator {
         )
     }
 
-    /// Plays the nights, and what belongs to a report on them.
+    /// Simulates the runs and the additional scenarios, and builds the report.
     ///
     /// - Parameters:
-    ///   - window: seconds; nil for as long as it takes.
-    ///   - isQuick: no node fails by itself, and nothing is tried that might help.
+    ///   - window: the length of the maintenance window in seconds. Nil for no time limit.
+    ///   - isQuick: whether to skip the additional scenarios: node failures, an update that breaks every node, and
+    ///     suggested changes to the plan.
     package func simulateAndReport(
         runs count: Int,
         within window: Double?,
@@ -43,6 +44,6 @@ extension PlanSimulator {
         return (played, report)
     }
 
-    /// How many cases of failing nodes are played: a big cluster's nights take longer.
+    /// Returns how many node failures to simulate. A big cluster gets fewer, because its runs take longer.
     private static func maxFailureCases(nodes: Int) -> Int { min(max(4_000 / max(nodes, 1), 50), 400) }
 }

@@ -3,7 +3,7 @@ import Execution
 package import Planning
 package import Rollout
 
-/// A plan, played again and again on a copy of the cluster by the production code, in virtual time.
+/// Simulates a plan many times on a copy of the cluster, using the production code in virtual time.
 package struct PlanSimulator: Sendable {
     package let plan: Plan
     package let cluster: Cluster
@@ -17,8 +17,9 @@ package struct PlanSimulator: Sendable {
     package let progress: SimulationProgress
 
     /// - Parameters:
-    ///   - drainAhead: how many more nodes may be drained while others are serviced; nil for none.
-    ///   - opinion: who judges the waves; by default the judge of a real run.
+    ///   - drainAhead: how many more nodes may be drained while others are in maintenance. Nil for none.
+    ///   - opinion: wraps or replaces the validator that checks each wave against the cluster before the wave starts.
+    ///     By default, the validator of a real run is used.
     package init(
         _ plan: Plan,
         on cluster: Cluster,
@@ -30,7 +31,8 @@ package struct PlanSimulator: Sendable {
         judgedBy opinion: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
     ) {
         let plan = plan.withExtendedWaivers
-        // Whoever takes a node's place gets its labels and taints before the first pod leaves.
+        // Simulate the cluster as the plan expects it: a replacement node gets the old node's labels and taints before
+        // the first pod is evicted.
         let cluster = plan.request.expectedCluster(from: cluster)
         (self.plan, self.cluster, self.conditions, self.seed) = (plan, cluster, conditions, seed)
         (self.pace, self.drainAhead, self.progress) = (pace, drainAhead, progress)
@@ -39,9 +41,9 @@ package struct PlanSimulator: Sendable {
         proofs = WaveValidationCache(plan, on: cluster, by: opinion)
     }
 
-    /// The nights from 1 to `count`, side by side.
+    /// Simulates the runs from 1 to `count`, in parallel.
     ///
-    /// - Parameter lastWave: where each run ends; nil for the whole plan.
+    /// - Parameter lastWave: the wave after which each run ends. Nil for the whole plan.
     package func simulateRuns(_ count: Int, until lastWave: Int? = nil) async -> [SimulatedRun] {
         await withTaskGroup(of: SimulatedRun.self) { group in
             for number in 1...max(count, 1) { group.addTask { simulateRun(number, until: lastWave).night } }
@@ -49,7 +51,7 @@ package struct PlanSimulator: Sendable {
         }
     }
 
-    /// One night, always the same for the same seed and number, with all that its run wrote.
+    /// Simulates one run, and returns its result and journal. The same seed and number always give the same run.
     package func simulateRun(
         _ number: Int,
         until lastWave: Int? = nil
@@ -82,31 +84,34 @@ package struct PlanSimulator: Sendable {
 
 // MARK: If a node dies
 
-/// What happens if one more node fails during the run.
+/// The result of simulating that one node fails unexpectedly during the run. The simulation is repeated with different
+/// nodes and failure times.
 package struct NodeFailureAnalysis: Sendable {
-    /// A workload that goes down although nothing of it was to stand still.
+    /// An outage of a workload that a simulated node failure caused. Without the failure, the plan would not cause this
+    /// outage.
     package struct CausedOutage: Hashable, Sendable, Encodable {
         package var workload: String
-        /// The node that failed, and the one that had left last by then.
+        /// The node that failed in the simulation. `after` is the last node that the run had cordoned before the
+        /// failure.
         package var node: String
         package var after: String
         package var seconds: Double
     }
 
-    /// Each is one node that fails at one stage of the run.
+    /// The number of simulated cases. In each case, one node fails at one stage of the run.
     package var cases = 0
     package var possible = 0
-    /// Cases after which the run waits for a person.
+    /// The number of simulated node failures after which the run stops and waits for the user.
     package var halted = 0
-    /// The worst case of each workload, the worst first.
+    /// For each workload, the longest outage that any simulated node failure caused. The longest outage comes first.
     package var causedOutages: [CausedOutage] = []
-    /// Cases in which any workload was harmed.
+    /// The number of simulated node failures that caused an outage of a workload which otherwise stays up.
     package var casesWithOutage = 0
 }
 
 extension PlanSimulator {
-    /// Lets every node fail at every stage of a night in which nothing else goes wrong; if that makes more than `most` cases,
-    /// an even choice of them.
+    /// Simulates runs in which exactly one node fails, just after the run has cordoned a node. Tries every combination
+    /// of failing node and cordon. If there are more than `maxCases` combinations, simulates an evenly spaced sample.
     package func simulateNodeFailures(maxCases: Int) async -> NodeFailureAnalysis {
         let faultless = SimulationScenario(
             input,
@@ -140,7 +145,7 @@ extension PlanSimulator {
             guard let night = nights[index] else { continue }
             if night.end != .done { sweep.halted += 1 }
             let name = cluster.nodes[entry.node].name
-            // A workload of one pod is down wherever it stands.
+            // Ignore workloads with a single pod, which go down whenever their node fails.
             let harmed = night.outages.filter { !usuallyDown.contains($0.workload) && !hasSinglePod($0.workload) }
             if !harmed.isEmpty { sweep.casesWithOutage += 1 }
             for outage in harmed where outage.seconds > worst[outage.workload]?.seconds ?? 0 {
@@ -163,14 +168,15 @@ extension PlanSimulator {
 
 // MARK: What would help
 
-/// The same nights with something changed.
+/// A change that may improve the plan, such as one more node. Includes the results of repeating the simulated runs with
+/// this change.
 package struct SimulatedPlanImprovement: Sendable {
     package var change: String
     package var runs: [SimulatedRun]
 }
 
 extension PlanSimulator {
-    /// Plans again with one node more, and with one more node out at the same time.
+    /// Simulates two alternatives: one more node in the cluster, and one more node out of service at a time.
     package func simulateAlternatives(runs count: Int) async -> [SimulatedPlanImprovement] {
         progress.begin("trying what would help", of: 2 * count)
         var remedies: [SimulatedPlanImprovement] = []
@@ -200,7 +206,8 @@ extension PlanSimulator {
         return remedies
     }
 
-    /// Nil where not as many nodes can be planned.
+    /// Makes a new plan from these inputs, and returns a simulator for it. Nil if the new plan covers fewer nodes than
+    /// the current plan.
     private func replanned(on cluster: Cluster, _ policy: MaintenancePolicy, _ request: PlanRequest) -> PlanSimulator? {
         let planner = Planner(
             cluster: cluster,
@@ -225,7 +232,8 @@ extension PlanSimulator {
 }
 
 extension Plan {
-    /// What is waived when the plan is made is so through every night, which has a date of its own.
+    /// The plan with a far later expiry date for each valid waiver (a finding that the user has accepted). The
+    /// simulation uses its own date, at which the waivers might otherwise have expired.
     fileprivate var withExtendedWaivers: Plan {
         var plan = self
         plan.policy.waivers = policy.waivers.filter { createdAt < $0.expires }.map { waiver in

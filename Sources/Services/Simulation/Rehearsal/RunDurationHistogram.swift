@@ -1,8 +1,8 @@
 import Reporting
 
-/// How many nights end when, as bars.
+/// A histogram of the durations of the simulated runs.
 struct RunDurationHistogram {
-    /// Seconds, in ascending order.
+    /// The durations of the runs in seconds, in ascending order.
     let durations: [Double]
     let window: Double?
     let page: HTMLPageContext
@@ -67,7 +67,7 @@ struct RunDurationHistogram {
         }.joined
     }
 
-    /// Where the window closes.
+    /// Draws the line at which the maintenance window closes.
     private func windowEndLine(_ scale: Double) -> HTMLMarkup {
         guard let window else { return "" }
         let x = Self.left + window * scale

@@ -1,25 +1,26 @@
 import ClusterModel
 
-/// Which pods have a say in where a pod goes. It is worked out once for each row of pods that are alike, so that a placement
-/// looks at these few and not at the whole cluster.
+/// Finds the pods that affect the scheduling of a pod. This is computed once per group of equivalent pods, so that
+/// scheduling need not scan the whole cluster.
 struct SchedulingRelevantPodsIndex: Sendable {
     enum RelatedPod: Sendable {
-        /// By its number among those that a drain evicts.
+        /// An evictable pod, by its index.
         case moving(Int)
         case staying(Pod, node: Int)
     }
 
-    /// By row: one of its pods, and all of them.
+    /// The groups of equivalent pods, each with a sample pod and all members.
     private var rows: [(sample: Pod, members: [RelatedPod])] = []
-    /// By row: the rows that it has a rule about, or that have one about it.
+    /// For each group of equivalent pods: the indices of the related groups. Two groups are related if one has an
+    /// inter-pod rule, such as anti-affinity, that selects the other.
     private var related: [Set<Int>] = []
-    /// By pod that moves: its row.
+    /// The group of each evictable pod. Indexed by pod.
     private var rowOfPod: [Int] = []
     private var lastNumber: Int32?
 
-    /// Pods that move come in the order of their numbers.
+    /// Adds a pod. Evictable pods must be added in the order of their indices.
     ///
-    /// - Parameter number: of the pod's row in the cluster.
+    /// - Parameter number: identifies the pod's group of equivalent pods in the cluster.
     mutating func add(_ member: RelatedPod, _ pod: Pod, row number: Int32) {
         if number != lastNumber { rows.append((pod, [])) }
         lastNumber = number
@@ -27,7 +28,8 @@ struct SchedulingRelevantPodsIndex: Sendable {
         if case .moving = member { rowOfPod.append(rows.count - 1) }
     }
 
-    /// Comes after the last pod was added.
+    /// Computes which groups of pods have inter-pod rules, such as anti-affinity, about each other. Call this after the
+    /// last pod was added.
     mutating func relate(namespaces: [String: Labels]) {
         related = Array(repeating: [], count: rows.count)
         let byNamespace = Dictionary(grouping: rows.indices) { rows[$0].sample.id.namespace }
@@ -46,6 +48,7 @@ struct SchedulingRelevantPodsIndex: Sendable {
 
     func hasAny(_ pod: Int) -> Bool { !related[rowOfPod[pod]].isEmpty }
 
-    /// In no order; the pod itself may be among them.
+    /// Returns the pods that an inter-pod rule, such as anti-affinity, connects with `pod`, in no particular order. The
+    /// result may include `pod` itself.
     func relatedPods(_ pod: Int) -> [RelatedPod] { related[rowOfPod[pod]].flatMap { rows[$0].members } }
 }

@@ -1,6 +1,6 @@
 package import BackendAPI
 
-/// What the cluster's API does and answers where a run asks for something.
+/// The simulated API calls of a run: cordon, uncordon, evict and delete.
 extension SimulatedCluster {
     package mutating func cordon(node name: String, owner: String) -> CordonOutcome {
         guard let node = input.node(name), !isDeleted(node) else { return .gone }
@@ -11,7 +11,7 @@ extension SimulatedCluster {
         return .cordoned
     }
 
-    /// Somebody else's cordon stays.
+    /// Uncordons a node, unless the cordon was not set by `owner`.
     package mutating func uncordon(node name: String, owner: String) -> UncordonOutcome {
         guard let node = input.node(name) else { return .nothingToDo }
         if nodes.isCordoned[node], nodes.owners[node] != owner {
@@ -27,7 +27,8 @@ extension SimulatedCluster {
         return evict(number) ? .admitted : .budgetSpent(message: "its budget is spent")
     }
 
-    /// Past every budget, as a waiver lets a run do.
+    /// Deletes a pod regardless of its PDB. A run does so only if the user has allowed it with a waiver (an accepted
+    /// finding).
     package mutating func delete(uid: String) -> EvictionOutcome {
         guard let number = pod(uid) else { return .gone }
         _ = evict(number, isForced: true)

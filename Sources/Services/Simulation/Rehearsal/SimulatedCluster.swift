@@ -1,8 +1,8 @@
 package import ClusterModel
 
-/// A cluster in virtual time: budgets as the API server keeps them, places as the default scheduler gives them.
+/// A cluster in virtual time. It enforces PDBs like the API server, and places pods like the default scheduler.
 ///
-/// Nobody preempts, and calls take no time.
+/// There is no preemption, and API calls take no time.
 package struct SimulatedCluster: Sendable {
     package let input: SimulationInput
     package let times: SimulationScenario
@@ -11,28 +11,28 @@ package struct SimulatedCluster: Sendable {
     var nodes: SimulatedNodeStates
     var faults = SimulatedMachineFaults()
     var downtime: SimulatedOutages
-    /// What a watch has not told yet.
+    /// The changes that the watch has not delivered yet.
     var changes: [ClusterChange] = []
 
-    /// By pod.
+    /// How often each pod has left a node. Indexed by pod.
     private(set) var moveCounts: [Int]
     private(set) var currentPods: [Pod]
-    /// As `ground` has them.
+    /// The state of each PDB, in the same order as in `input`.
     private var budgets: [SimulatedDisruptionBudget]
     private var missing: Set<Int> = []
-    /// Pods that stay until the next one is Ready elsewhere.
+    /// The pods that keep running until their replacement is Ready on another node.
     private var replacing: Set<Int> = []
     private var pending: Set<Int> = []
     private var ended: Set<Int> = []
     private var podNumbers: [String: Int]
 
     package private(set) var evictions = 0
-    /// When the last node came back.
+    /// The time at which the last node returned to service.
     package private(set) var end = Self.start
-    /// When nodes came back, in their order.
+    /// The times at which nodes returned to service, in order.
     package private(set) var returns: [Instant] = []
 
-    /// Seconds before a place is looked for again.
+    /// The number of seconds before a replacement pod without a node is tried again.
     private static let schedulingRetrySeconds = 10.0
 
     package init(_ input: SimulationInput, _ times: SimulationScenario) {
@@ -61,7 +61,7 @@ package struct SimulatedCluster: Sendable {
         return changes
     }
 
-    /// What a process sees that has not followed the changes.
+    /// The current state of the cluster, as a newly started process would read it.
     package var snapshot: Cluster {
         let moving = Set(input.pods.map(\.uid))
         let staying = currentPods.indices.filter { !ended.contains($0) }.map { currentPods[$0] }
@@ -74,7 +74,7 @@ package struct SimulatedCluster: Sendable {
         return snapshot
     }
 
-    /// The campaign is through with a node.
+    /// Records that the run has finished with a node.
     mutating func recordNodeReturn() {
         end = now
         returns.append(now)
@@ -82,8 +82,8 @@ package struct SimulatedCluster: Sendable {
 
     // MARK: Pods that leave
 
-    /// - Parameter isForced: it is deleted, and nobody asks its budget.
-    /// - Returns: false where the pod's budget is spent.
+    /// - Parameter isForced: true if the pod is deleted regardless of its PDB.
+    /// - Returns: false if the pod's PDB allows no disruption.
     package mutating func evict(_ pod: Int, isForced: Bool = false) -> Bool {
         if currentPods[pod].terminating || replacing.contains(pod) { return true }
         if !isForced {
@@ -107,7 +107,8 @@ package struct SimulatedCluster: Sendable {
         return true
     }
 
-    /// The next pod starts elsewhere, and this one ends once that is Ready: nobody misses it.
+    /// Starts the replacement pod on another node first, and ends the old pod once the replacement is Ready. So the
+    /// workload never has fewer Ready pods.
     private mutating func replace(_ pod: Int) {
         evictions += 1
         replacing.insert(pod)
@@ -119,14 +120,14 @@ package struct SimulatedCluster: Sendable {
         moveCounts[pod] += 1
     }
 
-    /// Its machine has failed.
+    /// Marks the pod as not ready, because its machine has failed.
     mutating func fail(_ pod: Int) {
         markUnavailable(pod)
         currentPods[pod].ready = false
         changes.append(.pod(currentPods[pod]))
     }
 
-    /// Its machine has failed for good; if it was on its way out already, it is gone by itself.
+    /// Removes a pod whose machine has failed permanently. A pod that is already terminating ends by itself.
     mutating func removeFromDeadNode(_ pod: Int) {
         if currentPods[pod].terminating || replacing.contains(pod) { return }
         markLeaving(pod)
@@ -134,7 +135,8 @@ package struct SimulatedCluster: Sendable {
         remove(pod)
     }
 
-    /// One that is to be replaced stays as long as there is no place for the next.
+    /// Removes a pod that is due to end. Exception: some pods may end only after their replacement has started. If that
+    /// replacement fits on no node, the pod keeps running, and is tried again later.
     mutating func end(_ pod: Int) {
         if replacing.contains(pod), !isDead(placement.nodeOfPod[pod]), bestNode(for: pod) == nil {
             schedule(.gone(pod: pod), after: Self.schedulingRetrySeconds)
@@ -147,7 +149,7 @@ package struct SimulatedCluster: Sendable {
         releaseCapacity(pod)
         changes.append(.podGone(currentPods[pod].id, uid: currentPods[pod].uid))
         podNumbers[currentPods[pod].uid] = nil
-        // Nobody makes a bare pod again.
+        // No controller recreates a bare pod.
         if input.pods[pod].owner == nil {
             ended.insert(pod)
             return
@@ -172,7 +174,8 @@ package struct SimulatedCluster: Sendable {
     mutating func schedulePendingPods() {
         let before = pending.count
         for pod in pending.sorted() where trySchedule(pod) { pending.remove(pod) }
-        // One that has found a place may be what another waits for.
+        // Try to schedule the remaining Pending pods again. A pod that was just scheduled may satisfy the pod affinity
+        // of another pod.
         if pending.count < before, pending.contains(where: input.neighbours.hasAny) { schedulePendingPods() }
     }
 
@@ -213,7 +216,8 @@ package struct SimulatedCluster: Sendable {
         changes.append(.budget(budgets[budget].apiObject))
     }
 
-    /// The owner of the workload's budgets changes their rule; one without a budget stays so.
+    /// Changes `minAvailable` or `maxUnavailable` in the workload's PDBs, as a user might do during a run. No PDB is
+    /// created for a workload that has none.
     package mutating func changeBudgetRule(_ workload: Int, to rule: DisruptionBudget.Rule) {
         let pods = input.pods.indices.filter { input.workload[$0] == workload }
         for budget in Set(pods.compactMap { input.budget[$0] }).sorted() {

@@ -1,17 +1,19 @@
 import ClusterModel
 
-/// A budget of a simulated cluster, counted over all pods that it selects, whosever they are.
+/// The state of a PDB in the simulated cluster. It counts all pods that it selects, from any workload.
 struct SimulatedDisruptionBudget: Sendable {
-    /// How many pods it selects.
+    /// The number of pods that the PDB selects.
     let pods: Int
-    /// Its operator lifts it for all pods of a node, one node at a time.
+    /// True if a Kubernetes operator manages the PDB, and allows evicting all of the PDB's pods from one node at a
+    /// time.
     let isNodewise: Bool
-    /// Its operator has the work of a pod go on elsewhere before the pod ends.
+    /// True if a Kubernetes operator manages the PDB, and migrates a pod's work to another node before the pod ends.
     let startsFirst: Bool
     private var budget: DisruptionBudget
     private var maxUnavailable: Int
     private var unavailable = 0
-    /// The node whose pods are missing first, and how many it had; only where nodes count.
+    /// The node whose pods are currently unavailable, and how many of the PDB's pods that node had. Used only if
+    /// `isNodewise` is true.
     private var drainingNode: (node: Int, pods: Int)?
 
     init(_ budget: DisruptionBudget, pods: Int) {
@@ -23,14 +25,17 @@ struct SimulatedDisruptionBudget: Sendable {
         (self.budget, self.pods, maxUnavailable) = (budget, pods, allowed)
     }
 
-    /// How many of its pods may be missing at once; all of them where nodes count.
+    /// The maximum number of the PDB's pods that may be unavailable at once. If the PDB is applied node by node
+    /// (`isNodewise`), this is the number of all its pods.
     var effectiveMaxUnavailable: Int { isNodewise ? pods : max(0, maxUnavailable) }
 
     func allowsEviction(from node: Int) -> Bool {
         isNodewise ? drainingNode.map { $0.node == node } ?? true : unavailable < maxUnavailable
     }
 
-    /// - Parameter pods: how many of its pods the node has.
+    /// Records that one more pod of the PDB, on `node`, is unavailable.
+    ///
+    /// - Parameter pods: the number of the PDB's pods on the node.
     mutating func markUnavailable(on node: Int, of pods: Int) {
         unavailable += 1
         if isNodewise, drainingNode == nil { drainingNode = (node, pods) }
@@ -41,13 +46,14 @@ struct SimulatedDisruptionBudget: Sendable {
         if unavailable == 0 { drainingNode = nil }
     }
 
-    /// Its owner changes the rule.
+    /// Changes the PDB's rule.
     mutating func changeRule(to rule: DisruptionBudget.Rule) {
         budget.rule = rule
         maxUnavailable = pods - rule.desiredHealthy(of: pods)
     }
 
-    /// As the cluster shows it. While a node leaves, the rest of its pods may go as well.
+    /// The PDB with its status, as the API would show it. If the PDB is applied node by node (`isNodewise`), it allows
+    /// evicting all its pods from the node that is being drained.
     var apiObject: DisruptionBudget {
         var shown = budget
         if let drainingNode { shown.rule = .maxUnavailable(.count(drainingNode.pods)) }

@@ -1,27 +1,28 @@
 import ClusterModel
 
-/// What has gone wrong with the machines of a simulated cluster.
+/// The machine failures of a simulated cluster.
 struct SimulatedMachineFaults: Sendable {
-    /// By node whose machine has failed: when the cluster gives up its pods.
+    /// For each node whose machine is down: the time at which the cluster removes its pods.
     fileprivate(set) var dead: [Int: Instant] = [:]
-    /// Nodes that the cluster has no more; they are dead as well.
+    /// The indices of the nodes that were deleted from the cluster. The simulation also treats the machines of these
+    /// nodes as down.
     fileprivate var deleted: Set<Int> = []
-    /// Nodes that are not Ready after their service.
+    /// The nodes that are not Ready after their maintenance.
     fileprivate(set) var broken: Set<Int> = []
 
-    /// After so many seconds a cluster replaces the pods of a node that does not answer (`tolerationSeconds`).
+    /// The number of seconds after which the cluster replaces the pods of an unreachable node (`tolerationSeconds`).
     fileprivate static let tolerationSeconds = 300.0
 }
 
 extension SimulatedCluster {
-    /// Nodes that are not Ready after their service.
+    /// The nodes that are not Ready after their maintenance.
     package var broken: Set<Int> { faults.broken }
 
     func isDead(_ node: Int) -> Bool { faults.dead[node] != nil }
 
     func isDeleted(_ node: Int) -> Bool { faults.deleted.contains(node) }
 
-    /// The node is not Ready any more, and nobody mends it.
+    /// Makes the node permanently not Ready.
     mutating func markBroken(_ node: Int) {
         faults.broken.insert(node)
         publishNode(node)
@@ -34,7 +35,7 @@ extension SimulatedCluster {
         changes.append(.nodeGone(input.cluster.nodes[node].name))
     }
 
-    /// The machine fails, or goes down for its reboot.
+    /// Takes the machine down, for a failure or a reboot.
     package mutating func takeMachineDown(_ node: Int) {
         placement.isSchedulable[node] = false
         let due = moment(after: SimulatedMachineFaults.tolerationSeconds)
@@ -45,7 +46,7 @@ extension SimulatedCluster {
         clock.schedule(.abandoned(node: node), at: due)
     }
 
-    /// The machine answers again, and so do the pods that it still has.
+    /// Brings the machine back, together with the pods that it still has.
     package mutating func bringMachineUp(_ node: Int) {
         guard isDead(node), !isDeleted(node) else { return }
         faults.dead[node] = nil
@@ -56,7 +57,7 @@ extension SimulatedCluster {
         schedulePendingPods()
     }
 
-    /// The cluster has waited long enough for the machine.
+    /// Removes the pods of a dead machine, after their toleration has expired.
     mutating func abandon(_ node: Int) {
         for pod in placement.podsOnNode[node].sorted() { removeFromDeadNode(pod) }
     }

@@ -1,9 +1,10 @@
 import ClusterModel
 
-/// What the nodes of a simulated cluster say of themselves.
+/// The cordon state and version of each node in a simulated cluster.
 struct SimulatedNodeStates: Sendable {
     fileprivate(set) var isCordoned: [Bool]
-    /// By node: who has cordoned it, where that is known.
+    /// By node index: the owner that was recorded with the node's cordon, such as a run. Has no entry if the owner is
+    /// unknown.
     fileprivate(set) var owners: [Int: String] = [:]
     fileprivate var versions: [Int: Version] = [:]
 
@@ -11,7 +12,9 @@ struct SimulatedNodeStates: Sendable {
 }
 
 extension SimulatedCluster {
-    /// - Parameter owner: nil for somebody who leaves no name.
+    /// Cordons the node.
+    ///
+    /// - Parameter owner: the run that sets the cordon. Nil if no owner is recorded, as with `kubectl cordon`.
     package mutating func cordon(_ node: Int, owner: String?) {
         nodes.isCordoned[node] = true
         placement.isSchedulable[node] = false
@@ -28,14 +31,15 @@ extension SimulatedCluster {
         schedulePendingPods()
     }
 
-    /// The machine reports itself at this version from now on.
+    /// Makes the node report this version from now on.
     mutating func upgrade(_ node: Int, to version: Version) {
         nodes.versions[node] = version
         changes += serverChange(on: node).map { [$0] } ?? []
         publishNode(node)
     }
 
-    /// The API server of a machine is raised together with its kubelet.
+    /// Returns the version change of the node's API server, which is upgraded together with the kubelet. Nil if there
+    /// is none.
     func serverChange(on node: Int) -> ClusterChange? {
         let name = input.cluster.nodes[node].name
         guard let version = nodes.versions[node], input.cluster.effectiveServerVersions[name] != nil else { return nil }

@@ -1,16 +1,17 @@
 package import ClusterModel
 
-/// When workloads of a simulated cluster had no Ready pod.
+/// Tracks when the workloads of a simulated cluster had no Ready pod.
 struct SimulatedOutages: Sendable {
-    /// By workload: those that are over.
+    /// The finished outages, by workload.
     private(set) var finished: [Int: [ClosedRange<Instant>]] = [:]
     private var since: [Int: Instant] = [:]
-    /// By workload: pods that are not Ready.
+    /// The number of pods that are not Ready. Indexed by workload.
     private var down: [Int]
 
     init(workloads: Int) { down = Array(repeating: 0, count: workloads) }
 
-    /// One more of the workload's pods, so many in all, is not Ready.
+    /// Records that one more pod of the workload is not Ready. An outage begins when the number of such pods reaches
+    /// `replicas`.
     mutating func markUnavailable(_ workload: Int, of replicas: Int, at now: Instant) {
         down[workload] += 1
         if down[workload] == replicas { since[workload] = now }
@@ -29,25 +30,27 @@ struct SimulatedOutages: Sendable {
         if let start = since.removeValue(forKey: workload) { finished[workload, default: []].append(start...now) }
     }
 
-    /// Those that have not ended last until now.
+    /// Returns all outages by workload. Unfinished outages last until `now`.
     func all(until now: Instant) -> [Int: [ClosedRange<Instant>]] {
         since.reduce(into: finished) { $0[$1.key, default: []].append($1.value...max($1.value, now)) }
     }
 }
 
 extension SimulatedCluster {
-    /// By workload: when it had no Ready pod.
+    /// The finished outages, by workload.
     package var outages: [Int: [ClosedRange<Instant>]] { downtime.finished }
 
-    /// Those that have not ended last until now.
+    /// All outages by workload. Unfinished outages last until now.
     var allOutages: [Int: [ClosedRange<Instant>]] { downtime.all(until: now) }
 
-    /// The machine is worked on, and what no drain moves is down with it.
+    /// Called when the node's machine goes down. Begins an outage for each workload whose only pod cannot leave this
+    /// node.
     mutating func beginNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.begin(workload, at: now) }
     }
 
-    /// The machine runs again.
+    /// Called when the node's machine is up again. Ends the outage of each workload whose only pod cannot leave this
+    /// node.
     mutating func endNodeBoundOutages(_ node: Int) {
         for workload in input.nodeBoundWorkloads[node] ?? [] { downtime.end(workload, at: now) }
     }

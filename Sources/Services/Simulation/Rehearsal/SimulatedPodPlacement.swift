@@ -1,28 +1,29 @@
 import ClusterModel
 import Foundation
 
-/// Where the pods of a simulated cluster stand, and what room they leave.
+/// The node of each pod in a simulated cluster, and the free capacity of each node.
 struct SimulatedPodPlacement: Sendable {
-    /// By pod: its node.
+    /// The node of each pod. Indexed by pod.
     fileprivate(set) var nodeOfPod: [Int]
-    /// By pod: it has a node, and nobody has asked it to leave.
+    /// True if the pod has a node and has not been evicted. Indexed by pod.
     fileprivate var isBound: [Bool]
-    /// By node: its pods.
+    /// The pods on each node. Indexed by node.
     fileprivate(set) var podsOnNode: [Set<Int>]
-    /// By node: it takes pods, as it is neither cordoned nor dead.
+    /// True if the node is not cordoned and its machine is up. Indexed by node.
     var isSchedulable: [Bool]
-    /// By node.
+    /// The free capacity of each node. Indexed by node.
     fileprivate var free: [[Double]]
-    /// What the scheduler sees in a node: free room in points, less what a mark costs.
+    /// The scheduler's base score of each node. The score is the node's free capacity in points. It is lowered if the
+    /// node has Evenkeel's `PreferNoSchedule` taint.
     fileprivate var baseScore: [Double]
     fileprivate var steeredNodes: Set<Int> = []
-    /// By workload and node, and by workload and zone: pods that nobody has asked to leave.
+    /// The number of pods that have not been evicted, by workload and node. `inZone` counts them by workload and zone.
     fileprivate var count: [[Int]]
     fileprivate var inZone: [[Int]]
 
     fileprivate static let steeringPenalty = 300.0
 
-    /// No pod takes any room yet.
+    /// Creates the initial state, in which no pod uses any capacity yet.
     init(_ input: SimulationInput) {
         let nodes = input.cluster.nodes.count
         nodeOfPod = input.initialNode
@@ -39,7 +40,8 @@ struct SimulatedPodPlacement: Sendable {
 extension SimulatedCluster {
     package var podsOnNode: [Set<Int>] { placement.podsOnNode }
 
-    /// Whether the scheduler is to prefer other nodes.
+    /// Sets or removes Evenkeel's `PreferNoSchedule` taint on the node. The taint makes the scheduler prefer other
+    /// nodes.
     mutating func setSteeringTaint(_ node: Int, _ isMarked: Bool) {
         let isNew = isMarked ? placement.steeredNodes.insert(node).inserted : placement.steeredNodes.remove(node) != nil
         if isNew {
@@ -59,7 +61,7 @@ extension SimulatedCluster {
         placement.baseScore[node] -= points(of: pod, on: node)
     }
 
-    /// The pod is asked to leave, and keeps its room until it is gone.
+    /// Records that the pod was evicted. The pod keeps its capacity until it is gone.
     mutating func markLeaving(_ pod: Int) {
         let (workload, node) = (input.workload[pod], placement.nodeOfPod[pod])
         placement.isBound[pod] = false
@@ -67,7 +69,7 @@ extension SimulatedCluster {
         placement.inZone[workload][input.zones[node]] -= 1
     }
 
-    /// The pod is gone.
+    /// Frees the capacity of a pod that is gone.
     mutating func releaseCapacity(_ pod: Int) {
         let node = placement.nodeOfPod[pod]
         placement.podsOnNode[node].remove(pod)
@@ -75,7 +77,7 @@ extension SimulatedCluster {
         placement.baseScore[node] += points(of: pod, on: node)
     }
 
-    /// Where the default scheduler would put the pod.
+    /// Returns the node that the default scheduler would choose for the pod. Nil if it fits nowhere.
     func bestNode(for pod: Int) -> Int? {
         let workload = input.workload[pod]
         let (mask, requests, rules) = (input.masks[input.rules[pod]], input.requests[pod], neighbourRules(of: pod))
@@ -99,7 +101,7 @@ extension SimulatedCluster {
         return fitting.map { (score($0), $0) }.max { $0.0 < $1.0 }?.1
     }
 
-    /// Nil for a pod that has nothing to do with others.
+    /// Returns the pod's inter-pod rules. Nil if no rule relates it to other pods.
     private func neighbourRules(of pod: Int) -> InterPodFilters? {
         guard input.neighbours.hasAny(pod) || input.pods[pod].hasInterPodRules else { return nil }
         let all = input.cluster.nodes
@@ -119,12 +121,12 @@ extension SimulatedCluster {
         )
     }
 
-    /// How much of a node's CPU and memory the pod takes, of 100 points in all.
+    /// Returns the share of the node's CPU and memory that the pod requests, on a scale of 100 points.
     private func points(of pod: Int, on node: Int) -> Double {
         let (requests, capacity) = (input.requests[pod], input.capacity[node])
         return 50 * (requests[0] / max(capacity[0], 1e-9) + requests[1] / max(capacity[1], 1e-9))
     }
 
-    /// The weight of a topology with so many domains, as `PodTopologySpread` has it.
+    /// Returns the weight of a topology with this many domains, as the `PodTopologySpread` plugin computes it.
     private static func topologyWeight(_ domains: Int) -> Double { log(Double(domains + 2)) }
 }

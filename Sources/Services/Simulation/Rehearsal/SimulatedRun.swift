@@ -1,36 +1,36 @@
 import ClusterModel
 import Rollout
 
-/// How one night went.
+/// The result of one simulated run.
 package struct SimulatedRun: Sendable {
     package enum RunOutcome: Hashable, Sendable {
-        /// All nodes were served.
+        /// All nodes have completed their maintenance.
         case done
-        /// The run stopped by itself, and waits for a person.
+        /// The run stopped by itself, and waits for the user.
         case halted(reason: String)
-        /// It would have waited without end.
+        /// The run would have waited forever.
         case stuck
     }
 
-    /// A time in which a workload had no Ready pod.
+    /// The time for which one workload had no Ready pod.
     package struct WorkloadDowntime: Hashable, Sendable {
-        /// `NAMESPACE/NAME`.
+        /// The workload as `NAMESPACE/NAME`.
         package var workload: String
-        /// The longest one of the night.
+        /// The longest single outage, in seconds.
         package var longest: Double
-        /// All of them together.
+        /// The sum of all outages, in seconds.
         package var seconds: Double
     }
 
     package var number: Int
     package var end: RunOutcome
-    /// Seconds from the start until each node was back, in their order.
+    /// The seconds from the start until each node was back in service, in order of return.
     package var returnTimes: [Double]
     package var outages: [WorkloadDowntime]
-    /// How many nodes were not Ready after their service, and stay so.
+    /// The number of nodes that stay not Ready after their maintenance.
     package var brokenNodeCount: Int
 
-    /// Seconds until the last node was back; nil where not all came back.
+    /// The seconds until the last node was back. Nil if the run did not finish.
     package var duration: Double? { end == .done ? returnTimes.last ?? 0 : nil }
 
     init(_ number: Int, _ fleet: SimulatedCluster, _ end: RunConclusion?, isDoneForNow: Bool) {

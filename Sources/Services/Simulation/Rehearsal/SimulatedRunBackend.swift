@@ -6,9 +6,10 @@ package import Planning
 package import Rollout
 import Synchronization
 
-/// The production runner on a simulated cluster: its ports as one process sees them, and one whole campaign.
+/// Runs Evenkeel's real run executor on a simulated cluster. Simulates the cluster API, the shell on the nodes and the
+/// journal for one Evenkeel process.
 package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJournal {
-    /// What a run has written, as its report reads it.
+    /// The journal of a simulated run, from which its report is made.
     package struct JournalContents: Sendable {
         package var run: RunRecord
         package var events: [RecordedEvent] = []
@@ -20,10 +21,10 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     private let watchers = Mutex<[AsyncThrowingStream<ClusterWatchEvent, any Error>.Continuation]>([])
     private let input: SimulationInput
     private let record: Mutex<JournalContents>
-    /// The versions that each node is brought to, one after another.
+    /// The versions to which each node is upgraded, in order.
     private let versions: [String: [Version]]
     private let maintenanceCounts: Mutex<[String: Int]>
-    /// Whatever it still calls does nothing.
+    /// True once the simulated process is killed. Its later API calls and journal writes then fail.
     private let isKilled = Mutex(false)
 
     private init(
@@ -51,12 +52,14 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         plan: ""
     )
 
+    /// Simulates one whole run.
+    ///
     /// - Parameters:
-    ///   - drainAhead: how many more nodes may be drained while others are serviced; nil for none.
-    ///   - expected: how long the run believes that nodes take.
-    ///   - lastWave: where the run ends; nil for the whole plan.
-    ///   - proofs: what other nights of the same plan on the same cluster have asked already.
-    /// - Returns: the cluster afterwards, how the run ended (nil where it never would), and what it wrote.
+    ///   - drainAhead: how many more nodes may be drained while others are in maintenance. Nil for none.
+    ///   - expected: the durations that the run expects for its nodes.
+    ///   - lastWave: the wave after which the run ends. Nil for the whole plan.
+    ///   - proofs: the cached validation results from other simulated runs of the same plan and cluster.
+    /// - Returns: the cluster afterwards, how the run ended (nil if it never would), and its journal.
     package static func simulate(
         _ plan: Plan,
         pace: NextWaveStartPolicy,
@@ -135,7 +138,8 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
                 run: run,
                 spec: outline,
                 jobs: Dictionary(uniqueKeysWithValues: jobs),
-                // Nobody else asks for it, and each renewal costs time.
+                // Use a long Lease duration: no other run competes for the Lease, and each renewal slows the simulation
+                // down.
                 leaseDuration: .seconds(3600),
                 isWatched: false
             ),
@@ -169,7 +173,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         return value
     }
 
-    /// Where the API server is away, the client asks again until it is back.
+    /// Waits until the simulated API server is reachable again, as a retrying client would.
     private func awaitServer() async throws {
         try throwIfKilled()
         guard let apiOutage = state.withLock(\.times.apiOutage) else { return }

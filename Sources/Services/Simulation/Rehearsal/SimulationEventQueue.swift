@@ -1,7 +1,7 @@
 package import ClusterModel
 import HeapModule
 
-/// The time in a simulated cluster, and what is due.
+/// The virtual time of a simulated cluster, and its queue of scheduled events.
 struct SimulationEventQueue: Sendable {
     fileprivate struct Entry: Comparable, Sendable {
         var at: Instant
@@ -28,19 +28,20 @@ extension SimulatedCluster {
         case ready(pod: Int, visit: Int)
         /// A machine fails, and does not come back by itself.
         case machineFails(node: Int)
-        /// Its machine goes too.
+        /// A node is deleted, together with its machine.
         case deleted(node: Int)
-        /// The cluster gives up the pods of a machine that has failed.
+        /// The cluster gives up waiting for a failed machine, and removes its pods.
         case abandoned(node: Int)
-        /// A peer's service of a node is over.
+        /// Only used when another tool is simulated for comparison with Evenkeel: that tool has finished the
+        /// maintenance of a node.
         case maintenanceDone(node: Int)
-        /// A peer asks for a refused eviction again.
+        /// Only used when another tool is simulated for comparison with Evenkeel: that tool retries a refused eviction.
         case evictionRetry(pod: Int)
     }
 
     package static let start = Instant(milliseconds: 1_800_000_000_000)
 
-    /// - Parameter seconds: since the start.
+    /// - Parameter seconds: the time since the start of the simulation.
     static func instant(_ seconds: Double) -> Instant { start + .milliseconds(Int64(seconds * 1000)) }
 
     package var now: Instant { clock.now }
@@ -57,7 +58,7 @@ extension SimulatedCluster {
         return max(now, Self.instant((passed / beat).rounded() * beat))
     }
 
-    /// Lets time pass to the next event.
+    /// Advances time to the next event, performs it, and returns it.
     package mutating func step() -> Event? {
         guard let entry = clock.events.popMin() else { return nil }
         clock.now = max(now, entry.at)
@@ -72,7 +73,9 @@ extension SimulatedCluster {
         return entry.event
     }
 
-    /// - Returns: when the next event is due.
+    /// Performs all events until `instant`.
+    ///
+    /// - Returns: the time of the next event.
     package mutating func advance(to instant: Instant) -> Instant? {
         while let next = nextEvent, next <= instant { _ = step() }
         clock.now = max(now, instant)

@@ -3,7 +3,7 @@ import Foundation
 package import Reporting
 import Rollout
 
-/// A rehearsal as one HTML file that needs nothing else: no network, no script.
+/// Renders the results of `evenkeel rehearse` as one HTML file that needs no network and no script.
 package struct SimulationHTMLRenderer {
     private let textReport: SimulationTextRenderer
     private let durations: [Double]
@@ -13,7 +13,7 @@ package struct SimulationHTMLRenderer {
 
     private var report: SimulationReport { textReport.report }
 
-    /// - Parameter words: the same rehearsal as text.
+    /// - Parameter textReport: the text renderer of the same results.
     package init(
         _ textReport: SimulationTextRenderer,
         _ runs: [SimulatedRun],
@@ -23,12 +23,13 @@ package struct SimulationHTMLRenderer {
         (self.textReport, self.simulator) = (textReport, simulator)
         durations = runs.compactMap(\.duration).sorted()
         worst = simulator.simulateRun(Self.worst(of: runs))
-        // Clocks begin with the night, so that they tell how long it has lasted.
+        // Choose the time zone so that the simulation starts at midnight. A time of day in the report, such as 01:30,
+        // then equals the time since the start.
         let start = Int(SimulatedCluster.start.milliseconds / 1000 % 86_400)
         page = HTMLPageContext(language, zone: TimeZone(secondsFromGMT: -start) ?? .gmt)
     }
 
-    /// The one that takes longest; one that does not finish is worse than all that do.
+    /// Returns the number of the run that took longest. An unfinished run is worse than any finished one.
     private static func worst(of runs: [SimulatedRun]) -> Int {
         runs.max { left, right in
             (left.duration ?? .infinity, left.totalDowntime, -left.number) < (
@@ -56,7 +57,7 @@ package struct SimulationHTMLRenderer {
         )
     }
 
-    /// What the times and the faults were taken from.
+    /// The durations and fault rates that the simulation assumed.
     private var assumptions: HTMLMarkup {
         let halves = textReport.assumptions.components(separatedBy: " Faults: ")
         guard halves.count == 2 else { return "\(page.translate(textReport.assumptions))" }
@@ -104,7 +105,7 @@ package struct SimulationHTMLRenderer {
             """
     }
 
-    /// Sentences of the text, without its headline.
+    /// Renders lines of the text report as paragraphs, without their headline.
     private func lines(_ lines: [String]) -> HTMLMarkup {
         lines.dropFirst().map { "<p>\(page.translate($0.trimmingCharacters(in: .whitespaces)))</p>" as HTMLMarkup }
             .joined
@@ -134,6 +135,6 @@ package struct SimulationHTMLRenderer {
 }
 
 extension SimulatedRun {
-    /// Seconds in which workloads had no Ready pod, all together.
+    /// The total seconds in which workloads had no Ready pod.
     fileprivate var totalDowntime: Double { outages.reduce(0) { $0 + $1.seconds } }
 }

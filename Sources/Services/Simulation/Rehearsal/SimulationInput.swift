@@ -1,34 +1,37 @@
 package import ClusterModel
 
-/// What a simulated cluster is made of, by number: nothing of it changes while a campaign runs.
+/// The immutable data of a simulated cluster, with nodes, pods and workloads identified by index.
 package struct SimulationInput: Sendable {
     package let cluster: Cluster
     package let isControlPlane: [Bool]
-    /// By node.
+    /// The zone index of each node. Indexed by node.
     package let zones: [Int]
     package let zoneCount: Int
-    /// By node: what is left for pods that move, without what its own agents take.
+    /// The capacity of each node that is left for evictable pods. The requests of pods that never leave the node are
+    /// already subtracted. Indexed by node.
     private(set) var capacity: [[Double]]
-    /// Those that a drain evicts.
+    /// The pods that a drain evicts.
     package private(set) var pods: [Pod] = []
-    /// By pod: what it asks for, where it stands, and whose it is.
+    /// The requests of each pod. Indexed by pod, like `initialNode` and `workload`.
     package private(set) var requests: [[Double]] = []
     package private(set) var initialNode: [Int] = []
     package private(set) var workload: [Int] = []
-    /// By pod: the budget that counts it, as a place in `budgets`; nil for none.
+    /// The index in `budgets` of each pod's PDB, or nil if it has none. Indexed by pod.
     private(set) var budget: [Int?] = []
-    /// In the order of the cluster's.
+    /// The PDBs, in the same order as in `cluster`.
     private(set) var budgets: [SimulatedDisruptionBudget] = []
-    /// By pod: the rules that say where it may run, as a place in `masks`.
+    /// The index in `masks` of each pod's node constraints. Indexed by pod.
     private(set) var rules: [Int] = []
-    /// By node: whether it may take such a pod, room and other pods aside.
+    /// For each distinct set of node constraints, such as a node selector and tolerations: whether each node satisfies
+    /// the set. Capacity and other pods are ignored.
     private(set) var masks: [[Bool]] = []
     private(set) var neighbours = SchedulingRelevantPodsIndex()
-    /// By workload.
+    /// The number of pods of each workload. Indexed by workload.
     package private(set) var replicas: [Int] = []
-    /// By workload, `NAMESPACE/NAME`.
+    /// The `NAMESPACE/NAME` of each workload. Indexed by workload.
     package private(set) var names: [String] = []
-    /// By node: workloads whose only pod no drain moves; it is down as long as the machine.
+    /// For each node: the workloads that have only one pod, which cannot leave this node. Such a workload is down
+    /// whenever the node's machine is down.
     private(set) var nodeBoundWorkloads: [Int: [Int]] = [:]
 
     private let restartingMachines: Set<PodID>
@@ -36,7 +39,7 @@ package struct SimulationInput: Sendable {
     private let nodeNumbers: [String: Int]
 
     package init(_ present: Cluster) {
-        // A small snapshot has no UIDs, and a run tells pods apart by them.
+        // Invent UIDs if the snapshot has none, because a run identifies pods by UID.
         let cluster = present.withPods(
             present.pods.map { pod in
                 var pod = pod
@@ -58,7 +61,7 @@ package struct SimulationInput: Sendable {
         var workloads: [String: Int] = [:]
         var masksByRules: [PodNodeConstraints: Int] = [:]
         let images = ImageRequirementsFinder(cluster)
-        // Those of DaemonSets count as well, though nobody evicts them.
+        // Count all pods that each PDB selects. This includes DaemonSet pods, although they are never evicted.
         var selected = Array(repeating: 0, count: cluster.budgets.count)
         let places = zip(Self.budgets(in: cluster), cluster.templateNumbers)
         for (pod, (selecting, row)) in zip(cluster.pods, places) where !pod.isFinished {
@@ -92,7 +95,7 @@ package struct SimulationInput: Sendable {
         for service in cluster.singleNodeServices { add(service) }
     }
 
-    /// By pod of the cluster: the budgets that select it.
+    /// Returns the indices of the PDBs that select each pod of the cluster.
     private static func budgets(in cluster: Cluster) -> [[Int]] {
         let budgets = cluster.budgets
         return cluster.mapByTemplate { pod in budgets.indices.filter { budgets[$0].selects(pod) } }
@@ -100,10 +103,11 @@ package struct SimulationInput: Sendable {
 
     package func node(_ name: String) -> Int? { nodeNumbers[name] }
 
-    /// How many pods its budget lets be missing at once; nil without one.
+    /// Returns how many pods the pod's PDB allows to be unavailable at once. Nil without a PDB.
     package func maxUnavailable(with pod: Int) -> Int? { budget[pod].map { budgets[$0].effectiveMaxUnavailable } }
 
-    /// Its orchestrator starts the next pod before this one ends; Kubernetes does so for single pods only.
+    /// True if the pod's replacement starts before the pod ends. On Kubernetes, this applies only to single-replica
+    /// workloads.
     func startsFirst(_ pod: Int) -> Bool {
         if pods[pod].isVirtualMachine { return !restartingMachines.contains(pods[pod].id) }
         if let budget = budget[pod] { return budgets[budget].startsFirst }
@@ -130,10 +134,10 @@ package struct SimulationInput: Sendable {
     }
 }
 
-/// What decides where a pod may run, room and other pods aside.
+/// The constraints on the nodes on which a pod may run, ignoring capacity and other pods.
 private struct PodNodeConstraints: Hashable {
     private var requirements: PodNodeRequirements
-    /// The only node it is for.
+    /// The only node on which the pod may run, if it is bound to one.
     private var requiredNode: String?
 
     init(of pod: Pod, needing images: ImageRequirements, in cluster: Cluster) {

@@ -3,7 +3,7 @@ import Foundation
 package import Planning
 import Support
 
-/// What nights are made of: how long things take, and how often they go wrong.
+/// The parameters of a simulation: how long things take, and how often faults occur.
 package struct SimulationParameters: Sendable {
     package var times: DurationEstimates
     package var rates: FaultRates
@@ -13,25 +13,25 @@ package struct SimulationParameters: Sendable {
     }
 }
 
-/// How often something goes wrong, as a share of its chances.
+/// The probability of each simulated fault, from 0 to 1.
 package struct FaultRates: Hashable, Sendable, Codable {
-    /// A node takes half an hour longer, for example for a check of its disks.
+    /// The probability that the maintenance of a node takes half an hour longer, for example for a disk check.
     package var slowNode = 0.015
-    /// A step fails on a node.
+    /// The probability that a step fails on a node.
     package var failingStep = 0.003
-    /// A node does not come back from its reboot.
+    /// The probability that a node does not come back from its reboot.
     package var lostNode = 0.001
-    /// A pod needs five minutes more, for example for its image.
+    /// The probability that a pod needs five more minutes to start, for example to pull its image.
     package var slowPod = 0.01
-    /// A node fails by itself, in a year.
+    /// How often one node fails by itself, in failures per year.
     package var deadNode = 1.0
-    /// Somebody or an autoscaler deletes a node, in a night.
+    /// The probability per run that a user or an autoscaler deletes a node.
     package var deletedNode = 0.03
-    /// The API server does not answer for a minute, in a night.
+    /// The probability per run that the API server does not answer for a minute.
     package var silentServer = 0.05
-    /// Evenkeel is killed, and the run is resumed a quarter of an hour later, in a night.
+    /// The probability per run that Evenkeel is killed, and resumed a quarter of an hour later.
     package var killedRun = 0.01
-    /// What is brought to the nodes is bad for every one of them, in a night.
+    /// The probability per run that the update breaks every node.
     package var badUpdate = 0.005
 
     package init() {}
@@ -43,7 +43,7 @@ package struct FaultRates: Hashable, Sendable, Codable {
     }()
 }
 
-/// What may go wrong, by the name that people give it.
+/// A fault that can be simulated. The raw value is its name for `--fault`.
 package enum SimulatedFault: String, CaseIterable, Sendable {
     case slowNode = "slow-node"
     case failingStep = "failing-step"
@@ -55,7 +55,7 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
     case deletedNode = "deleted-node"
     case deadNode = "dead-node"
 
-    /// What its rate is a share of.
+    /// The word for what the rate of this fault is a percentage of, such as "nodes" or "runs".
     package var rateUnit: String {
         switch self {
         case .slowNode, .failingStep, .lostNode: "nodes"
@@ -67,9 +67,9 @@ package enum SimulatedFault: String, CaseIterable, Sendable {
 }
 
 extension FaultRates {
-    /// The usual rates, but for those that are given, each as `NAME=PERCENT`.
+    /// Parses `NAME=PERCENT` texts, which override the default rates.
     ///
-    /// - Throws: ``Ports/Objection`` for another text.
+    /// - Throws: `UserError` if a text is invalid.
     package init(_ texts: [String]) throws {
         self.init()
         for text in texts {
@@ -106,7 +106,7 @@ extension FaultRates {
         }
     }
 
-    /// In words, for the line of assumptions.
+    /// The fault rates as one sentence, for the list of assumptions in the simulation report.
     package var summaryText: String {
         let rates = SimulatedFault.allCases.map { fault in
             let percent = (self[fault] * 1000).rounded() / 10
@@ -117,7 +117,8 @@ extension FaultRates {
     }
 }
 
-/// Chance that depends on what it is for, and not on what was asked before: another plan meets the same luck.
+/// Random numbers that depend only on the seed and on what they are drawn for, not on earlier draws. So when different
+/// plans are simulated, the same random events happen in each.
 struct KeyedRandom {
     let seed: UInt64
 
@@ -127,7 +128,7 @@ struct KeyedRandom {
         case deletion
     }
 
-    /// From 0 up to 1.
+    /// Returns a uniform random number from 0 up to, but not including, 1.
     func uniform(_ subject: RandomPurpose, _ thing: Int = 0, _ time: Int = 0) -> Double {
         var value = seed &* 0x9E37_79B9_7F4A_7C15
         for part in [subject.rawValue, UInt64(thing), UInt64(time)] {
@@ -136,14 +137,15 @@ struct KeyedRandom {
         return Double(value >> 11) / Double(1 << 53)
     }
 
-    /// MurmurHash3's finaliser (Appleby).
+    /// The finalizer of MurmurHash3 (Appleby).
     private static func mix(_ value: UInt64) -> UInt64 {
         var value = (value ^ (value >> 33)) &* 0xFF51_AFD7_ED55_8CCD
         value = (value ^ (value >> 33)) &* 0xC4CE_B9FE_1A85_EC53
         return value ^ (value >> 33)
     }
 
-    /// Between 10 and 90 of a hundred lie in the range, and a few far above it.
+    /// Returns a log-normal duration whose 10th and 90th percentiles are the bounds of `range`. A few values lie far
+    /// above it.
     func seconds(_ range: TimeEstimate, _ subject: RandomPurpose, _ thing: Int, _ time: Int = 0) -> Double {
         let (low, high) = (max(range.low, 0.5), max(range.high, 0.6))
         let bell =
@@ -153,13 +155,14 @@ struct KeyedRandom {
 }
 
 extension SimulationScenario {
-    /// One night's luck.
+    /// Draws the random values of one simulated run.
     init(_ input: SimulationInput, _ conditions: SimulationParameters, _ random: KeyedRandom) {
         let (times, rates, nodes) = (conditions.times, conditions.rates, input.cluster.nodes)
         func service(_ node: Int, _ subject: KeyedRandom.RandomPurpose) -> Double {
             random.seconds(times.maintenanceByNode[nodes[node].name] ?? times.maintenance, subject, node)
         }
-        // A round is a pod's end and its successor's start.
+        // `times.round` is the time from an eviction until the replacement pod is Ready. Split it into the old pod's
+        // termination and the replacement pod's start.
         let (end, start) = (times.round.part(0.25), times.round.part(0.75))
         self.init(
             maintenance: nodes.indices.map {

@@ -1,12 +1,12 @@
 import Synchronization
 
-/// How far a rehearsal is, for whoever waits for it.
+/// The progress of a simulation, shown to the waiting user.
 package final class SimulationProgress: Sendable {
     private let state = Mutex((stage: "", done: 0, total: 0))
 
     package init() {}
 
-    /// `simulating runs: 57 of 200`; without a total if that is unknown.
+    /// A text such as `simulating runs: 57 of 200`. The total is omitted if it is unknown.
     package var text: String {
         state.withLock { "\($0.stage): \($0.done)\($0.total > 0 ? " of \($0.total)" : " runs simulated")" }
     }

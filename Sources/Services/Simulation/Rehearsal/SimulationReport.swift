@@ -1,13 +1,13 @@
 import Planning
 
-/// What many nights say of a plan.
+/// The statistics of many simulated runs of a plan, as `evenkeel rehearse` reports them.
 package struct SimulationReport: Sendable, Encodable {
-    /// A workload that had no Ready pod in some night.
+    /// A workload that had no Ready pod in some simulated run.
     package struct AffectedWorkload: Hashable, Sendable, Encodable {
         package var workload: String
-        /// The share of nights in which that happened.
+        /// The fraction of the simulated runs in which the workload was down.
         package var share: Double
-        /// The most seconds of one night, and its number.
+        /// The workload's longest downtime in one run, in seconds.
         package var worst: Double
         package var worstRun: Int
 
@@ -36,23 +36,25 @@ package struct SimulationReport: Sendable, Encodable {
     package var runs: Int
     package var seed: UInt64
     package var nodes: Int
-    /// Seconds that a night has; nil for as long as it takes.
+    /// The length of the maintenance window in seconds. Nil if a run has no time limit.
     package var window: Double?
-    /// The share of nights in which all nodes are done, within the window if there is one.
+    /// The fraction of simulated runs that finish all nodes. If there is a maintenance window, the runs must finish
+    /// within it.
     package var fits: Double
-    /// Seconds that half of the finished nights take at most, and nine in ten.
+    /// The median duration of the finished runs, in seconds. `p90` is the 90th percentile.
     package var median: Double?
     package var p90: Double?
-    /// The share of nights after which the run waits for a person, with the commonest reason.
+    /// The fraction of simulated runs that stop and wait for the user. `reason` is the most common reason.
     package var halted: Double
     package var reason: String?
-    /// How many nodes are done within the window in at least 95 of 100 nights.
+    /// The number of nodes that are done within the maintenance window in at least 95 % of the simulated runs.
     package var nodesReliablyDone: Int
-    /// The worst first.
+    /// The workloads that had downtime, the worst first.
     package var workloads: [AffectedWorkload]
     package var nodeFailures: NodeFailureSummary?
     package var badUpdate: BadUpdateSimulationResult?
-    /// Where the run may end if the window is too short for all of it.
+    /// The first waves of the plan that fit in the maintenance window. Set only if the window is too short for the
+    /// whole plan.
     package var fittingPrefix: WavesFittingMaintenanceWindow?
     package var changes: [SuggestedChange] = []
 
@@ -75,7 +77,7 @@ package struct SimulationReport: Sendable, Encodable {
         }
     }
 
-    /// - Parameter window: seconds; nil for as long as it takes.
+    /// - Parameter window: the length of the maintenance window in seconds. Nil for no time limit.
     package init(
         _ simulator: PlanSimulator,
         _ runs: [SimulatedRun],
@@ -93,7 +95,8 @@ package struct SimulationReport: Sendable, Encodable {
         (median, p90) = (Self.durationPercentile(runs, 0.5), Self.durationPercentile(runs, 0.9))
         let stopped = runs.compactMap { if case .halted(let reason) = $0.end { reason } else { nil } }
         halted = Double(runs.count { $0.end != .done }) / Double(max(runs.count, 1))
-        // The same trouble names other pods each night.
+        // Group the reasons why runs stopped by their text before the first colon. The rest of the text names pods,
+        // which differ between runs with the same problem.
         let byReason = Dictionary(grouping: stopped) { $0.prefix { $0 != ":" } }
         reason = byReason.max { ($0.value.count, $1.key) < ($1.value.count, $0.key) }?.value.first
         let done = runs.map { night in night.returnTimes.count { $0 <= window ?? .infinity } }.sorted()
@@ -101,7 +104,8 @@ package struct SimulationReport: Sendable, Encodable {
         workloads = Self.workloads(runs)
         (self.fittingPrefix, self.badUpdate) = (fittingPrefix, badUpdate)
         self.nodeFailures = nodeFailures.map(NodeFailureSummary.init)
-        // Only what helps is advice: beside the plan as it is shown, and beside the same nights.
+        // Suggest a change only if it beats the current plan. A change may be simulated with fewer runs than the plan.
+        // So compare it twice: with all runs of the plan, and with only the runs that have the same numbers.
         let present = [runs, Array(runs.prefix(remedies.first?.runs.count ?? 0))].map {
             SuggestedChange("", $0, window)
         }
@@ -165,7 +169,8 @@ extension SimulationReport.SuggestedChange {
         )
     }
 
-    /// More nights finish, or as many and the long ones sooner.
+    /// True if more simulated runs finish with this change than with `other`. If equally many finish, true if the 90th
+    /// percentile of the run duration is shorter.
     fileprivate func isBetter(than other: Self) -> Bool {
         (finishRate, -(p90 ?? .infinity)) > (other.finishRate, -(other.p90 ?? .infinity))
     }

@@ -1,6 +1,7 @@
-/// All that chance decides in one night, the same for every way to go about a campaign; in seconds.
+/// All random values of one simulated run. Different maintenance strategies are simulated with the same values, so that
+/// they can be compared fairly. Times are in seconds.
 package struct SimulationScenario: Sendable {
-    /// Something that goes wrong while a node is serviced.
+    /// A failure during a node's maintenance.
     package enum MaintenanceFailure: String, Sendable {
         /// A step fails.
         case stepFails
@@ -8,35 +9,37 @@ package struct SimulationScenario: Sendable {
         case neverReturns = "staysAway"
     }
 
-    /// By node: what the playbook takes.
+    /// The duration of the playbook. Indexed by node.
     package var maintenance: [Double]
-    /// What the same took in the campaign before.
+    /// How long the playbook took in an imagined earlier run on the same cluster. Indexed by node.
     package var previousMaintenance: [Double]
-    /// By pod, for its first eviction, its second, and so on: until it is gone.
+    /// The time from an eviction until the pod is gone. Indexed by pod, then by the number of its earlier evictions.
     package var grace: [[Double]]
-    /// Until its successor is Ready.
+    /// The time until the replacement pod is Ready. Indexed like `grace`.
     package var readiness: [[Double]]
-    /// What the scheduler leaves to chance.
+    /// Random values with which the scheduler breaks ties.
     package var tieBreakers: [Double]
-    /// The nodes in an order that says nothing.
+    /// The node indices in random order.
     package var shuffled: [Int]
     package var maintenanceFailures: [Int: MaintenanceFailure] = [:]
-    /// Machines that fail by themselves, and when.
+    /// The time at which a machine fails by itself, by node.
     package var machineFailures: [Int: Double] = [:]
-    /// Nodes that are deleted from the cluster, and when.
+    /// The time at which a node is deleted from the cluster, by node.
     package var deletions: [Int: Double] = [:]
-    /// When the API server is away.
+    /// The interval in which the API server is unreachable.
     package var apiOutage: ClosedRange<Double>?
-    /// From when Evenkeel is killed until it goes on with the run.
+    /// The interval from the kill of Evenkeel until the run is resumed.
     package var killedInterval: ClosedRange<Double>?
-    /// What is brought to the nodes is bad, and none of them is Ready afterwards.
+    /// True if the update is bad, so that no node is Ready after its maintenance.
     package var isUpdateBad = false
 
-    /// How often a pod has times of its own.
+    /// For each pod, this many evictions get their own random termination and start times. Further evictions of the pod
+    /// reuse the last of these times.
     package static let samplesPerPod = 8
     package static let tieBreakerRows = 61
 
-    /// What happens is moved to the nearest multiple of so many seconds, so that a run decides less often; nil for the exact time.
+    /// The times of events are rounded to a multiple of this many seconds. More events then happen together, so the run
+    /// computes its next actions less often. Nil keeps exact times.
     package var timeResolution: Double?
 
     package init(

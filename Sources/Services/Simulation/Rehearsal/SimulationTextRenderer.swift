@@ -1,13 +1,14 @@
 import ClusterModel
 import Reporting
 
-/// A rehearsal as a person reads it: whether it fits, who will notice, and what would help.
+/// Renders the results of `evenkeel rehearse` as text: whether the plan fits in the maintenance window, which workloads
+/// go down, and which changes would help.
 package struct SimulationTextRenderer {
     package let report: SimulationReport
-    /// The plan's file.
+    /// The path of the plan file.
     package let plan: String
     let command: String
-    /// What the times were taken from.
+    /// The durations and fault rates that the simulation assumed.
     package let assumptions: String
     package let width: Int
     package let usesColor: Bool
@@ -15,8 +16,8 @@ package struct SimulationTextRenderer {
     private static let maxWorkloads = 12
 
     /// - Parameters:
-    ///   - plan: its file, as a shell reads it.
-    ///   - command: what plays these nights again, before the number of one.
+    ///   - plan: the path of the plan file, quoted for a shell.
+    ///   - command: the command that repeats this simulation, without `--show-run`.
     package init(
         _ report: SimulationReport,
         plan: String,
@@ -31,7 +32,8 @@ package struct SimulationTextRenderer {
     }
 
     package var text: String {
-        // Who has waited for minutes sees the end of it.
+        // Repeat the first line of the summary at the end. After a long simulation, the user often sees only the last
+        // lines in the terminal.
         [summary, fittingPrefix, affectedWorkloads, nodeFailures, badUpdate, changes, footer, Array(summary.prefix(1))]
             .filter { !$0.isEmpty }.map {
                 $0.joined(separator: "\n")
@@ -131,7 +133,7 @@ package struct SimulationTextRenderer {
         return ["What would help:"] + lines(table)
     }
 
-    /// What would help, after the plan as it is.
+    /// The current plan, followed by the suggested changes.
     var changesWithBaseline: [SimulationReport.SuggestedChange] {
         let now = SimulationReport.SuggestedChange(
             change: "the plan as it is",
@@ -162,9 +164,10 @@ package struct SimulationTextRenderer {
         DurationFormatter.text(.seconds(seconds < 60 ? seconds.rounded() : (seconds / 60).rounded() * 60))
     }
 
-    /// Never 100 where one night was otherwise.
+    /// Formats a fraction as a percentage. Rounds down, so that 100 % means every run.
     static func percent(_ share: Double) -> String {
-        // A share that stands for 57 % may lie a hair below it.
+        // Add a tiny value before rounding down. In floating point, `0.57 * 100` is slightly below 57, and would
+        // otherwise become 56.
         let hundredths = share * 100 + 1e-6
         if share > 0, hundredths < 1 { return "less than 1 %" }
         return "\(Int(hundredths.rounded(.down))) %"

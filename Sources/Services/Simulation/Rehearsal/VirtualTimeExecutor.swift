@@ -2,8 +2,8 @@ package import ClusterModel
 import Support
 import Synchronization
 
-/// Runs tasks one after another on the calling thread, and lets time pass only when none of them can go on: the same
-/// seed gives the same run, and a night takes no time.
+/// Runs tasks one after another on the calling thread, and advances virtual time only when all of them are blocked. So
+/// runs are deterministic and need no real waiting.
 package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     private struct WakeupTimer {
         var due: Instant
@@ -14,10 +14,11 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         var jobs: [UnownedJob] = []
         var next = 0
         var sleepers: [Int: CheckedContinuation<Void, any Error>] = [:]
-        /// The next one last; those of sleepers that were cancelled are passed over.
+        /// The timers of sleeping tasks, sorted so that the earliest timer is the last element. The timer of a
+        /// cancelled task is skipped.
         var timers: [WakeupTimer] = []
         var cancelled: Set<Int> = []
-        /// Those who wait until nobody else has anything to do.
+        /// The tasks that wait until no other task can run.
         var idleWaiters: [CheckedContinuation<Void, Never>] = []
         var count = 0
         var now: Instant
@@ -29,7 +30,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
 
     package var now: Instant { state.withLock(\.now) }
 
-    /// The wall clock jumps, as clocks of real machines do.
+    /// Makes the wall clock jump, as the clocks of real machines do.
     package func jump(by duration: Duration) { state.withLock { $0.now = $0.now + duration } }
 
     package func enqueue(_ job: consuming ExecutorJob) {
@@ -37,7 +38,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         state.withLock { $0.jobs.append(job) }
     }
 
-    /// Returns once nobody else has anything to do at this moment.
+    /// Returns once no other task can run at the current time.
     package func waitUntilIdle() async {
         await withCheckedContinuation { continuation in state.withLock { $0.idleWaiters.append(continuation) } }
     }
@@ -67,12 +68,12 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
     }
 
-    /// Plays until `body` has ended; nil where it never would.
+    /// Runs `body` to its end. Returns nil if it never would end.
     ///
     /// - Parameters:
-    ///   - end: when `body` is broken off.
-    ///   - pass: called with each new time before anybody wakes.
-    ///   - stop: called before `body` is broken off.
+    ///   - end: the time at which `body` is cancelled.
+    ///   - pass: called with each new time, before any task wakes.
+    ///   - stop: called before `body` is cancelled.
     package func run<Value: Sendable>(
         _ body: @escaping @Sendable () async throws -> Value,
         until end: Instant? = nil,
@@ -119,7 +120,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
     }
 
-    /// To the next moment at which somebody wakes or the world changes; false where there is none before `end`.
+    /// Advances to the next timer or simulation event. Returns false if there is none before `end`.
     private func advance(_ pass: (Instant) -> Instant?, until end: Instant?) -> Bool {
         let alarm = state.withLock { state in
             while let last = state.timers.last, state.sleepers[last.order] == nil { state.timers.removeLast() }
@@ -147,7 +148,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
     }
 }
 
-/// One value that two sides share.
+/// A value protected by a mutex.
 private final class MutexBox<Value: Sendable>: Sendable {
     private let value: Mutex<Value>
 

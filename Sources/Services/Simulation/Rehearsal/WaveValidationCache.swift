@@ -4,9 +4,10 @@ import Planning
 import Support
 import Synchronization
 
-/// Proofs that all nights of a rehearsal have in common: the same question about the same cluster has the same answer.
+/// Caches whether waves are safe to start, across the runs of a simulation. Validating the same wave against the same
+/// cluster state always gives the same result.
 package final class WaveValidationCache: Sendable {
-    /// Digests of all that an answer depends on and that differs from night to night.
+    /// Hashes of all inputs of a validation that can differ between simulated runs.
     private struct Key: Hashable {
         var question: Int
         var cluster: Int
@@ -14,11 +15,12 @@ package final class WaveValidationCache: Sendable {
 
     private let verdicts = Mutex<[Key: WaveValidationResult]>([:])
     private let earlyStarts = Mutex<[Key: [EarlyStart]]>([:])
-    /// Waivers and holds end by the clock.
+    /// True if validation results depend on the current time. Waivers (findings that the user has accepted) and hold
+    /// annotations (`evenkeel.io/hold`) can expire.
     private let dependsOnTime: Bool
     private let decorator: ValidatorDecorator
 
-    /// Who judges in place of the product's own judge, which it may ask.
+    /// Wraps or replaces the production wave validator.
     package typealias ValidatorDecorator = @Sendable (any WaveValidator) -> any WaveValidator
 
     init(_ plan: Plan, on cluster: Cluster, by decorator: @escaping ValidatorDecorator) {
@@ -26,7 +28,7 @@ package final class WaveValidationCache: Sendable {
         dependsOnTime = !plan.policy.waivers.isEmpty || !cluster.externalMaintenance.isEmpty
     }
 
-    /// Asks `judge` only what nobody has asked before.
+    /// Returns a validator that calls `validator` only if the result is not cached yet.
     func cachingValidator(_ validator: any WaveValidator, time: any WallClock) -> any WaveValidator {
         CachingValidator(cache: self, validator: decorator(validator), time: time)
     }
@@ -71,7 +73,7 @@ package final class WaveValidationCache: Sendable {
 }
 
 extension Cluster {
-    /// Over all that a ``Fleet`` changes.
+    /// A hash of all parts of the cluster's state that can change during a simulation.
     fileprivate var digestOfChanges: Int {
         var hasher = Hasher()
         hasher.combine(nodes.count)

@@ -1,14 +1,15 @@
 package import ClusterModel
 
-/// The default scheduler's filters that depend on where other pods stand, for one pod at one moment: `NodePorts`,
-/// `InterPodAffinity` and `PodTopologySpread` (kubernetes, `pkg/scheduler/framework/plugins`).
+/// The kube-scheduler filters that depend on other pods, for one pod at one moment: `NodePorts`, `InterPodAffinity` and
+/// `PodTopologySpread` (`pkg/scheduler/framework/plugins`).
 ///
-/// Both simulators place pods by these and by `NodeRequirements`. The planner does not know them: they judge its plans.
+/// Evenkeel's two cluster simulators use these filters and `PodNodeRequirements`. The planner has its own
+/// implementation, so that the simulators are an independent test of its plans.
 package struct InterPodFilters {
     /// A pod that has a node and has not finished.
     package typealias ScheduledPod = (pod: Pod, node: Node)
 
-    /// Why a node cannot take the pod, in the scheduler's words.
+    /// Why a node rejects the pod. The raw values are the scheduler's messages.
     package enum FilterFailure: String, Sendable {
         case ports = "node(s) didn't have free ports for the requested pod ports"
         case antiAffinity = "node(s) didn't match pod anti-affinity rules"
@@ -16,19 +17,21 @@ package struct InterPodFilters {
         case spread = "node(s) didn't match pod topology spread constraints"
     }
 
-    /// The names of nodes on which a port is taken that the pod needs.
+    /// The names of the nodes on which one of the pod's host ports is in use.
     private var portsTaken: Set<String> = []
-    /// By topology key: the domains that the pod must keep out of.
+    /// For each topology key: the topology domains (such as zones) in which anti-affinity forbids the pod.
     private var antiAffinityDomains: [String: Set<String>] = [:]
-    /// By topology key: the domains that the pod must be in; nil where any will do.
+    /// For each topology key: the topology domains (such as zones) that satisfy the pod's affinity. Nil means any
+    /// domain.
     private var affinityDomains: [String: Set<String>?] = [:]
-    /// For each constraint: the domains that one more pod would put too far ahead.
+    /// For each spread constraint: the domains in which one more pod would exceed `maxSkew`.
     private var spreadViolatingDomains: [(topologyKey: String, domains: Set<String>)] = []
 
     /// - Parameters:
-    ///   - neighbours: all others, or at least those of which `Pod.minds(_:namespaces:)` holds in one direction.
-    ///   - nodes: all of the cluster, cordoned ones too.
-    ///   - namespaces: the labels of the namespaces, by name.
+    ///   - neighbours: All other scheduled pods. It is enough to pass the pods that have a rule about this pod, or that
+    ///     this pod has a rule about (`Pod.hasRule(about:namespaces:)`).
+    ///   - nodes: All nodes, including cordoned ones.
+    ///   - namespaces: The labels of each namespace, by name.
     package init(
         of pod: Pod,
         beside neighbours: [ScheduledPod],
@@ -52,7 +55,8 @@ package struct InterPodFilters {
         }
     }
 
-    /// Only a pod that meets all terms attracts.
+    /// Finds the topology domains that satisfy the pod's affinity. A domain qualifies only if it has a pod that matches
+    /// all of the pod's affinity terms.
     private mutating func findAffinityDomains(_ pod: Pod, to neighbours: [ScheduledPod], _ namespaces: [String: Labels])
     {
         if pod.podAffinity.isEmpty { return }
@@ -61,7 +65,8 @@ package struct InterPodFilters {
         for key in pod.podAffinity.map(\.topologyKey) {
             affinityDomains[key] = Set(wanted.compactMap { $0.node.labels[key] })
         }
-        // The first pod of a group that wants its own kind may start anywhere.
+        // If no other pod matches the affinity terms, but the pod itself does, it may start anywhere. Otherwise the
+        // first pod of such a group could never start.
         if affinityDomains.values.allSatisfy({ $0 == [] }), isWanted(pod) {
             affinityDomains = affinityDomains.mapValues { _ in nil }
         }
@@ -85,7 +90,7 @@ package struct InterPodFilters {
         return Set(counts.filter { $0.value + own - minCount > rule.maxSkew }.keys)
     }
 
-    /// Nil where the other pods leave the node open to this one.
+    /// The first filter that rejects the node. Nil if all accept it.
     package func failure(on node: Node) -> FilterFailure? {
         if !portsTaken.isEmpty, portsTaken.contains(node.name) { return .ports }
         for (key, domains) in antiAffinityDomains where node.labels[key].map(domains.contains) == true {
@@ -102,12 +107,12 @@ package struct InterPodFilters {
 }
 
 extension Pod {
-    /// Whether it has a rule about other pods.
+    /// True if the pod has host ports, pod affinity, anti-affinity or topology spread.
     package var hasInterPodRules: Bool {
         !hostPorts.isEmpty || !podAntiAffinity.isEmpty || !podAffinity.isEmpty || !topologySpread.isEmpty
     }
 
-    /// Whether one of its own rules is about the other pod.
+    /// True if a host port, affinity, anti-affinity or topology spread rule of this pod involves the other pod.
     package func hasRule(about other: Pod, namespaces: [String: Labels]) -> Bool {
         sharesPort(with: other) || topologySpread.contains { $0.counts(other, for: self) }
             || podAntiAffinity.contains { $0.selects(other, namespaces: namespaces) }

@@ -1,5 +1,5 @@
-/// Who may do what: with a token everybody asks as its administrator, or as somebody who may do nothing. A server that has just
-/// started knows no roles, and lets nobody do anything.
+/// Authentication and authorization in the fake API server. One bearer token has admin rights, and another has no
+/// rights. A server that has just started has not loaded its RBAC roles yet, and denies every request.
 extension FakeKubernetes {
     func authorize(_ request: FakeAPIRequest, _ route: FakeAPIEndpoint) throws(FakeAPIStatusError) {
         if let token = options.bearerToken {
@@ -36,7 +36,7 @@ extension FakeKubernetes {
 }
 
 extension FakeAPIStatusError {
-    /// The rule that is missing: the verb, the resource, its group and where.
+    /// Returns a 403 error that names the missing RBAC rule: verb, resource, API group and scope.
     fileprivate static func forbidden(
         _ user: String,
         _ verb: String,

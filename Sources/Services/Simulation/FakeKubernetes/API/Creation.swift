@@ -1,4 +1,4 @@
-/// Create.
+/// Handles create requests (POST).
 extension FakeKubernetes {
     mutating func create(
         _ kind: ResourceKind,
@@ -16,7 +16,7 @@ extension FakeKubernetes {
         return .json(Self.withTypeMeta(kind, apiVersion(of: kind, request), created), status: 201)
     }
 
-    /// The object with its namespace and name, without what only the server may set.
+    /// Fills in the object's namespace and name, and removes the fields that only the server may set.
     private mutating func normalizedForCreate(
         _ kind: ResourceKind,
         _ namespace: String?,

@@ -1,4 +1,4 @@
-/// Delete, with its preconditions.
+/// Handles delete requests, including their preconditions.
 extension FakeKubernetes {
     mutating func delete(
         _ kind: ResourceKind,
@@ -30,7 +30,7 @@ extension FakeKubernetes {
         return .json(["kind": "Status", "apiVersion": "v1", "metadata": [:], "status": "Success", "details": details])
     }
 
-    /// The preconditions of a deletion: the UID and the resourceVersion that the caller means.
+    /// Checks the preconditions of a deletion: the UID and the resourceVersion that the client expects.
     func checkPreconditions(
         _ preconditions: FakeAPIJSONValue?,
         _ kind: ResourceKind,

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What a client asks for before it knows what there is.
+/// Handles the discovery, version and health endpoints.
 extension FakeKubernetes {
     func discovery(_ route: FakeAPIEndpoint, _ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse? {
         switch route {

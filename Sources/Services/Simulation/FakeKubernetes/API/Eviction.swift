@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The eviction subresource: the API server's own judgement over budgets.
+/// Handles the eviction subresource, and enforces PDBs as the API server does.
 extension FakeKubernetes {
     mutating func evict(_ key: ObjectKey, _ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIResponse {
         let body = try Self.body(request)
@@ -64,7 +64,8 @@ extension FakeKubernetes {
         if !dryRun { decrement(key, for: pod.key.name) }
     }
 
-    /// A pod that is not ready may go where the budget says always, or where it is met without the pod.
+    /// True if the PDB allows evicting a pod that is not ready: its policy is `AlwaysAllow`, or it has enough healthy
+    /// pods.
     private static func allowsUnhealthyEviction(_ budget: FakeAPIJSONValue) -> Bool {
         if budget["spec", "unhealthyPodEvictionPolicy"]?.string == "AlwaysAllow" { return true }
         let healthy = budget["status", "currentHealthy"]?.integer ?? 0

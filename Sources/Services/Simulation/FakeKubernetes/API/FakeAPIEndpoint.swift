@@ -1,4 +1,4 @@
-/// What a path leads to.
+/// The API endpoint that a URL path refers to.
 enum FakeAPIEndpoint: Equatable {
     case root
     case health(String)
@@ -10,7 +10,7 @@ enum FakeAPIEndpoint: Equatable {
     case collection(ResourceKind, namespace: String?)
     case object(ResourceKind, ObjectKey, subresource: String?)
     case accessReview
-    /// A group or version that is served, but not this resource.
+    /// The group and version are served, but this resource is not.
     case unknownResource
     case unknown
 

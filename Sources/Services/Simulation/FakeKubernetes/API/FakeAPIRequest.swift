@@ -1,15 +1,15 @@
 package import ClusterModel
 
-/// An HTTP request as the API sees it.
+/// An HTTP request to the fake API server.
 package struct FakeAPIRequest: Sendable {
     package var method: String
-    /// Without the query, percent-decoded.
+    /// The percent-decoded path, without the query.
     package var path: String
     package var query: [(name: String, value: String)]
     package var headers: [(name: String, value: String)]
     package var body: [UInt8]
 
-    /// - Parameter target: path and query as on the request line.
+    /// - Parameter target: the path and query, as in the HTTP request line.
     package init(method: String, target: String, headers: [(String, String)] = [], body: [UInt8] = []) {
         self.method = method
         self.headers = headers.map { ($0.0, $0.1) }
@@ -54,7 +54,7 @@ package struct FakeAPIRequest: Sendable {
     }
 }
 
-/// The answer: a whole body, or a watch that whoever transports it keeps polling.
+/// A response of the fake API server: a complete body, or a watch that the transport keeps polling.
 package struct FakeAPIResponse: Sendable {
     package enum Content: Sendable {
         case bytes([UInt8])
@@ -69,7 +69,7 @@ package struct FakeAPIResponse: Sendable {
         headers.first { $0.name.lowercased() == name.lowercased() }?.value
     }
 
-    /// The body as JSON, where it is.
+    /// The body parsed as JSON. Nil for a watch or for invalid JSON.
     package var json: FakeAPIJSONValue? {
         guard case .bytes(let bytes) = content else { return nil }
         return try? FakeAPIJSONValue(parsing: bytes)
@@ -97,11 +97,11 @@ package struct FakeAPIResponse: Sendable {
     }
 }
 
-/// A request that could change something, as the server saw it.
+/// An audit log entry for a request that could change something.
 package struct AuditEntry: Sendable, Equatable {
     package var instant: Instant
     package var method: String
-    /// With the query.
+    /// The path, including the query.
     package var path: String
     package var userAgent: String
     package var status: Int

@@ -1,4 +1,4 @@
-/// A refusal as a Kubernetes `Status` object.
+/// An error response of the fake API server, in the form of a Kubernetes `Status` object.
 struct FakeAPIStatusError: Error {
     var code: Int
     var reason: String?
@@ -94,7 +94,7 @@ extension FakeAPIStatusError {
         return FakeAPIStatusError(409, "Conflict", message, details: details(kind, name))
     }
 
-    /// A precondition of a deletion or an eviction that does not hold.
+    /// The error for a failed precondition of a deletion or an eviction.
     static func precondition(_ kind: ResourceKind, _ name: String, _ text: String) -> FakeAPIStatusError {
         FakeAPIStatusError(
             409,
@@ -104,9 +104,9 @@ extension FakeAPIStatusError {
         )
     }
 
-    /// One field that is not valid.
+    /// The error for an invalid field.
     ///
-    /// - Parameter twice: the server names the cause twice where two validations find it.
+    /// - Parameter twice: whether to list the cause twice, as the real server does if two validations find it.
     static func invalid(
         _ kind: ResourceKind,
         _ name: String,
@@ -135,7 +135,8 @@ extension FakeAPIStatusError {
     )
     static let expiredList = FakeAPIStatusError(410, "Expired", "The resourceVersion for the provided list is too old.")
 
-    /// An expired continue token, answered with a fresh one for an inconsistent rest.
+    /// The error for a paged list whose continue token has expired. The error carries a fresh token. With that token
+    /// the client can list the remaining objects, but they may be inconsistent with the earlier pages.
     static func expiredContinue(fresh: String) -> FakeAPIStatusError {
         var refusal = FakeAPIStatusError(
             410,
@@ -164,7 +165,8 @@ extension FakeAPIStatusError {
         return refusal
     }
 
-    /// The three kinds of budget refusal differ in the cause and in Retry-After.
+    /// The 429 error for an eviction that a PDB forbids. The API server has three variants of this error, which differ
+    /// only in `message` and `retryAfter`.
     static func budget(_ message: String, retryAfter: Int? = nil) -> FakeAPIStatusError {
         var details: FakeAPIJSONValue = ["causes": [["reason": "DisruptionBudget", "message": .string(message)]]]
         if let retryAfter { details["retryAfterSeconds"] = FakeAPIJSONValue(retryAfter) }

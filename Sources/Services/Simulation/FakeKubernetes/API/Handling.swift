@@ -1,7 +1,7 @@
 package import ClusterModel
 
 extension FakeKubernetes {
-    /// Answers one request as the API server would at `now`. Everything due until then happens first.
+    /// Answers one request as the API server would at `now`. The simulation first advances to that time.
     package mutating func handle(_ request: FakeAPIRequest, now instant: Instant) -> FakeAPIResponse {
         advance(to: instant)
         requestCount += 1
@@ -58,7 +58,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// The plain-text 429 of an overloaded server; `/version` and the health checks are exempt.
+    /// Returns the plain-text 429 response of an overloaded server. `/version` and the health checks are exempt.
     private mutating func overloadResponse(_ route: FakeAPIEndpoint) -> FakeAPIResponse? {
         guard let seconds = faults.overloadRetryAfter, faults.overloadedRequests != 0 else { return nil }
         switch route {
@@ -86,14 +86,14 @@ extension FakeKubernetes {
         )
     }
 
-    /// The version under which a kind is served on this path.
+    /// Returns the API version under which the kind is served on the request's path.
     func apiVersion(of kind: ResourceKind, _ request: FakeAPIRequest) -> String {
         if kind.group.isEmpty { return "v1" }
         let version = request.path.split(separator: "/").dropFirst(2).first ?? "v1"
         return "\(kind.group)/\(version)"
     }
 
-    /// An object as it goes over the wire by itself.
+    /// Adds `kind` and `apiVersion`, which a single object has in a response.
     static func withTypeMeta(_ kind: ResourceKind, _ apiVersion: String, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue
     {
         let head: [(String, FakeAPIJSONValue)] = [

@@ -1,4 +1,4 @@
-/// RFC 6902: a list of operations; the first that fails refuses the whole patch.
+/// Applies a JSON Patch (RFC 6902). If one operation fails, the whole patch is rejected.
 enum JSONPatch {
     static func apply(
         _ patch: FakeAPIJSONValue,

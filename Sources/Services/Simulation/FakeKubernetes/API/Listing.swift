@@ -44,7 +44,8 @@ extension FakeKubernetes {
         ])
     }
 
-    /// At which revision to list: the token's, an exact one, or the latest.
+    /// Returns the revision at which the objects are listed. This is the continue token's revision, or the exact
+    /// resourceVersion that the request asks for, or else the latest revision.
     private func listRevision(_ request: FakeAPIRequest, _ token: ContinueToken?) throws(FakeAPIStatusError) -> Int {
         if let token { return token.revision < 0 ? store.revision : token.revision }
         guard let text = request.parameter("resourceVersion"), !text.isEmpty, text != "0" else { return store.revision }
@@ -65,7 +66,8 @@ extension FakeKubernetes {
     }
 }
 
-/// Where a list in pages goes on: after an object, at the revision of the first page, or -1 for the present.
+/// The position at which a paged list continues: the last object, and the first page's revision. Revision -1 means the
+/// latest.
 struct ContinueToken {
     let revision: Int
     let last: ObjectKey

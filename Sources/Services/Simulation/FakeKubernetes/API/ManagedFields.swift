@@ -1,9 +1,9 @@
 import ClusterModel
 
-/// `metadata.managedFields`: who wrote a field last. Kept for the two fields of a node that tell whose cordon it has.
+/// Maintains `metadata.managedFields`, but only for the two Node fields that show which client has cordoned the node.
 extension FakeKubernetes {
-    /// Writes down who changes them by this request, as the server does for updates: a field that gets another value has a new
-    /// writer, and one that goes has none.
+    /// Records the request's field manager, as the API server does for updates. A changed field gets the new manager,
+    /// and a removed field has none.
     func updateManagedFields(
         _ request: FakeAPIRequest,
         of kind: ResourceKind,
@@ -29,7 +29,7 @@ extension FakeKubernetes {
 }
 
 extension FakeAPIRequest {
-    /// As the request names it, or else the beginning of its user agent.
+    /// The request's `fieldManager` parameter, or else the first part of its user agent.
     fileprivate var fieldManager: String {
         if let name = parameter("fieldManager"), !name.isEmpty { return name }
         let program = header("User-Agent")?.split(separator: "/", omittingEmptySubsequences: false).first ?? ""

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Which objects a list or watch is about: namespace, label selector and field selector.
+/// Selects the objects of a list or watch by namespace, label selector and field selector.
 struct ObjectFilter: Sendable {
     let kind: ResourceKind
     let namespace: String?
@@ -13,7 +13,7 @@ struct ObjectFilter: Sendable {
         let isEqual: Bool
     }
 
-    /// `remainingItemCount` is not told where a selector is used.
+    /// True if the request has a selector. The response then omits `remainingItemCount`.
     var hasSelector: Bool { labels != nil || !fields.isEmpty }
 
     init(_ kind: ResourceKind, _ namespace: String?, _ request: FakeAPIRequest) throws(FakeAPIStatusError) {
@@ -26,7 +26,8 @@ struct ObjectFilter: Sendable {
     private static func labels(_ text: String) throws(FakeAPIStatusError) -> LabelSelector? {
         guard !text.isEmpty else { return nil }
         let selector = LabelSelector(text: text)
-        // A value with an equals sign in it is a third operand.
+        // Reject a label selector in which a value contains an equals sign, as in `a=b=c`. The real API server cannot
+        // parse such a selector either.
         let isValid = selector?.matchExpressions.allSatisfy { $0.values.allSatisfy { !$0.contains("=") } } ?? false
         guard let selector, isValid else {
             throw .badRequest("unable to parse requirement: found '\(text.prefix(1))', expected: identifier")

@@ -30,7 +30,7 @@ extension FakeKubernetes {
     }
 }
 
-/// The three ways to say what shall change in an object.
+/// The three supported patch formats, by content type.
 package enum PatchFormat: String, Sendable {
     case merge = "application/merge-patch+json"
     case strategic = "application/strategic-merge-patch+json"
@@ -45,7 +45,7 @@ package enum PatchFormat: String, Sendable {
     }
 }
 
-/// RFC 7396: objects merge, null removes, everything else replaces.
+/// Applies a JSON Merge Patch (RFC 7396): objects are merged, null removes a key, and other values replace.
 enum MergePatch {
     static func apply(_ patch: FakeAPIJSONValue, to target: FakeAPIJSONValue?) -> FakeAPIJSONValue {
         guard let members = patch.object?.members else { return patch }
@@ -57,9 +57,10 @@ enum MergePatch {
     }
 }
 
-/// Kubernetes' strategic merge: as a merge patch, but lists of named things merge by their key.
+/// Applies a Kubernetes strategic merge patch. Unlike a merge patch, it merges the elements of some lists by a key.
 ///
-/// Merge keys as in the `patchMergeKey` tags of the Kubernetes API types; `taints` and `tolerations` have none.
+/// The merge keys come from the `patchMergeKey` tags of the Kubernetes API types. `taints` and `tolerations` have no
+/// merge key, so these lists are replaced as a whole.
 enum StrategicMergePatch {
     private static let mergeKeys = [
         "conditions": "type", "addresses": "type", "containers": "name", "initContainers": "name", "env": "name",
@@ -82,7 +83,7 @@ enum StrategicMergePatch {
         return removing(patch, from: result)
     }
 
-    /// `$deleteFromPrimitiveList/FIELD` takes members out of a list of strings.
+    /// Applies `$deleteFromPrimitiveList/FIELD`, which removes elements from a list of strings.
     private static func removing(_ patch: FakeAPIJSONValue, from result: JSONObject) -> FakeAPIJSONValue {
         var result = result
         let prefix = "$deleteFromPrimitiveList/"

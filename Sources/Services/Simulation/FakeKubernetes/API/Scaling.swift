@@ -1,4 +1,4 @@
-/// The subresource `scale`: the replicas of a workload, whatever its kind.
+/// Handles the `scale` subresource, which reads and sets the replicas of a workload.
 extension FakeKubernetes {
     mutating func scale(
         _ kind: ResourceKind,

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The rows that kubectl prints, for clients that ask for a Table.
+/// Builds the `Table` responses that kubectl requests for its output.
 extension FakeKubernetes {
     static func wantsTable(_ request: FakeAPIRequest) -> Bool {
         request.header("Accept")?.contains("as=Table") == true

@@ -1,4 +1,4 @@
-/// Replace, and how every update ends.
+/// Handles replace requests (PUT), and the final steps that all updates share.
 extension FakeKubernetes {
     static func body(_ request: FakeAPIRequest) throws(FakeAPIStatusError) -> FakeAPIJSONValue {
         do {
@@ -25,7 +25,8 @@ extension FakeKubernetes {
         return try finish(kind, key, subresource, old: old, new: object, request)
     }
 
-    /// The revision and the UID that a replacement names must be the present ones; only leases must name a revision.
+    /// Throws unless the resourceVersion and UID in the request match the stored object. The request may omit the
+    /// resourceVersion, except for a Lease.
     private static func requireCurrentVersion(
         _ kind: ResourceKind,
         _ key: ObjectKey,
@@ -47,7 +48,8 @@ extension FakeKubernetes {
         throw .precondition(kind, key.name, text)
     }
 
-    /// What every update ends with: fixed metadata, the right half of the object, validation, the write.
+    /// Completes an update request, then validates and stores the object. The immutable metadata stays unchanged.
+    /// Depending on the subresource, either the spec or the status is taken from the new object.
     mutating func finish(
         _ kind: ResourceKind,
         _ key: ObjectKey,
@@ -78,7 +80,7 @@ extension FakeKubernetes {
         return response
     }
 
-    /// An object that was only waiting for its finalizers goes with the last of them.
+    /// Removes a deleted object once its last finalizer is gone.
     private mutating func removeIfFinalized(_ kind: ResourceKind, _ key: ObjectKey) {
         guard let object = store[kind, key], object["metadata", "deletionTimestamp"] != nil, kind != .namespace,
             (object["metadata", "finalizers"]?.array ?? []).isEmpty

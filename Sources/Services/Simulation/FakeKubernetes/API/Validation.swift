@@ -1,4 +1,4 @@
-/// What the server refuses in an object.
+/// Validates objects as the API server does.
 extension FakeKubernetes {
     static func validate(_ kind: ResourceKind, _ key: ObjectKey, _ object: FakeAPIJSONValue) throws(FakeAPIStatusError)
     {
@@ -25,7 +25,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// A lease's times have six decimals, no more and no fewer.
+    /// Requires exactly six decimal places for the seconds in the timestamps of a Lease, as the real API server does.
     static func validateTimes(_ kind: ResourceKind, _ object: FakeAPIJSONValue) throws(FakeAPIStatusError) {
         guard kind == .lease else { return }
         for field in ["acquireTime", "renewTime"] {
@@ -38,7 +38,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// The part of a time that is not as wanted, or nil where it is a time with six decimals.
+    /// Returns the part of a timestamp that cannot be parsed, with the expected format. Nil if the timestamp is valid.
     private static func badFraction(_ text: String) -> (text: Substring, wanted: String)? {
         let shape = "dddd-dd-ddTdd:dd:dd"
         var rest = text[...]
@@ -57,7 +57,8 @@ extension FakeKubernetes {
         return zone == "Z" || isOffset ? nil : (zone, "Z07:00")
     }
 
-    /// Drops fields that a node's spec does not have; says so in a Warning header, or refuses under Strict.
+    /// Drops unknown fields from a node's spec, and returns Warning headers for them. Throws if `fieldValidation` is
+    /// `Strict`.
     static func dropUnknownFields(
         _ kind: ResourceKind,
         _ object: inout FakeAPIJSONValue,

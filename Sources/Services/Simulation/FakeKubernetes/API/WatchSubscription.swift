@@ -1,23 +1,23 @@
 package import ClusterModel
 
-/// A watch in progress: what it is about and how far it has come.
+/// The state of an open watch: its filter, and which events the client has already received.
 package struct WatchSubscription: Sendable {
     let filter: ObjectFilter
     let apiVersion: String
     let wantsBookmarks: Bool
-    /// Each object comes as a table of one row.
+    /// True if each object is sent as a table with one row.
     let wantsTables: Bool
-    /// The objects that are there at the start come first, as ADDED.
+    /// True until the existing objects have been sent as ADDED events.
     var needsInitialState: Bool
-    /// A bookmark ends the initial state (`sendInitialEvents`).
+    /// True if a bookmark marks the end of the initial events (`sendInitialEvents`).
     let endsInitialState: Bool
-    /// The last write that the client has been told of.
+    /// The revision of the last write that was sent to the client.
     package internal(set) var revision: Int
     var nextBookmark: Instant?
     var deadline: Instant?
     var sentFinalBookmark = false
 
-    /// When something is due even without a write, in the cluster's time.
+    /// The simulated time at which the watch sends its next bookmark or times out.
     package var nextDue: Instant? {
         let end = deadline.map {
             sentFinalBookmark || !wantsBookmarks ? $0 : Instant(milliseconds: $0.milliseconds - 1)
@@ -26,11 +26,11 @@ package struct WatchSubscription: Sendable {
     }
 }
 
-/// What a watch has to say now.
+/// The watch events that are ready to be sent.
 package struct WatchEventBatch: Sendable {
-    /// Whole lines of JSON.
+    /// The events, as complete lines of JSON.
     package var bytes: [UInt8] = []
-    /// The server closes the stream after these.
+    /// True if the server closes the stream after these events.
     package var isEnded = false
 
     mutating func add(_ type: String, _ object: FakeAPIJSONValue) {

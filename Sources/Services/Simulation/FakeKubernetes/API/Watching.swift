@@ -34,7 +34,7 @@ extension FakeKubernetes {
 
     private func scaled(_ duration: Duration) -> Duration { duration * options.timeScale }
 
-    /// What the watch reports since it was last asked.
+    /// Returns the watch's events since the previous poll.
     package func poll(_ watch: inout WatchSubscription) -> WatchEventBatch {
         var poll = WatchEventBatch()
         if watch.needsInitialState { sendInitialState(&watch, &poll) }
@@ -63,7 +63,8 @@ extension FakeKubernetes {
         }
     }
 
-    /// An object that comes to match the filter is added, one that no longer does is deleted.
+    /// Adds the event for one change. An object that starts to match the filter is ADDED, and one that stops is
+    /// DELETED.
     private func report(_ change: FakeStoreChange, _ watch: WatchSubscription, _ poll: inout WatchEventBatch) {
         let matched = change.previous.map { watch.filter.matches(change.key, $0) } ?? false
         let matches = change.verb != .deleted && watch.filter.matches(change.key, change.object)

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The disruption controller: counts a budget's pods and writes what it allows.
+/// The disruption controller: counts the pods of a PDB and writes its status.
 extension FakeKubernetes {
     mutating func reconcileBudget(_ key: ObjectKey) {
         guard var budget = store[.budget, key] else { return }
@@ -27,7 +27,8 @@ extension FakeKubernetes {
         case failed(String)
     }
 
-    /// How many pods there should be, from the scale of their owners, and how many must be healthy.
+    /// Computes the PDB's `expectedPods`, from the replicas of the selected pods' controllers, and its
+    /// `desiredHealthy`.
     private func expectation(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> ExpectedPodCounts {
         if let value = budget["spec", "maxUnavailable"].flatMap(CountOrPercent.init(json:)) {
             return scale(of: selected).map { expected in
@@ -53,7 +54,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// The replicas of every controller behind the pods; pods without a controller do not count.
+    /// Sums the desired replicas of the pods' controllers. A pod without a controller adds nothing to the sum.
     private func scale(of selected: [FakePodState]) -> ControllerScale {
         var replicas: [String: Int] = [:]
         for pod in selected {
@@ -71,7 +72,7 @@ extension FakeKubernetes {
         return .known(replicas.values.reduce(0, +))
     }
 
-    /// Admitted evictions whose pod still runs without a deletion mark; two minutes later they are forgotten.
+    /// Returns the entries of `disruptedPods` whose pod is not terminating yet. Entries expire after two minutes.
     private func stillDisrupted(_ budget: FakeAPIJSONValue, _ selected: [FakePodState]) -> [String: String] {
         var kept: [String: String] = [:]
         let limit = Instant(milliseconds: now.milliseconds - 120_000).rfc3339

@@ -1,4 +1,4 @@
-/// An object to create, of a known kind.
+/// An object to create in the fake cluster, with its kind.
 package struct FakeAPIObject: Sendable {
     package var kind: ResourceKind
     package var value: FakeAPIJSONValue
@@ -9,7 +9,7 @@ package struct FakeAPIObject: Sendable {
     }
 }
 
-/// What the builders of workloads have in common.
+/// The pod settings that all workload builders share.
 package struct FakePodTemplate: Sendable {
     package var cpu: String
     package var memory: String
@@ -31,7 +31,7 @@ package struct FakePodTemplate: Sendable {
         (self.labels, self.annotations, self.spec) = (labels, annotations, spec)
     }
 
-    /// Required anti-affinity between the pods of an app.
+    /// Returns a pod spec with required anti-affinity between the pods of an app.
     package static func antiAffinity(app: String, topologyKey: String = "kubernetes.io/hostname") -> FakeAPIJSONValue {
         [
             "affinity": [
@@ -70,10 +70,10 @@ package struct FakePodTemplate: Sendable {
 }
 
 extension FakeAPIObject {
-    /// The address of nodes that nobody dials.
+    /// The IP address that all fake nodes share if Evenkeel never connects to them over SSH.
     package static let sharedAddress = "127.0.0.1"
 
-    /// A machine, ready; its zone and host name become labels.
+    /// Builds a Ready node. Its zone and host name become labels.
     package static func node(
         name: String,
         zone: String? = nil,
@@ -153,7 +153,7 @@ extension FakeAPIObject {
         workload(.daemonSet, namespace, app, pod, [:])
     }
 
-    /// A job whose pods each work for `seconds`.
+    /// Builds a Job whose pods each run for `seconds`.
     package static func job(
         _ namespace: String,
         _ app: String,
@@ -177,7 +177,7 @@ extension FakeAPIObject {
         )
     }
 
-    /// A budget over an app's pods; each rule as in the API, `2` or `25%`.
+    /// Builds a PDB for an app's pods. The limits are written as in the API: `2` or `25%`.
     package static func budget(
         _ namespace: String,
         _ app: String,

@@ -1,7 +1,8 @@
 package import ClusterModel
 
 extension FakeKubernetes {
-    /// A small shop on twelve machines in three zones: about eighty pods, all healthy, a little over half full.
+    /// Builds the demo cluster: a small online shop on twelve nodes in three zones. It has about eighty healthy pods,
+    /// which request a little over half of the cluster's capacity.
     package static func demo(
         seed: UInt64,
         startingAt instant: Instant = Instant(milliseconds: 1_767_225_600_000),

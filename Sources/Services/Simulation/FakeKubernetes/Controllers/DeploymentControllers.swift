@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// The controllers of deployments and replica sets.
+/// The controllers of Deployments and ReplicaSets.
 extension FakeKubernetes {
-    /// Keeps one replica set for the present template at the wanted size; older ones go to zero.
+    /// Reconciles a Deployment: scales the ReplicaSet of the current template to the desired size, and older ones to
+    /// zero.
     mutating func reconcileDeployment(_ key: ObjectKey) {
         guard let deployment = store[.deployment, key] else { return }
         let uid = deployment["metadata", "uid"]?.string ?? ""
@@ -15,7 +16,7 @@ extension FakeKubernetes {
         let isRolling = deployment["spec", "strategy", "type"]?.string != "Recreate"
         let ready = store[.replicaSet, current]?["status", "readyReplicas"]?.integer ?? 0
         for (place, set) in store.all(.replicaSet) where set.controller?.uid == uid {
-            // An old pod ends when a new one is ready in its place.
+            // In a rolling update, an old pod is removed only when a new one is ready.
             let left = isRolling ? min(set["spec", "replicas"]?.integer ?? 0, max(0, replicas - ready)) : 0
             let wanted = place == current ? replicas : left
             if set["spec", "replicas"]?.integer != wanted {
@@ -26,7 +27,7 @@ extension FakeKubernetes {
         updateDeploymentStatus(key, owned, current: store[.replicaSet, current])
     }
 
-    /// The replica set that has the present template, whoever named it.
+    /// Returns the Deployment's ReplicaSet that has this template, whatever its name.
     private func replicaSet(of uid: String, for template: FakeAPIJSONValue) -> ObjectKey? {
         store.all(.replicaSet).first { place in
             guard place.object.controller?.uid == uid else { return false }
@@ -74,7 +75,7 @@ extension FakeKubernetes {
             object.setCount("readyReplicas", ready)
             object.setCount("availableReplicas", ready)
             object.setCount("unavailableReplicas", max(0, wanted - ready))
-            // The default rolling update lets a quarter be away.
+            // The default rolling update allows a quarter of the pods to be unavailable.
             let available = ready >= wanted - wanted / 4
             object.setCondition(
                 "Available",
@@ -85,7 +86,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// A replica set or replication controller: as many active pods as wanted.
+    /// Reconciles a ReplicaSet or ReplicationController: creates or deletes pods until the desired number is active.
     mutating func reconcileReplicas(_ kind: ResourceKind, _ key: ObjectKey) {
         guard let set = store[kind, key] else { return }
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
@@ -119,7 +120,7 @@ extension FakeKubernetes {
         ]
     }
 
-    /// FNV-1a over the template's text, in the letters of generated names.
+    /// Hashes the template with FNV-1a, and encodes the hash in the alphabet of generated names.
     static func templateHash(_ template: FakeAPIJSONValue) -> String {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325
         for byte in template.bytes { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
@@ -129,7 +130,7 @@ extension FakeKubernetes {
 }
 
 extension FakeAPIJSONValue {
-    /// A count in the status; zero is left out, as the API does.
+    /// Sets a count in the status. Zero is omitted, as in the real API.
     mutating func setCount(_ field: String, _ count: Int) {
         self["status", field] = count == 0 ? nil : FakeAPIJSONValue(count)
     }

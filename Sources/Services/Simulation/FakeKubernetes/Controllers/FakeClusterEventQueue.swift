@@ -1,7 +1,7 @@
 import ClusterModel
 import HeapModule
 
-/// What is going to happen in the practice cluster.
+/// An event that is scheduled in the fake cluster.
 enum FakeClusterEvent: Hashable, Sendable {
     case reconcile(ResourceKind, ObjectKey)
     case schedulePod
@@ -14,7 +14,7 @@ enum FakeClusterEvent: Hashable, Sendable {
     case hostReturns(String, boot: Int)
     case hostHeartbeatExpires(String, boot: Int)
 
-    /// A second one before the first has happened adds nothing.
+    /// True if this event is queued at most once: scheduling it again has no effect while it is still in the queue.
     var isIdempotent: Bool {
         switch self {
         case .reconcile, .schedulePod, .taintNode: true
@@ -23,7 +23,7 @@ enum FakeClusterEvent: Hashable, Sendable {
     }
 }
 
-/// The events to come, by time and then in the order in which they were added.
+/// The scheduled events, ordered by time and then by insertion order.
 struct FakeClusterEventQueue: Sendable {
     private struct Entry: Comparable, Sendable {
         let time: Instant

@@ -1,6 +1,6 @@
-/// The devices that a pod claims, and those that a node has free.
+/// Allocates the devices of a pod's ResourceClaims from the free devices of a node.
 ///
-/// Of the selectors only `device.driver == "NAME"` is understood; others accept every device.
+/// Only the selector `device.driver == "NAME"` is understood. Other selectors accept every device.
 struct FakeDeviceAllocator: Sendable {
     struct Device: Hashable, Sendable {
         var driver: String
@@ -8,7 +8,7 @@ struct FakeDeviceAllocator: Sendable {
         var name: String
     }
 
-    /// The claims that hold no device yet, by what they ask for.
+    /// The device requests of the pod's claims that are not allocated yet.
     private var pendingRequests: [(claim: ObjectKey, request: String, drivers: Set<String>, count: Int)] = []
     private var free: [String: [Device]] = [:]
 
@@ -61,7 +61,7 @@ struct FakeDeviceAllocator: Sendable {
 
     func obstacle(on node: String) -> String? { allocation(on: node) == nil ? "cannot allocate all claims" : nil }
 
-    /// The results of each claim; nil where the node lacks a device.
+    /// Returns the allocation results of each claim. Nil if the node lacks a device.
     func allocation(on node: String) -> [ObjectKey: [FakeAPIJSONValue]]? {
         var free = free[node] ?? []
         var results: [ObjectKey: [FakeAPIJSONValue]] = [:]
@@ -81,7 +81,7 @@ struct FakeDeviceAllocator: Sendable {
 }
 
 extension FakeAPIJSONValue {
-    /// The names of the ResourceClaims of a pod, those made of templates included.
+    /// The names of the pod's ResourceClaims, including the claims that were created from ResourceClaimTemplates.
     var deviceClaims: [String] {
         (self["spec", "resourceClaims"]?.array ?? []).compactMap { $0["resourceClaimName"]?.string }
             + (self["status", "resourceClaimStatuses"]?.array ?? []).compactMap { $0["resourceClaimName"]?.string }

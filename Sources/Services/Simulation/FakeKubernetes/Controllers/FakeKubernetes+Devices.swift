@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension FakeKubernetes {
-    /// What the controller of claims does: it makes one of each template that the pod names.
+    /// The ResourceClaim controller: creates a claim from each template that the pod names.
     mutating func claimDevices(for pod: FakePodState) {
         guard let object = store[.pod, pod.key], let uses = object["spec", "resourceClaims"]?.array else { return }
         guard object["status", "resourceClaimStatuses"] == nil else { return }
@@ -35,7 +35,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// A claim that was made for the pod goes with it; another one is free for the next.
+    /// Deletes the claims that were created for the pod, and deallocates its other claims.
     mutating func releaseDevices(of pod: FakeAPIJSONValue) {
         for name in pod.deviceClaims {
             let claim = ObjectKey(namespace: pod["metadata", "namespace"]?.string ?? "default", name: name)

@@ -1,9 +1,10 @@
 package import ClusterModel
 package import DequeModule
 
-/// A Kubernetes cluster as a value: objects, the controllers' and kubelets' next deeds, and nothing that runs by itself.
+/// A simulated Kubernetes cluster as a value: its objects, and the pending actions of its controllers and kubelets.
 ///
-/// Time comes in by ``advance(to:)``; the same seed and the same calls give the same history.
+/// Nothing runs by itself: time passes only through ``advance(to:)``. The same seed and the same calls give the same
+/// history.
 package struct FakeKubernetes: Sendable {
     package var options: FakeKubernetesOptions
     package var faults = FakeAPIFaults()
@@ -11,30 +12,31 @@ package struct FakeKubernetes: Sendable {
 
     /// The latest requests that could change something, oldest first.
     package internal(set) var auditLog: Deque<AuditEntry> = []
-    /// How many requests there have been, those that only read included.
+    /// The total number of requests, including read-only ones.
     package internal(set) var requestCount = 0
 
     var store: FakeObjectStore
     var random: FakeClusterRandomGenerator
-    /// Apart from ``random``, so that reading changes nothing in what happens.
+    /// A separate random number generator for audit IDs. With a shared generator, read requests would change the later
+    /// random values of the simulation.
     var auditRandom: FakeClusterRandomGenerator
     var eventQueue = FakeClusterEventQueue()
     var pods = FakePodIndex()
     var nodes: [String: FakeNodeState] = [:]
-    /// What each budget selects, by namespace.
+    /// The selector of each PDB, by namespace.
     var budgets: [String: [ObjectKey: LabelSelector]] = [:]
     var queue = SchedulingQueue()
     var hosts: [String: FakeMachineState] = [:]
-    /// When a terminating pod is gone, by its UID.
+    /// The time at which each terminating pod stops, by pod UID.
     var stopTimes: [String: Instant] = [:]
-    /// Events of the controllers while they are stopped.
+    /// The events that are deferred while the controllers are stopped. Nil while they run.
     var deferredControllerEvents: [FakeClusterEvent]?
     var addressCounter = 0
-    /// When the kubelets report next, if nothing changes until then.
+    /// The time of the kubelets' next periodic heartbeat.
     var nextHeartbeat: Instant
-    /// Since when a node's Ready condition says what it says.
+    /// The time of the last change of each node's Ready condition.
     var readinessSince: [String: Instant] = [:]
-    /// Since when a node has had a NoExecute taint.
+    /// The time since which each node has had a NoExecute taint.
     var taintedSince: [String: Instant] = [:]
 
     package init(seed: UInt64, startingAt instant: Instant, options: FakeKubernetesOptions = FakeKubernetesOptions()) {
@@ -50,10 +52,10 @@ package struct FakeKubernetes: Sendable {
     /// The resourceVersion of the latest write.
     package var resourceVersion: Int { store.revision }
 
-    /// When something happens next, or nil where the cluster is at rest.
+    /// The time of the next event. Nil if no event is scheduled.
     package var nextEventTime: Instant? { eventQueue.nextTime }
 
-    /// Lets everything happen that is due until `instant`, in order. Never goes back in time.
+    /// Performs all events that are due until `instant`, in order. Time never goes backwards.
     package mutating func advance(to instant: Instant) {
         while let (time, event) = eventQueue.next(until: instant) {
             now = max(now, time)
@@ -63,9 +65,9 @@ package struct FakeKubernetes: Sendable {
         sendHeartbeats()
     }
 
-    /// Advances until nothing is left to happen, at most for `limit`.
+    /// Advances time until no event is left, but by `limit` at most.
     ///
-    /// - Returns: whether the cluster came to rest.
+    /// - Returns: true if no event is left.
     @discardableResult
     package mutating func advanceUntilIdle(within limit: Duration = .seconds(600)) -> Bool {
         let end = now + limit
@@ -76,10 +78,11 @@ package struct FakeKubernetes: Sendable {
         return true
     }
 
-    /// Makes every watch from before now, and every continue token, expire: what an etcd compaction does.
+    /// Expires all earlier watch revisions and continue tokens, as an etcd compaction does.
     package mutating func compactHistory() { store.compact() }
 
-    /// Stops or starts the controllers (deployments, budgets, taints and so on); scheduler and kubelets go on.
+    /// Stops or starts the controllers (Deployments, PDBs, taints and so on). The scheduler and the kubelets keep
+    /// running.
     package mutating func setControllersRunning(_ running: Bool) {
         guard running, let held = deferredControllerEvents else {
             if !running { deferredControllerEvents = deferredControllerEvents ?? [] }
@@ -89,10 +92,10 @@ package struct FakeKubernetes: Sendable {
         for event in held { eventQueue.add(event, at: now + random.duration(in: options.controllerDelay)) }
     }
 
-    /// The object at a place, without `kind` and `apiVersion`.
+    /// Returns the object with this key, without `kind` and `apiVersion`.
     package func object(_ kind: ResourceKind, _ key: ObjectKey) -> FakeAPIJSONValue? { store[kind, key] }
 
-    /// All objects of a kind by namespace and name.
+    /// Returns all objects of a kind, sorted by namespace and name.
     package func objects(_ kind: ResourceKind) -> [(key: ObjectKey, object: FakeAPIJSONValue)] { store.all(kind) }
 
     mutating func scheduleAfter(_ delay: Duration, _ event: FakeClusterEvent) { eventQueue.add(event, at: now + delay) }

@@ -1,41 +1,43 @@
 package import ClusterModel
 
-/// How the practice cluster behaves. Delays are drawn from their ranges by the cluster's seed.
+/// The behavior of the fake cluster. Delays are drawn randomly from their ranges, using the cluster's seed.
 package struct FakeKubernetesOptions: Sendable {
-    /// A controller's reaction to a change.
+    /// The time that a controller takes to react to a change.
     package var controllerDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(120)
-    /// The disruption controller's reaction: until then an eviction meets "still being processed".
+    /// The reaction time of the disruption controller. Until it reacts, an eviction is refused with "still being
+    /// processed".
     package var budgetDelay: ClosedRange<Duration> = .milliseconds(20) ... .milliseconds(120)
-    /// From one pod's placement to the next one's.
+    /// The time between the scheduling of two pods.
     package var schedulerDelay: ClosedRange<Duration> = .milliseconds(5) ... .milliseconds(30)
-    /// From a cordon to its taint.
+    /// The delay from a cordon until the node gets the `node.kubernetes.io/unschedulable` taint.
     package var taintDelay: ClosedRange<Duration> = .milliseconds(100) ... .milliseconds(300)
-    /// From the placement of a pod to Running.
+    /// The time from the scheduling of a pod until it is Running.
     package var startDelay: ClosedRange<Duration> = .seconds(1) ... .seconds(3)
-    /// From Running to Ready.
+    /// The time from Running to Ready.
     package var readyDelay: ClosedRange<Duration> = .seconds(1) ... .seconds(4)
-    /// How long a pod takes to stop; its grace period ends it earlier.
+    /// The time that a pod takes to stop, unless its grace period ends earlier.
     package var stopDelay: ClosedRange<Duration> = .seconds(1) ... .seconds(5)
-    /// From a kubelet's last word to Ready=Unknown.
+    /// The time from a kubelet's last heartbeat until its node is Ready=Unknown.
     package var nodeMonitorGracePeriod: Duration = .seconds(50)
     /// How often a kubelet reports that nothing has changed (`nodeStatusReportFrequency`).
     package var heartbeatInterval: Duration = .seconds(300)
-    /// Writes that a watch can still be resumed from.
+    /// The number of recent writes from which a watch can still be resumed.
     package var historyLimit = 20_000
     /// The API server's version. Below 1.21 it serves `policy/v1beta1` only.
     package var serverVersion = Version(major: 1, minor: 36, patch: 2)
-    /// The older version that the API server behaves as.
+    /// The older version that the API server emulates.
     package var emulatedVersion: Version?
-    /// Simulated seconds in one second of the clients, for watch timeouts and bookmarks.
+    /// How many simulated seconds pass in one real second. Watch timeouts and bookmark intervals are multiplied by this
+    /// factor, because clients measure them in real time.
     package var timeScale = 1.0
-    /// A watch that asks for bookmarks gets one this often.
+    /// The interval between bookmarks, for a watch that requests them.
     package var bookmarkInterval: Duration = .seconds(60)
 
-    /// Where set, every request must carry it: 401 otherwise.
+    /// If set, every request must carry this token, or it gets a 401.
     package var bearerToken: String?
-    /// Where a token is asked for, this one is somebody's who may do nothing.
+    /// The token of a user without any rights. Used only if `bearerToken` is set.
     package static let unprivilegedToken = "powerless"
-    /// How many entries the audit log keeps.
+    /// The maximum number of entries in the audit log.
     package var auditLimit = 10_000
 
     package init() {}
@@ -46,23 +48,24 @@ package struct FakeKubernetesOptions: Sendable {
         return serverVersion < Version(major: 1, minor: 25) ? ["v1", "v1beta1"] : ["v1"]
     }
 
-    /// The newest version of an Eviction that the server knows; it takes older ones too.
+    /// The newest version of Eviction that the server knows. The server accepts older versions too.
     var evictionVersion: String { serverVersion < Version(major: 1, minor: 22) ? "v1beta1" : "v1" }
 }
 
-/// Annotations that tell the practice kubelet how a pod behaves.
+/// Pod annotations that control how the fake kubelet runs a pod.
 package enum FakePodTimingAnnotation {
-    /// Seconds after which a job's pod has done its work.
+    /// The number of seconds after which a Job's pod succeeds.
     package static let runSeconds = "practice.evenkeel.io/run-seconds"
-    /// Seconds that a pod takes to stop, in place of a drawn delay.
+    /// The number of seconds that a pod takes to stop, instead of a random delay.
     package static let stopSeconds = "practice.evenkeel.io/stop-seconds"
-    /// Seconds from Running to Ready, in place of a drawn delay; `never` for a pod that does not become ready.
+    /// The number of seconds from Running to Ready, instead of a random delay. With `never`, the pod does not become
+    /// ready.
     package static let readySeconds = "practice.evenkeel.io/ready-seconds"
 }
 
-/// Faults that a test or a rehearsal switches on.
+/// Faults that a test can inject into the fake API server.
 package struct FakeAPIFaults: Sendable {
-    /// What an admission webhook answers to evictions of pods, by the beginning of their names.
+    /// The denials that an admission webhook returns for evictions, by prefix of the pod's name.
     package var evictionDenials: [String: WebhookDenial] = [:]
 
     package struct WebhookDenial: Sendable {
@@ -75,15 +78,18 @@ package struct FakeAPIFaults: Sendable {
         }
     }
 
-    /// Seconds in Retry-After: every request but `/version` and the health checks meets a plain-text 429.
+    /// If set, requests get a plain-text 429 with this Retry-After in seconds. `/version` and the health checks are
+    /// exempt.
     package var overloadRetryAfter: Int?
-    /// Requests that still meet the overload; nil for all until it is switched off.
+    /// How many more requests get the 429 response of an overloaded server. If nil, all requests get it until
+    /// `overloadRetryAfter` is cleared.
     package var overloadedRequests: Int?
-    /// Until then the server has just started and knows no roles yet: it refuses everybody everything with a 403.
+    /// Until this time, the server answers 403 to all users, like a server that has just started and has not loaded its
+    /// RBAC roles.
     package var rolesKnownFrom: Instant?
-    /// Clients have no right to create pods.
+    /// True if clients are not allowed to create pods.
     package var forbidsPodCreation = false
-    /// The text of a 500 for every request that writes.
+    /// If set, every write request fails with a 500 and this message.
     package var writeFailureMessage: String?
 
     package init() {}

@@ -1,15 +1,16 @@
-/// A machine behind a node: what its kubelet can do, whatever the API believes.
+/// The real state of the machine behind a node, which may differ from its Node object.
 struct FakeMachineState: Sendable {
-    /// Down, or cut off: its kubelet does and says nothing.
+    /// True if the machine is down or disconnected, so that its kubelet does nothing.
     var isDown = false
-    /// What it is to say after its return; nil for a drawn one.
+    /// The boot ID to report after the machine returns. Nil for a random one.
     var nextBootID: String?
-    /// Counts the departures: an event of an earlier one no longer holds.
+    /// Counts how often the machine went down. Scheduled events carry this number, so that events from an earlier
+    /// outage can be ignored.
     var outageCount = 0
-    /// The network plugin is broken: the node stays Ready, but its new pods stay Pending.
+    /// True if the network plugin is broken: the node stays Ready, but its new pods stay Pending.
     var hasBrokenNetwork = false
     /// Pod starts that wait for the network plugin.
     var blockedStarts: [FakeClusterEvent] = []
-    /// Kubelet events that wait for the machine.
+    /// Kubelet events that are deferred until the machine returns.
     var deferredEvents: [FakeClusterEvent] = []
 }

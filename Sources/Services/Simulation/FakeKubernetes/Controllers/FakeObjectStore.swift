@@ -1,6 +1,6 @@
 import DequeModule
 
-/// One write to the store, as a watch reports it.
+/// A single write to the store, as a watch reports it.
 struct FakeStoreChange: Sendable {
     enum Verb: String, Sendable {
         case added = "ADDED"
@@ -12,17 +12,17 @@ struct FakeStoreChange: Sendable {
     let kind: ResourceKind
     let key: ObjectKey
     let revision: Int
-    /// The object after the write; for a deletion its last state with the revision of the deletion.
+    /// The object after the write. For a deletion, its last state with the revision of the deletion.
     let object: FakeAPIJSONValue
     let previous: FakeAPIJSONValue?
 }
 
-/// Objects by kind and key, one revision for each write, and a ring of the latest writes.
+/// The fake API server's storage: objects by kind and key, a revision for each write, and a bounded history of writes.
 struct FakeObjectStore: Sendable {
     private var objects: [ResourceKind: [ObjectKey: FakeAPIJSONValue]] = [:]
     private(set) var history: Deque<FakeStoreChange> = []
     private(set) var revision = 1000
-    /// Writes up to this revision have left the ring.
+    /// The writes up to this revision are no longer in the history.
     private(set) var compacted = 1000
     private let historyLimit: Int
 
@@ -81,14 +81,14 @@ struct FakeObjectStore: Sendable {
         compacted = revision
     }
 
-    /// The writes after `revision`, or nil where some have left the ring.
+    /// Returns the writes after `revision`. Nil if some of them are no longer in the history.
     func changes(after revision: Int) -> Deque<FakeStoreChange>.SubSequence? {
         guard revision >= compacted else { return nil }
-        // Revisions in the ring are consecutive: each write makes exactly one.
+        // Revisions in the history are consecutive, because each write creates exactly one.
         return history.dropFirst(revision - compacted)
     }
 
-    /// The objects of a kind as they were at a revision, or nil where the ring does not reach back.
+    /// Returns the objects of a kind as they were at `revision`. Nil if the history does not reach back that far.
     func all(_ kind: ResourceKind, at revision: Int) -> [(key: ObjectKey, object: FakeAPIJSONValue)]? {
         guard let later = changes(after: revision) else { return nil }
         var state = objects[kind] ?? [:]

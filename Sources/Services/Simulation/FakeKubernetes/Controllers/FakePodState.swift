@@ -1,10 +1,10 @@
 import ClusterModel
 
-/// Where a pod may run: what never changes in its spec, read once.
+/// The scheduling constraints of a pod. They never change, so they are parsed only once.
 struct FakePodConstraints: Sendable {
-    /// The spec in the model's words; see ``PodFacts/model`` for the pod as it is now.
+    /// The spec as a `Pod` of the cluster model. See ``FakePodState/model`` for the pod's current state.
     let pod: Pod
-    /// For each toleration: how long it holds against a NoExecute taint; nil for ever.
+    /// The `tolerationSeconds` of each toleration. Nil means forever.
     private let tolerationSeconds: [Int?]
 
     init(_ json: FakeAPIJSONValue) {
@@ -29,7 +29,7 @@ struct FakePodConstraints: Sendable {
         )
     }
 
-    /// The constraints that must hold.
+    /// Returns the hard topology spread constraints.
     private static func spread(_ spec: FakeAPIJSONValue) -> [TopologySpread] {
         (spec["topologySpreadConstraints"]?.array ?? []).compactMap { rule in
             guard rule["whenUnsatisfiable"]?.string != "ScheduleAnyway", let key = rule["topologyKey"]?.string else {
@@ -64,7 +64,7 @@ struct FakePodConstraints: Sendable {
         }
     }
 
-    /// How long the pod may stay beside a NoExecute taint: nil for ever, zero not at all.
+    /// Returns how long the pod tolerates a NoExecute taint. Nil means forever, and zero means not at all.
     func tolerationTime(for taint: Taint) -> Duration? {
         let held = zip(pod.tolerations, tolerationSeconds).filter { $0.0.tolerates(taint) }.map(\.1)
         if held.isEmpty { return .zero }
@@ -73,7 +73,7 @@ struct FakePodConstraints: Sendable {
     }
 }
 
-/// A pod as scheduler and controllers see it.
+/// The parsed state of a pod, for the fake scheduler and controllers.
 struct FakePodState: Sendable {
     let key: ObjectKey
     let uid: String
@@ -89,7 +89,8 @@ struct FakePodState: Sendable {
     var isFinished: Bool { phase == .succeeded || phase == .failed }
     var isActive: Bool { !isFinished && !isTerminating }
 
-    /// As the rules of other pods see it.
+    /// The pod with its current labels and termination state. The affinity and spread rules of other pods are matched
+    /// against this value.
     var model: Pod {
         var pod = rules.pod
         (pod.labels, pod.terminating) = (labels, isTerminating)
@@ -110,14 +111,14 @@ struct FakePodState: Sendable {
     }
 }
 
-/// The pods' facts, found by key, node and owner.
+/// The state of all pods, indexed by key, node, namespace and owner.
 struct FakePodIndex: Sendable {
     private(set) var facts: [ObjectKey: FakePodState] = [:]
     private var byNode: [String: Set<ObjectKey>] = [:]
     private var byOwner: [String: Set<ObjectKey>] = [:]
     private var byNamespace: [String: Set<ObjectKey>] = [:]
     private var used: [String: Resources] = [:]
-    /// Pods with a required anti-affinity: they have a say in where others go.
+    /// The pods with required anti-affinity, which restrict where other pods can run.
     private var withAntiAffinity: Set<ObjectKey> = []
 
     subscript(_ key: ObjectKey) -> FakePodState? { facts[key] }
@@ -143,7 +144,7 @@ struct FakePodIndex: Sendable {
         if !pod.isFinished { used[node, default: .zero] -= pod.rules.pod.requests }
     }
 
-    /// Finished pods hold nothing.
+    /// Returns the summed requests of the node's pods, without finished pods.
     func used(on node: String) -> Resources { used[node] ?? .zero }
     func keys(on node: String) -> [ObjectKey] { (byNode[node] ?? []).sorted() }
     func keys(ownedBy uid: String) -> [ObjectKey] { (byOwner[uid] ?? []).sorted() }
@@ -152,12 +153,13 @@ struct FakePodIndex: Sendable {
         (byNamespace[namespace] ?? []).compactMap { facts[$0] }.filter { selector.matches($0.labels) }
             .sorted { $0.key < $1.key }
     }
-    /// How many pods of one owner are on a node.
+    /// Returns how many pods of one owner are on the node.
     func count(on node: String, ownedBy uid: String) -> Int {
         (byNode[node] ?? []).count { facts[$0]?.owner?.uid == uid }
     }
 
-    /// The pods that matter to where `pod` goes: all where it has rules about others, else those with rules about it.
+    /// Returns the other pods that can affect where `pod` is scheduled. If `pod` has inter-pod rules, such as pod
+    /// affinity, all pods are returned. Otherwise only the pods with required anti-affinity are returned.
     func neighbours(of pod: FakePodState) -> [FakePodState] {
         let candidates =
             pod.rules.pod.hasInterPodRules ? Array(facts.values) : withAntiAffinity.compactMap { facts[$0] }
@@ -166,7 +168,7 @@ struct FakePodIndex: Sendable {
     func owned(by uid: String) -> [FakePodState] { keys(ownedBy: uid).compactMap { facts[$0] } }
 }
 
-/// A node as scheduler and controllers see it.
+/// The parsed state of a node, for the fake scheduler and controllers.
 struct FakeNodeState: Sendable {
     let node: Node
 

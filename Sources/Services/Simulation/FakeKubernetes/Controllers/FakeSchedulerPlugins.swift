@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Whether a pod may be placed on a node, as the default scheduler's filters judge it.
+/// Filters and scores nodes for one pod, as the default scheduler does.
 struct FakeSchedulerPlugins {
     private let pod: FakePodState
     private let pods: FakePodIndex
@@ -24,7 +24,7 @@ struct FakeSchedulerPlugins {
         neighbours = InterPodFilters(of: pod.model, beside: others, among: nodes.values.map(\.node), namespaces: [:])
     }
 
-    /// The reason against the node in the scheduler's words, or nil where the pod may go there.
+    /// Returns the scheduler's message if the pod does not fit on the node, otherwise nil.
     func obstacle(on node: Node) -> String? {
         let cordon = Taint(key: Taint.unschedulableKey, effect: .noSchedule)
         if node.unschedulable, !pod.rules.pod.tolerations.contains(where: { $0.tolerates(cordon) }) {
@@ -44,7 +44,8 @@ struct FakeSchedulerPlugins {
             ?? neighbours.failure(on: node)?.rawValue
     }
 
-    /// How free the node would be with the pod on it, in thousandths; the scheduler takes the freest.
+    /// Scores the node for the pod; the node with the highest score wins. The score is the share of the node's capacity
+    /// that would stay free, in thousandths. Pods on the node with the same owner as this pod lower the score.
     func score(_ node: Node) -> Int64 {
         let used = pods.used(on: node.name) + pod.rules.pod.requests
         let cpu = share(of: node.allocatable.cpu, less: used.cpu)

@@ -1,13 +1,14 @@
 import ClusterModel
 
-/// From where the volumes of a pod's claims can be reached, and whether a node can attach them.
+/// The scheduler's volume filters for one pod: the node affinity of its volumes, and the attach limits of a node.
 struct FakeVolumeFilter: Sendable {
     private let store: FakeObjectStore
-    /// A claim that is missing, or has no volume: the pod can run nowhere.
+    /// The scheduler's message if a claim is missing or unbound. The pod then fits on no node.
     private var claimProblem: String?
-    /// For each volume that says so, the alternatives of which a node must meet one.
+    /// The node affinity of each of the pod's volumes that has one. For every volume, a node must match at least one
+    /// `NodeSelectorTerm`.
     private var nodeAffinities: [[NodeSelectorTerm]] = []
-    /// The drivers of its volumes, by volume.
+    /// The CSI driver of each volume, by volume name.
     private let drivers: [String: String]
 
     init(of pod: FakePodState, in store: FakeObjectStore) {
@@ -49,7 +50,7 @@ struct FakeVolumeFilter: Sendable {
         return exceedsLimits(of: node.name, beside: pods) ? "node(s) exceed max volume count" : nil
     }
 
-    /// A volume counts once, however many pods of the node use it.
+    /// True if the pod's volumes would exceed the node's attach limits. A volume counts once, however many pods use it.
     private func exceedsLimits(of node: String, beside pods: FakePodIndex) -> Bool {
         if drivers.isEmpty { return false }
         let limits = store[.csiNode, ObjectKey(name: node)]?["spec", "drivers"]?.array ?? []

@@ -1,7 +1,7 @@
 import ClusterModel
 
 extension FakeKubernetes {
-    /// Holds a kubelet's event back while its machine is away.
+    /// Defers a kubelet event while its machine is down. Returns true if the event was deferred.
     private mutating func deferIfHostDown(_ event: FakeClusterEvent, on node: String?) -> Bool {
         guard let node, hosts[node]?.isDown == true else { return false }
         hosts[node]?.deferredEvents.append(event)
@@ -69,7 +69,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// Lets a terminating pod run on until its own stop time or the end of its grace, whichever is earlier.
+    /// Lets a terminating pod run until its own stop time or the end of its grace period, whichever is earlier.
     mutating func stopContainers(_ key: ObjectKey, grace: Int) {
         guard let facts = pods[key] else { return }
         let text = store[.pod, key]?["metadata", "annotations", FakePodTimingAnnotation.stopSeconds]?.string
@@ -108,7 +108,8 @@ extension FakeAPIJSONValue {
         setCondition("ContainersReady", status, at: time, ready ? [:] : ["reason": "ContainersNotReady"])
     }
 
-    /// Writes the container statuses; `running` says since when, nil leaves that as it is.
+    /// Writes the pod's container statuses. `running` is the time when the containers started. If `running` is nil,
+    /// each container keeps its previous `state`.
     mutating func setContainers(running: Instant?, ready: Bool, restarted: Bool = false) {
         let old = self["status", "containerStatuses"]?.array ?? []
         let containers = self["spec", "containers"]?.array ?? []

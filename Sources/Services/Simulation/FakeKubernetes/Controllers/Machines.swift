@@ -1,13 +1,13 @@
 import ClusterModel
 
-/// What happens to the machines behind the nodes: upgrades, reboots and failures, all switched from outside.
+/// Injects upgrades, reboots and failures into the machines behind the nodes.
 extension FakeKubernetes {
-    /// The kubelet reports another version, as after an upgrade (`v1.36.2`).
+    /// Makes the kubelet report another version, as after an upgrade (`v1.36.2`).
     package mutating func setKubeletVersion(node name: String, version: String) {
         update(.node, ObjectKey(name: name)) { $0["status", "nodeInfo", "kubeletVersion"] = .string(version) }
     }
 
-    /// The kubelet says Ready or NotReady of itself; its pods keep their state.
+    /// Makes the kubelet report Ready or NotReady. The node's pods keep their state.
     package mutating func setReady(node name: String, _ ready: Bool) {
         report(name, ready: ready ? "True" : "False")
     }
@@ -20,8 +20,8 @@ extension FakeKubernetes {
         hosts[name]?.blockedStarts = []
     }
 
-    /// The machine goes down and is back after `duration` with a new boot ID: meanwhile the node and its pods are not
-    /// ready, afterwards every container has been restarted.
+    /// Takes the machine down for `duration`. Meanwhile, the node and its pods are not ready. Afterwards, the node has
+    /// a new boot ID and all containers have restarted.
     package mutating func reboot(node name: String, duration: Duration) {
         guard let outageCount = takeHostDown(name) else { return }
         report(name, ready: "False")
@@ -29,8 +29,8 @@ extension FakeKubernetes {
         scheduleAfter(duration, .hostReturns(name, boot: outageCount))
     }
 
-    /// Cuts a machine off the network, or brings it back: its kubelet says nothing, and after
-    /// ``PracticeOptions/silenceGrace`` the node is Unknown.
+    /// Disconnects a machine from the network, or reconnects it. A disconnected node becomes Unknown after
+    /// ``FakeKubernetesOptions/nodeMonitorGracePeriod``.
     package mutating func setReachable(node name: String, _ reachable: Bool) {
         if reachable {
             guard hosts[name]?.isDown == true else { return }
@@ -41,12 +41,12 @@ extension FakeKubernetes {
         }
     }
 
-    /// The machine reboots within seconds, before anybody misses its kubelet: its Node object stays Ready with the old boot id,
-    /// until the kubelet reports or ``PracticeOptions/silenceGrace`` is over.
+    /// Reboots the machine so fast that the control plane does not notice. The node stays Ready with its old boot ID,
+    /// until the kubelet reports again or `nodeMonitorGracePeriod` ends.
     ///
     /// - Parameters:
-    ///   - silence: how long the kubelet takes to report; nil for one that never comes up.
-    ///   - bootID: what the machine says from now on; nil for a drawn one.
+    ///   - silence: the time until the kubelet reports again. Nil if the kubelet never starts.
+    ///   - bootID: the machine's new boot ID. Nil for a random one.
     package mutating func rebootUnnoticed(node name: String, kubeletAfter silence: Duration?, bootID: String? = nil) {
         guard let outageCount = takeHostDown(name) else { return }
         hosts[name]?.nextBootID = bootID
@@ -54,7 +54,8 @@ extension FakeKubernetes {
         if let silence { scheduleAfter(silence, .hostReturns(name, boot: outageCount)) }
     }
 
-    /// Each kubelet that is up reports what has not changed, every ``PracticeOptions/heartbeatInterval``. No controller minds.
+    /// Updates the heartbeat of every running kubelet, once per ``FakeKubernetesOptions/heartbeatInterval``. No
+    /// controller reacts to this write.
     mutating func sendHeartbeats() {
         guard now >= nextHeartbeat else { return }
         nextHeartbeat = now + options.heartbeatInterval
@@ -141,7 +142,7 @@ extension FakeKubernetes {
 }
 
 extension FakeAPIJSONValue {
-    /// The kubelet has looked at all of a node's conditions that are its own.
+    /// Sets the heartbeat time of the node conditions that the kubelet owns.
     mutating func setHeartbeat(_ time: Instant) {
         let own = ["MemoryPressure", "DiskPressure", "PIDPressure", "Ready"]
         let conditions = (self["status", "conditions"]?.array ?? []).map { condition in

@@ -1,8 +1,8 @@
 import ClusterModel
 
-/// From the API's JSON to the values of the cluster model.
+/// Converts the API's JSON to values of the cluster model.
 extension LabelSelector {
-    /// nil (which selects nothing) where there is no selector at all.
+    /// Returns nil if the JSON has no selector. A missing selector selects nothing.
     init?(json: FakeAPIJSONValue?) {
         guard let json, json.object != nil else { return nil }
         self.init(
@@ -52,7 +52,7 @@ extension Toleration {
 }
 
 extension Resources {
-    /// A resource list (`requests`, `allocatable`); what cannot be read counts as nothing.
+    /// Parses a resource list (`requests`, `allocatable`). Invalid quantities count as zero.
     init(json: FakeAPIJSONValue?) {
         self.init()
         for (name, value) in json?.object?.members ?? [] {
@@ -60,7 +60,8 @@ extension Resources {
         }
     }
 
-    /// What the scheduler counts for a pod: the containers together with the sidecars, or a larger init container.
+    /// Computes a pod's resource requests as the scheduler does. The result is the sum of the containers and the
+    /// sidecars, unless an init container needs more than that sum.
     init(podSpec spec: FakeAPIJSONValue) {
         var total = Resources()
         for container in spec["containers"]?.array ?? [] {
@@ -82,12 +83,13 @@ extension Resources {
 }
 
 extension FakeAPIJSONValue {
-    /// Whether a status condition of this type is True.
+    /// Returns the status of the condition with this type, such as "True". Nil if there is no such condition.
     func condition(_ type: String) -> String? {
         self["status", "conditions"]?.array?.first { $0["type"]?.string == type }?["status"]?.string
     }
 
-    /// Sets a status condition; the transition time changes only with the status, and the heartbeat only with a new one.
+    /// Sets a status condition. `lastTransitionTime` changes only if the status changes. `lastHeartbeatTime` changes
+    /// only if `details` contains it.
     mutating func setCondition(_ type: String, _ status: String, at time: Instant, _ details: FakeAPIJSONValue = [:]) {
         var conditions = self["status", "conditions"]?.array ?? []
         let index = conditions.firstIndex { $0["type"]?.string == type }

@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// The node controllers (taints, driving pods off) and what happens to machines.
+/// The node lifecycle controllers, which set taints and evict pods from tainted nodes.
 extension FakeKubernetes {
     static let notReadyKey = "node.kubernetes.io/not-ready"
     static let unreachableKey = "node.kubernetes.io/unreachable"
@@ -32,7 +32,8 @@ extension FakeKubernetes {
             && previous["metadata", "labels"] == change.object["metadata", "labels"]
     }
 
-    /// Adds and removes the taints that follow from a node's state, in a write of its own.
+    /// Adds and removes the taints that follow from the node's state, such as the not-ready taint. This write is
+    /// separate from the write that changed the state.
     mutating func updateTaints(node name: String) {
         let key = ObjectKey(name: name)
         guard var object = store[.node, key], let facts = nodes[name] else { return }
@@ -62,8 +63,8 @@ extension FakeKubernetes {
         write(.node, key, object)
     }
 
-    /// Since Kubernetes 1.26, what terminates on a node that is not Ready and is tainted as out of service is removed without
-    /// its kubelet.
+    /// Removes terminating pods without the kubelet, if the node is not Ready and has the out-of-service taint.
+    /// Kubernetes does this since 1.26.
     mutating func removeLostPods(node name: String) {
         guard options.serverVersion >= Version(major: 1, minor: 26), let facts = nodes[name],
             facts.node.taints.contains(where: { $0.key == Self.outOfServiceKey }),

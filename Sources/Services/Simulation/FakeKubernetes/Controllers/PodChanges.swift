@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// What a change of a pod sets off.
+/// Notifies the controllers, the scheduler and the kubelet when a pod changes.
 extension FakeKubernetes {
     mutating func podChanged(_ change: FakeStoreChange) {
         let before = pods[change.key]
@@ -32,7 +32,8 @@ extension FakeKubernetes {
         reconcile(kind, ObjectKey(namespace: change.key.namespace, name: owner.name))
     }
 
-    /// Wakes the first budget that selects the pod: the real controller, too, overlooks a second one.
+    /// Schedules a reconcile of the first PDB that selects the changed pod. If several PDBs select the pod, the real
+    /// disruption controller also reconciles only one.
     private mutating func wakeBudgets(_ namespace: String, _ before: Labels?, _ current: Labels?) {
         for labels in [before, current].compactMap({ $0 }) {
             let found = budgets[namespace]?.filter { $0.value.matches(labels) }.keys.min()
@@ -55,9 +56,9 @@ extension FakeKubernetes {
         }
     }
 
-    /// Asks for a pod's end as a DELETE or an eviction does; a second call can only shorten the grace.
+    /// Starts the deletion of a pod, as a DELETE or an eviction does. A second call can only shorten the grace period.
     ///
-    /// - Parameter grace: seconds; nil takes the pod's own.
+    /// - Parameter grace: the grace period in seconds. Nil uses the pod's own.
     mutating func deletePod(_ key: ObjectKey, grace: Int?) {
         guard var pod = store[.pod, key], let facts = pods[key] else { return }
         let own = pod["spec", "terminationGracePeriodSeconds"]?.integer ?? 30

@@ -1,11 +1,11 @@
 import ClusterModel
 
-/// Pods as the controllers make them.
+/// Creates pods as the controllers do.
 extension FakeKubernetes {
-    /// Makes a pod from its owner's template.
+    /// Creates a pod from its owner's template.
     ///
-    /// - Parameter name: nil for a generated one.
-    /// - Parameter node: the only node that it may run on (a daemon's).
+    /// - Parameter name: nil generates a name.
+    /// - Parameter node: for a DaemonSet pod, the only node on which it may run.
     mutating func makePod(from owner: FakeAPIJSONValue, _ kind: ResourceKind, name: String?, node: String? = nil) {
         let template = owner["spec", "template"] ?? [:]
         let base = owner["metadata", "name"]?.string ?? ""
@@ -28,7 +28,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// Fills in what the API server fills in.
+    /// Fills in the default values that the API server sets on a pod.
     func defaulted(pod: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var pod = pod
         let defaults: [(String, FakeAPIJSONValue)] = [
@@ -56,7 +56,8 @@ extension FakeKubernetes {
 }
 
 extension FakeAPIJSONValue {
-    /// What the daemon set controller adds to a pod's spec: its one node, and tolerations for the taints of trouble.
+    /// Adds what the DaemonSet controller adds to a pod's spec: affinity to its node, and tolerations for the node
+    /// condition taints.
     fileprivate mutating func bindDaemon(to node: String) {
         let field: FakeAPIJSONValue = ["key": "metadata.name", "operator": "In", "values": [.string(node)]]
         self["affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution"] = [

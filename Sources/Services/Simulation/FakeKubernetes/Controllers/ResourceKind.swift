@@ -1,4 +1,4 @@
-/// The kinds of object that the practice cluster keeps.
+/// The kinds of object that the fake cluster stores.
 package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
     case node = "Node"
     case pod = "Pod"
@@ -32,7 +32,7 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
     case validatingWebhooks = "ValidatingWebhookConfiguration"
     case mutatingWebhooks = "MutatingWebhookConfiguration"
 
-    /// The API group; empty for the core group.
+    /// The API group. Empty for the core group.
     package var group: String {
         switch self {
         case .deployment, .replicaSet, .statefulSet, .daemonSet, .controllerRevision: "apps"
@@ -47,7 +47,7 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// The name in paths.
+    /// The plural resource name, as used in URL paths.
     package var plural: String {
         switch self {
         case .storageClass: "storageclasses"
@@ -94,7 +94,7 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// `metadata.generation` counts the changes of the spec.
+    /// True if `metadata.generation` counts the changes of the spec.
     var hasGeneration: Bool {
         switch self {
         case .pod, .replicationController, .deployment, .replicaSet, .statefulSet, .daemonSet, .job, .cronJob, .budget,
@@ -104,7 +104,7 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// The kind is written through a subresource `status` of its own.
+    /// True if the kind has a `status` subresource.
     package var hasStatus: Bool {
         switch self {
         case .event, .configMap, .lease, .storageClass, .csiNode, .csiDriver, .csiStorageCapacity, .priorityClass,
@@ -115,7 +115,7 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// The kind's replicas are read and set through a subresource `scale`.
+    /// True if the kind has a `scale` subresource for its replicas.
     var hasScale: Bool {
         switch self {
         case .deployment, .replicaSet, .statefulSet, .replicationController: true
@@ -123,13 +123,13 @@ package enum ResourceKind: String, CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// As the server names the resource in a refusal (`leases.coordination.k8s.io`).
+    /// The resource's name in error messages, such as `leases.coordination.k8s.io`.
     var qualifiedPlural: String { group.isEmpty ? plural : "\(plural).\(group)" }
-    /// As the server names the kind in a refusal (`Lease.coordination.k8s.io`).
+    /// The kind's name in error messages, such as `Lease.coordination.k8s.io`.
     var qualifiedKind: String { group.isEmpty ? rawValue : "\(rawValue).\(group)" }
 }
 
-/// An object's place: its namespace (empty for cluster-wide kinds) and name.
+/// The namespace and name of an object. The namespace is empty for cluster-scoped kinds.
 package struct ObjectKey: Hashable, Comparable, Sendable, CustomStringConvertible {
     package var namespace: String
     package var name: String

@@ -7,14 +7,14 @@ extension FakeKubernetes {
         scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
-    /// Something was freed or changed: pods without a place may find one now.
+    /// Queues the unschedulable pods again, after a change that may allow them to fit.
     mutating func retryUnschedulable() {
         guard queue.hasUnschedulable else { return }
         queue.requeueUnschedulable()
         scheduleAfter(random.duration(in: options.schedulerDelay), .schedulePod)
     }
 
-    /// Places one pod, or says why there is no place for it.
+    /// Binds the next queued pod to its best node, or marks it Unschedulable with the reasons.
     mutating func schedulePod() {
         guard let key = queue.next() else { return }
         defer {

@@ -1,6 +1,6 @@
 import HeapModule
 
-/// Pods that wait for a place: the highest priority first, then the longest waiting.
+/// The pods that wait to be scheduled: the highest priority first, then the longest waiting.
 struct SchedulingQueue: Sendable {
     private struct Entry: Comparable, Sendable {
         let priority: Int
@@ -13,7 +13,8 @@ struct SchedulingQueue: Sendable {
     }
 
     private var heap = Heap<Entry>()
-    /// Which entry of a pod counts; others in the heap are left over.
+    /// For each queued pod, the sequence number of its current entry in the heap. Entries of the pod with another
+    /// number are stale.
     private var current: [ObjectKey: Int] = [:]
     private var unschedulable: [ObjectKey: Int] = [:]
     private var sequence = 0
@@ -45,7 +46,7 @@ struct SchedulingQueue: Sendable {
         return nil
     }
 
-    /// Tries the parked pods again.
+    /// Moves the unschedulable pods back into the queue.
     mutating func requeueUnschedulable() {
         for (key, priority) in unschedulable.sorted(by: { $0.key < $1.key }) { add(key, priority: priority) }
     }

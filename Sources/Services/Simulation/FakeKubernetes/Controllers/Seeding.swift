@@ -1,14 +1,15 @@
-/// Objects put into the cluster from outside of its API.
+/// Adds objects to the fake cluster directly, without an API request.
 extension FakeKubernetes {
-    /// Creates an object; its namespace appears with it. What a snapshot of a real cluster says (UIDs, states) is kept;
-    /// what is not said is filled in: nodes come up ready, pods are scheduled and start.
+    /// Creates an object, and its namespace if necessary. Given values such as UIDs and states are kept, and missing
+    /// ones are filled in. Nodes become Ready, and pods are scheduled and started.
     @discardableResult
     package mutating func create(_ object: FakeAPIObject) -> ObjectKey {
         var value = object.value
         if object.kind.isNamespaced { ensureNamespace(value["metadata", "namespace"]?.string ?? "default") }
         if object.kind == .node { completeNode(&value) }
         if object.kind == .pod { value = defaulted(pod: value) }
-        // Apart from the next line, which would else hold a copy of the whole cluster meanwhile.
+        // Keep this call in a separate statement. If it were nested in the next call, Swift would copy the whole
+        // cluster.
         let stored = insert(object.kind, value)
         let objectKey = key(of: object.kind, stored)
         if object.kind == .pod, pods[objectKey]?.isTerminating == true {
@@ -17,7 +18,7 @@ extension FakeKubernetes {
         return objectKey
     }
 
-    /// Creates an object from its full JSON, by its `kind`; nil for kinds that the practice cluster does not keep.
+    /// Creates an object from its full JSON. Returns nil if the fake cluster does not store its `kind`.
     @discardableResult
     package mutating func create(_ object: FakeAPIJSONValue) -> ObjectKey? {
         guard let kind = object["kind"]?.string.flatMap(ResourceKind.init) else { return nil }
@@ -28,7 +29,7 @@ extension FakeKubernetes {
         for object in objects { create(object) }
     }
 
-    /// A pod that the kubelet of `node` runs from a file: its mirror in the API.
+    /// Creates the mirror pod of a static pod on `node`.
     package mutating func createStaticPod(_ namespace: String, component: String, node: String, cpu: String = "100m") {
         let nodeUID = store[.node, ObjectKey(name: node)]?["metadata", "uid"] ?? ""
         let template = FakePodTemplate(
@@ -59,7 +60,8 @@ extension FakeKubernetes {
         insert(.pod, pod)
     }
 
-    /// An address of its own says which machine it is; see ``MachineIdentity``.
+    /// Fills in the node's machine ID, system UUID and boot ID. A node with its own address gets its IDs from
+    /// `FakeMachineIdentity`.
     private mutating func completeIdentity(_ node: inout FakeAPIJSONValue) {
         let drawn = (machineID: random.uuid().filter { $0 != "-" }, systemUUID: random.uuid(), bootID: random.uuid())
         let address = node.internalAddress.flatMap { $0 == FakeAPIObject.sharedAddress ? nil : $0 }

@@ -1,8 +1,9 @@
 import ClusterModel
 
-/// The controllers of stateful sets, daemon sets and jobs.
+/// The controllers of StatefulSets, DaemonSets and Jobs.
 extension FakeKubernetes {
-    /// Ordinals keep their names; one comes back only after its pod is gone, and in order unless it says Parallel.
+    /// Reconciles a StatefulSet. Each pod keeps its name, and is recreated only after it is gone. Pods start in order
+    /// unless the policy is Parallel.
     mutating func reconcileStatefulSet(_ key: ObjectKey) {
         guard let set = store[.statefulSet, key] else { return }
         let uid = set["metadata", "uid"]?.string ?? ""
@@ -43,13 +44,14 @@ extension FakeKubernetes {
 
     private static func ordinal(of key: ObjectKey) -> Int? { key.name.split(separator: "-").last.flatMap { Int($0) } }
 
-    /// One pod on every node that the template allows, cordoned ones among them.
+    /// Reconciles a DaemonSet: one pod on every node that the template allows, including cordoned nodes.
     mutating func reconcileDaemonSet(_ key: ObjectKey) {
         guard let set = store[.daemonSet, key] else { return }
         let owned = pods.owned(by: set["metadata", "uid"]?.string ?? "")
         let template = FakePodConstraints(defaultedTemplate(of: set)).pod
         var requirements = PodNodeRequirements(of: template)
-        // The controller leaves these to the scheduler.
+        // Ignore the node labels that topology spread constraints require. Only the scheduler checks these labels, not
+        // the DaemonSet controller.
         requirements.topologyKeys = []
         var desired = 0
         for name in nodes.keys.sorted() {
@@ -58,7 +60,7 @@ extension FakeKubernetes {
             let here = owned.filter { daemonNode($0) == name && !$0.isFinished }
             if runs { desired += 1 }
             if runs, here.isEmpty { makePod(from: set, .daemonSet, name: nil, node: name) }
-            // Only a NoExecute taint drives out what runs already.
+            // Among the taints, only NoExecute removes a pod that is already running.
             var lenient = node
             lenient.taints.removeAll { $0.effect != .noExecute }
             let misplaced = !requirements.areMet(by: lenient)
@@ -75,7 +77,7 @@ extension FakeKubernetes {
         return pod
     }
 
-    /// Where a daemon runs or waits to run.
+    /// Returns the node on which a DaemonSet pod runs or is meant to run.
     private func daemonNode(_ pod: FakePodState) -> String? {
         pod.node ?? pod.rules.pod.nodeAffinity.first?.matchFields.first?.values.first
     }
@@ -93,7 +95,7 @@ extension FakeKubernetes {
         }
     }
 
-    /// As many pods at once as `parallelism` allows until `completions` have succeeded.
+    /// Reconciles a Job: runs up to `parallelism` pods at once, until `completions` pods have succeeded.
     mutating func reconcileJob(_ key: ObjectKey) {
         guard let job = store[.job, key] else { return }
         let owned = pods.owned(by: job["metadata", "uid"]?.string ?? "")

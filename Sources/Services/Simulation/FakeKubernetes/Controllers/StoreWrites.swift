@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Every write to the store passes here: it keeps the metadata and the indexes right and wakes who must react.
+/// Writes to the store. These methods maintain the metadata and the indexes, and notify the controllers.
 extension FakeKubernetes {
     mutating func ensureNamespace(_ name: String) {
         let key = ObjectKey(name: name)
@@ -15,14 +15,15 @@ extension FakeKubernetes {
         )
     }
 
-    /// Stores a new object under the name in its metadata, with a UID, a creation time and a generation where it has none.
+    /// Stores a new object under the name in its metadata. Adds a UID, a creation time and a generation if they are
+    /// missing.
     @discardableResult
     mutating func insert(_ kind: ResourceKind, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue {
         let (key, stored) = prepared(kind, object)
         return write(kind, key, stored)
     }
 
-    /// What ``insert(_:_:)`` would store.
+    /// Returns the key and object that ``insert(_:_:)`` would store.
     mutating func prepared(
         _ kind: ResourceKind,
         _ object: FakeAPIJSONValue
@@ -56,7 +57,7 @@ extension FakeKubernetes {
         )
     }
 
-    /// Stores an object's new state. One that differs in nothing is no write: the resourceVersion stays.
+    /// Stores an object's new state. If nothing changed, nothing is written and the resourceVersion stays the same.
     @discardableResult
     mutating func write(_ kind: ResourceKind, _ key: ObjectKey, _ object: FakeAPIJSONValue) -> FakeAPIJSONValue {
         var object = object
@@ -77,7 +78,7 @@ extension FakeKubernetes {
         react(to: change)
     }
 
-    /// Changes an object in place, where it is still there.
+    /// Modifies an object, if it still exists.
     mutating func update(_ kind: ResourceKind, _ key: ObjectKey, _ body: (inout FakeAPIJSONValue) -> Void) {
         guard var object = store[kind, key] else { return }
         body(&object)
@@ -121,7 +122,7 @@ extension FakeKubernetes {
         for budget in (budgets[change.key.namespace] ?? [:]).keys.sorted() { reconcile(.budget, budget) }
     }
 
-    /// Deletes what a deleted object controlled.
+    /// Deletes the objects that a deleted object controlled.
     private mutating func collectGarbage(ownedBy uid: String, in namespace: String) {
         for kind in [ResourceKind.replicaSet, .job] {
             for (key, object) in store.all(kind) where key.namespace == namespace && object.controller?.uid == uid {
@@ -131,7 +132,7 @@ extension FakeKubernetes {
         for key in pods.keys(ownedBy: uid) { deletePod(key, grace: nil) }
     }
 
-    /// Empties a terminating namespace, and ends it when nothing is left.
+    /// Deletes the objects of a terminating namespace, and then the namespace itself once it is empty.
     mutating func finishNamespace(_ key: ObjectKey) {
         guard store[.namespace, key]?["metadata", "deletionTimestamp"] != nil else { return }
         for kind in ResourceKind.allCases where kind.isNamespaced && kind != .pod {

@@ -1,4 +1,4 @@
-/// A JSON value as the practice cluster stores it: objects keep the order of their keys, integers stay integers.
+/// A JSON value as the fake cluster stores it. Objects keep the order of their keys, and integers stay integers.
 package enum FakeAPIJSONValue: Sendable {
     case null
     case bool(Bool)
@@ -10,7 +10,7 @@ package enum FakeAPIJSONValue: Sendable {
 }
 
 extension FakeAPIJSONValue: Equatable {
-    /// Objects are equal whatever the order of their keys; the integer 1 equals the number 1.0.
+    /// Objects are equal regardless of the order of their keys. The integer 1 equals the number 1.0.
     package static func == (left: FakeAPIJSONValue, right: FakeAPIJSONValue) -> Bool {
         switch (left, right) {
         case (.null, .null): true
@@ -57,13 +57,13 @@ extension FakeAPIJSONValue {
         if case .null = self { true } else { false }
     }
 
-    /// The string members of an object, in their order; empty for anything else.
+    /// The members of an object whose values are strings, in order. Empty for any other value.
     package var stringMembers: [(key: String, value: String)] {
         (object?.members ?? []).compactMap { member in member.value.string.map { (member.key, $0) } }
     }
 
-    /// The member at the end of a path of keys; `nil` where one is missing. Assigning `nil` removes the member,
-    /// assigning a value makes the objects on the way.
+    /// Accesses a nested member by a path of keys. Nil if a key is missing. Assigning nil removes the member, and
+    /// assigning a value creates missing parent objects.
     package subscript(_ keys: String...) -> FakeAPIJSONValue? {
         get { member(at: keys[...]) }
         set { setMember(newValue, at: keys[...]) }
@@ -108,7 +108,7 @@ extension FakeAPIJSONValue: ExpressibleByStringLiteral, ExpressibleByStringInter
     package init(_ value: Int) { self = .integer(Int64(value)) }
     package init(_ value: String) { self = .string(value) }
 
-    /// An object of strings, sorted by key.
+    /// Creates an object of strings, sorted by key.
     package init(_ values: [String: String]) {
         let sorted = values.sorted { $0.key < $1.key }
         self = .object(JSONObject(sorted.map { ($0.key, .string($0.value)) }))

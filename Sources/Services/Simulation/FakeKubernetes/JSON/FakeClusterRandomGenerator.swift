@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// SplitMix64: the same seed gives the same numbers on every machine and Swift version.
+/// A SplitMix64 random number generator. The same seed gives the same numbers on every machine and Swift version.
 package struct FakeClusterRandomGenerator: Sendable {
     private var state: UInt64
 
@@ -14,25 +14,27 @@ package struct FakeClusterRandomGenerator: Sendable {
         return mixed ^ (mixed >> 31)
     }
 
-    /// A number below `bound`, by the high half of a product: bias under 2⁻³² for the small bounds used here.
+    /// Returns a random number below `bound`. The number is the high 64 bits of a random 64-bit value times `bound`.
+    /// For the small bounds that the simulation uses, the bias is under 2⁻³².
     package mutating func below(_ bound: UInt64) -> UInt64 {
         bound == 0 ? 0 : next().multipliedFullWidth(by: bound).high
     }
 
-    /// A duration within the range, in whole milliseconds.
+    /// Returns a random duration within the range, in whole milliseconds.
     package mutating func duration(in range: ClosedRange<Duration>) -> Duration {
         let low = range.lowerBound.milliseconds
         let width = UInt64(max(0, range.upperBound.milliseconds - low))
         return .milliseconds(low + Int64(below(width + 1)))
     }
 
-    /// The suffix of a generated name, from the letters that Kubernetes uses (no vowels, no look-alikes).
+    /// Returns a random suffix for a generated name, in the alphabet that Kubernetes uses (no vowels, no similar
+    /// characters).
     package mutating func nameSuffix(length: Int = 5) -> String {
         let letters = Array("bcdfghjklmnpqrstvwxz2456789")
         return String((0..<length).map { _ in letters[Int(below(UInt64(letters.count)))] })
     }
 
-    /// A version 4 UUID.
+    /// Returns a random version 4 UUID.
     package mutating func uuid() -> String {
         let high = next() & ~0xF000 | 0x4000
         let low = next() & ~(0b11 << 62) | (0b10 << 62)

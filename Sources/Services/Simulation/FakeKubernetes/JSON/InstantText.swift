@@ -1,10 +1,10 @@
 import ClusterModel
 
 extension Instant {
-    /// As in `metadata.creationTimestamp`: whole seconds, UTC.
+    /// The instant as in `metadata.creationTimestamp`: UTC, in whole seconds.
     var rfc3339: String { description.prefix(19) + "Z" }
 
-    /// As in an HTTP `Date` header.
+    /// The instant in the format of an HTTP `Date` header.
     var httpDate: String {
         let text = description
         let parts = text.prefix(10).split(separator: "-")

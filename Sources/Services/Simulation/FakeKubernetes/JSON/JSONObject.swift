@@ -1,11 +1,11 @@
-/// The members of a JSON object in the order in which they were written. Kubernetes objects are small: a search from
-/// the front beats hashing.
+/// The members of a JSON object, in insertion order. Kubernetes objects are small, so a linear search is faster than
+/// hashing.
 package struct JSONObject: Sendable {
     package private(set) var members: [(key: String, value: FakeAPIJSONValue)] = []
 
     package init() {}
 
-    /// A later member of the same name replaces an earlier one.
+    /// Creates a JSON object. If a key occurs twice, the later value replaces the earlier one.
     package init(_ members: [(String, FakeAPIJSONValue)]) {
         self.members.reserveCapacity(members.count)
         for (key, value) in members { self[key] = value }
@@ -30,7 +30,7 @@ package struct JSONObject: Sendable {
 }
 
 extension JSONObject {
-    /// A plain loop: this is what the practice cluster does most.
+    /// Uses a plain loop, because this is the hottest path of the fake cluster.
     private func index(of key: String) -> Int? {
         var index = 0
         while index < members.count {

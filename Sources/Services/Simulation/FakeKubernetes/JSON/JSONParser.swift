@@ -1,9 +1,9 @@
-/// Why a text is not JSON, worded as the API server words it.
+/// A JSON syntax error, worded like that of the real API server.
 package struct JSONSyntaxError: Error, Equatable, CustomStringConvertible {
     package var description: String
 }
 
-/// A strict JSON parser over UTF-8 bytes; at most 512 levels deep.
+/// A strict JSON parser for UTF-8 bytes. Allows at most 512 levels of nesting.
 struct JSONParser {
     private let bytes: [UInt8]
     private var position = 0
@@ -161,7 +161,7 @@ extension JSONParser {
         return Array(String(Character(try escapedScalar())).utf8)
     }
 
-    /// One scalar, from one or two `\u` units; a lone surrogate becomes U+FFFD, as the API server has it.
+    /// Parses one or two `\u` escapes into a scalar. A lone surrogate becomes U+FFFD, as in the real API server.
     private mutating func escapedScalar() throws(JSONSyntaxError) -> Unicode.Scalar {
         let replacement: Unicode.Scalar = "\u{FFFD}"
         let first = try hexUnit()

@@ -8,7 +8,7 @@ import Glibc
 import Darwin
 #endif
 
-/// Carries requests and answers between HTTP and the practice cluster, and nothing more.
+/// The HTTP layer of the fake API server. It only passes requests and responses between sockets and the server.
 struct FakeAPIHTTPTransport: Sendable {
     private typealias Connection = NIOAsyncChannel<HTTPServerRequestPart, HTTPServerResponsePart>
     private typealias Outbound = NIOAsyncChannelOutboundWriter<HTTPServerResponsePart>
@@ -27,15 +27,16 @@ struct FakeAPIHTTPTransport: Sendable {
             onBound(FakeAPIServer.Address(host: "127.0.0.1", port: listener.channel.localAddress?.port ?? port))
             try await withThrowingDiscardingTaskGroup { group in
                 for try await channel in connections {
-                    // A client that goes away in the middle of an answer is its own affair.
+                    // Ignore errors: a client that disconnects during a response must not stop the server.
                     group.addTask { try? await serve(try await Self.open(channel), server) }
                 }
             }
         }
     }
 
-    /// Streams have to be closed by whoever uses them. So they are created only when a connection is served: one that arrives
-    /// while the server stops never gets any.
+    /// Wraps an accepted channel in async streams. The streams must be closed by the code that uses them, so they are
+    /// created only when the connection is served. A connection that arrives during shutdown is never served, and so
+    /// leaves no open streams.
     private static func open(_ channel: any Channel) async throws -> Connection {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)
@@ -113,7 +114,7 @@ struct FakeAPIHTTPTransport: Sendable {
         do {
             while true {
                 let poll = await server.next(watch)
-                // An empty chunk would end the stream.
+                // Write only if there are events: in chunked HTTP encoding, an empty chunk would end the response.
                 if !poll.bytes.isEmpty { try await outbound.write(.body(.byteBuffer(ByteBuffer(bytes: poll.bytes)))) }
                 if poll.isEnded { break }
             }

@@ -1,14 +1,14 @@
 import ClusterModel
 
-/// Serves a practice cluster on loopback and lets its time run, `speed` simulated seconds for each real one.
+/// Serves a `FakeKubernetes` on loopback, and advances its time by `speed` simulated seconds per real second.
 ///
-/// ``run()`` serves until its task is cancelled; ``address`` waits until the port is bound.
+/// ``run()`` serves until its task is cancelled. ``address`` waits until the port is bound.
 package actor FakeAPIServer {
-    /// Where the server listens.
+    /// The address on which the server listens.
     package struct Address: Sendable, Hashable, CustomStringConvertible {
         package let host: String
         package let port: Int
-        /// As a base URL.
+        /// The address as a base URL.
         package var description: String { "http://\(host):\(port)" }
     }
 
@@ -25,8 +25,8 @@ package actor FakeAPIServer {
     private let transport: FakeAPIHTTPTransport
 
     /// - Parameters:
-    ///   - port: 0 takes any free one.
-    ///   - token: where set, every request must carry it as a bearer token.
+    ///   - port: 0 chooses a free port.
+    ///   - token: if set, every request must carry it as a bearer token.
     package init(
         cluster: FakeKubernetes,
         port: Int = 0,
@@ -43,12 +43,12 @@ package actor FakeAPIServer {
         transport = FakeAPIHTTPTransport(port: port)
     }
 
-    /// - Throws: ``PracticeServerError`` where the server stopped before it listened.
+    /// - Throws: `FakeAPIServerError` if the server stopped before it listened.
     package var address: Address {
         get async throws { try await boundAddress.value() }
     }
 
-    /// Serves, and drives the cluster's time, until the task is cancelled.
+    /// Serves requests and advances the cluster's time, until the task is cancelled.
     package func run() async throws {
         elapsed = Self.stopwatch(clock)
         defer { boundAddress.fail(FakeAPIServerError.stopped) }
@@ -65,7 +65,8 @@ package actor FakeAPIServer {
         return { start.duration(to: clock.now) }
     }
 
-    /// A kubeconfig for the server. kubectl sends no token over plain HTTP: give it a server without one.
+    /// Returns a kubeconfig for the server. For kubectl, use a server without a token, because kubectl sends none over
+    /// plain HTTP.
     package func kubeconfig() async throws -> String {
         let token = cluster.options.bearerToken.map { "{token: \($0)}" } ?? "{}"
         return """
@@ -85,7 +86,7 @@ package actor FakeAPIServer {
             """
     }
 
-    /// Reads or changes the cluster at its present time: faults, reboots, more objects.
+    /// Reads or changes the cluster at its current time, for example to inject faults, reboot nodes or add objects.
     package func withCluster<Result: Sendable>(_ body: @Sendable (inout FakeKubernetes) -> Result) -> Result {
         cluster.advance(to: now)
         defer { notifyWaiters() }
@@ -112,7 +113,7 @@ extension FakeAPIServer {
 
     func close(_ watch: Int) { watches[watch] = nil }
 
-    /// What the watch has to say; waits until there is something. Returns an end where the task is cancelled.
+    /// Waits for the watch's next events. Returns an ended batch if the task is cancelled.
     func next(_ watch: Int) async -> WatchEventBatch {
         while !Task.isCancelled, let open = watches[watch] {
             var subscription = open.subscription
@@ -126,7 +127,7 @@ extension FakeAPIServer {
         return WatchEventBatch(isEnded: true)
     }
 
-    /// Wakes the watches when there was a write, and the driver for what happens next.
+    /// Wakes the task that advances the simulated time. If an object was written, also wakes all watches.
     private func notifyWaiters() {
         wakeup.signal()
         guard notifiedRevision != cluster.resourceVersion else { return }
@@ -150,10 +151,11 @@ extension FakeAPIServer {
         }
     }
 
-    /// Waits until the next event or the next thing that a watch is due, or until something changes before.
+    /// Sleeps until the next simulation event or watch deadline, or until something changes.
     private func sleepUntilNextEvent() async {
         let current = now
-        // A watch that is overdue has been rung: its next due time comes with a ring of its own.
+        // Ignore watches whose deadline has already passed. These watches have been woken, and each wakes this task
+        // again when it has a new deadline.
         let watchesDue = watches.values.compactMap(\.subscription.nextDue).filter { $0 > current }
         let due = watchesDue + [cluster.nextEventTime].compactMap { $0 }
         let wait = due.min().map { max(.milliseconds(1), $0.since(current) / speed) } ?? .seconds(3600)
@@ -168,7 +170,7 @@ extension FakeAPIServer {
     }
 }
 
-/// Why there is no practice server.
+/// The reason why the fake API server is not listening.
 package enum FakeAPIServerError: Error, Equatable, CustomStringConvertible {
     case stopped
     case portTaken(Int)

@@ -1,6 +1,7 @@
 import Synchronization
 
-/// Wakes one waiter; a ring while nobody waits is remembered, however often.
+/// Wakes one waiting task. If signals arrive while no task waits, the next `wait()` returns at once. Several such
+/// signals count as one.
 final class WakeupSignal: Sendable {
     private enum State {
         case idle
@@ -22,14 +23,14 @@ final class WakeupSignal: Sendable {
         waiter?.resume()
     }
 
-    /// Forgets a ring that nobody waited for.
+    /// Clears a pending signal.
     func reset() {
         state.withLock { state in
             if case .signaled = state { state = .idle }
         }
     }
 
-    /// Returns at the next ring, or when the task is cancelled.
+    /// Returns at the next signal, or when the task is cancelled.
     func wait() async {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
@@ -50,7 +51,7 @@ final class WakeupSignal: Sendable {
     }
 }
 
-/// A value that comes once, for any number who wait for it.
+/// A value that is set once, and that any number of tasks can await.
 final class OneShotValue<Value: Sendable>: Sendable {
     private enum State {
         case open([CheckedContinuation<Value, any Error>])
@@ -60,7 +61,7 @@ final class OneShotValue<Value: Sendable>: Sendable {
     private let state = Mutex(State.open([]))
 
     func fulfill(_ value: Value) { close(.success(value)) }
-    /// Nothing will come any more; does not take back what has come.
+    /// Fails all waiting tasks. Has no effect if the value is already set.
     func fail(_ error: any Error) { close(.failure(error)) }
 
     private func close(_ result: Result<Value, any Error>) {
