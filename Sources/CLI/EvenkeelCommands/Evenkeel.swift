@@ -2,7 +2,7 @@ package import ArgumentParser
 import Config
 import Foundation
 
-/// The command line's root.
+/// The root command of the CLI.
 package struct Evenkeel: AsyncParsableCommand {
     package static let configuration = CommandConfiguration(
         commandName: "evenkeel",
@@ -75,7 +75,7 @@ package struct Evenkeel: AsyncParsableCommand {
         LogOptions.split(Array(CommandLine.arguments.dropFirst()))
     }
 
-    /// Runs what the command line says and ends the program with the exit code that belongs to it.
+    /// Parses the command line, runs the command, and exits with its exit code.
     package static func runToExit() async -> Never {
         do {
             let text = DeprecatedCLINames.modernized(arguments.others)
@@ -96,7 +96,7 @@ package struct Evenkeel: AsyncParsableCommand {
             Console.printStyled(HelpShortener.shortened(fullMessage(for: error)))
             exit()
         } catch {
-            // What the parser says of wrong usage takes one line, as every other failure does.
+            // Print a usage error in one line, as all other errors are printed.
             guard exitCode(for: error) == .validationFailure else { exit(withError: error) }
             var text = message(for: error).split(whereSeparator: \.isNewline).joined(separator: " ")
             if text.hasSuffix(".") { text.removeLast() }
@@ -110,7 +110,7 @@ package struct Evenkeel: AsyncParsableCommand {
         }
     }
 
-    /// The command that somebody may have meant who typed one that is not there.
+    /// Suggests the most similar command for an unknown top-level command. Nil if there is none.
     private static func suggestedCommand(behind path: [String]) -> String? {
         let arguments = Self.arguments.others.dropFirst(path.count)
         guard path.isEmpty, let word = arguments.first, !word.hasPrefix("-") else { return nil }
@@ -120,7 +120,7 @@ package struct Evenkeel: AsyncParsableCommand {
         )
     }
 
-    /// The subcommands that the arguments begin with.
+    /// Returns the subcommand names at the start of the arguments.
     private static func commandPath(in arguments: [String]) -> [String] {
         var command: any ParsableCommand.Type = self
         return arguments.prefix { word in

@@ -38,7 +38,8 @@ struct AgentCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            // A program that came with an order works in place of this one, also where it needs newer settings.
+            // If a self-update has installed a new Evenkeel executable, switch to it. Do so before reading the
+            // settings, which may need the new version.
             if !trial { selfUpdate.execSelected(arguments) }
             let settings = try site.settings()
             let agent = try await agent(settings)
@@ -47,7 +48,8 @@ struct AgentCommand: AsyncParsableCommand {
             let machines = DeadMachineMonitor(site, agent.program, agent.maintenance)
             if once {
                 try await untilSignalled([{ try await checkOnce(agent, machines) }])
-                // A new program takes over, with the order that it came for.
+                // If an order (a signed remote instruction) has just delivered a new Evenkeel executable, switch to it.
+                // The new executable then carries out the order.
                 return selfUpdate.execSelected(arguments)
             }
             let interval = settings.orders.pollInterval
@@ -59,7 +61,8 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// Neither of the two looks fails because the other one does.
+    /// Checks once for dead machines, and once for new orders (signed remote instructions). A failure of the first
+    /// check does not prevent the second.
     private func checkOnce(_ agent: SiteAgent, _ machines: DeadMachineMonitor) async throws {
         var failure = agent.cluster.connectionError
         do { if failure == nil { try await machines.check(once: true) } } catch {
@@ -70,7 +73,8 @@ struct AgentCommand: AsyncParsableCommand {
         if let failure { throw CommandError(failure) }
     }
 
-    /// A network that is away, or a cluster, is no reason to end.
+    /// Polls forever for new orders (signed remote instructions). After a network error or an unreachable cluster, logs
+    /// the error and tries again.
     private func poll(every interval: Duration, _ first: SiteAgent) async throws {
         var agent = first
         while true {
@@ -85,7 +89,7 @@ struct AgentCommand: AsyncParsableCommand {
                 Console.printNote("evenkeel: \(error); tries again")
             }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + interval)
-            // While the settings are invalid, the agent takes orders and reports with the last valid ones.
+            // Reload the settings. If they are invalid, the agent keeps working with the last valid settings.
             do { agent = try await self.agent(try site.settings(), known: agent.cluster) } catch {
                 try Task.checkCancellation()
                 Console.printNote("evenkeel: \(error); keeps its earlier settings")
@@ -97,7 +101,7 @@ struct AgentCommand: AsyncParsableCommand {
 
     private var selfUpdate: SelfUpdate { service.selfUpdate(at: site) }
 
-    /// - Parameter known: the cluster as this process has seen it last.
+    /// - Parameter known: the cluster's details from this process's last successful connection.
     private func agent(_ settings: Settings, known: AgentClusterInfo? = nil) async throws -> SiteAgent {
         let orders = settings.orders
         guard let from = orders.source, orders.signers != nil else {
@@ -127,7 +131,10 @@ struct AgentCommand: AsyncParsableCommand {
         }
     }
 
-    /// An agent whose cluster is away must still report that, and take a revocation. A new program on trial must reach it.
+    /// Returns the cluster's details. If the cluster is unreachable, returns the last known details, because the agent
+    /// must still send reports and accept the revocation of an order.
+    ///
+    /// While a new Evenkeel executable is being tested after a self-update, an unreachable cluster is an error instead.
     private func cluster(_ settings: Settings, known: AgentClusterInfo?) async throws -> AgentClusterInfo {
         do { return try await site.withBackend(settings) { try await Self.cluster(of: $0, settings) } } catch
             where !trial && !Task.isCancelled

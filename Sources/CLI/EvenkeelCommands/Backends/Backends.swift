@@ -8,14 +8,15 @@ import NodeAccess
 import Support
 import Synchronization
 
-/// Makes backends: the one place that knows which orchestrators there are.
+/// Creates the backend for the cluster's orchestrator. This is the only code that depends on all orchestrators:
+/// Kubernetes, Swarm, Compose and ECS.
 extension ClusterOptions {
-    /// The cluster's API, by the way that the command line or the settings name.
+    /// Connects to the cluster's API, as the command line or the settings specify.
     ///
     /// - Parameters:
-    ///   - access: how nodes are reached where the API is reached through one; nil for what the options and the settings say.
-    ///   - sudoPassword: nil for the one that the settings name, if they do.
-    ///   - serverWait: nil unless the command continues a run.
+    ///   - access: the SSH access, if the API is reached through a node. Nil uses the options and the settings.
+    ///   - sudoPassword: nil uses the password file of the settings, if there is one.
+    ///   - serverWait: lets the command wait for an unreachable API server. Nil unless the command continues a run.
     func backend(
         _ settings: Settings,
         access: SSHAccessResolver? = nil,
@@ -24,7 +25,8 @@ extension ClusterOptions {
     ) async throws -> any ClusterBackend {
         let isConnecting = AtomicFlag()
         defer { isConnecting.lower() }
-        // Later on a run is at work on these machines, and tells what it does.
+        // Report a failed route to the API only during the first connection. Later, such notes would disturb the
+        // progress output of the run.
         let note: @Sendable (String) -> Void = { reason in
             if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
         }
@@ -51,16 +53,17 @@ extension ClusterOptions {
         )
     }
 
-    /// The name under which the cluster's runs are recorded; nil if only a connection can tell it.
+    /// Returns the name under which the cluster's runs are recorded. Nil if the name cannot be determined without
+    /// connecting to the cluster.
     func localClusterName(_ settings: Settings) -> String? {
         if let name = settings.cluster { return name }
         guard swarm(settings) == nil, compose(settings) == nil, ecs(settings) == nil else { return nil }
         if kubeconfig == nil, !settings.kubernetes.via.isEmpty { return context ?? settings.kubernetes.context }
-        // The connection reports a kubeconfig that cannot be read.
+        // Ignore an unreadable kubeconfig here. The connection attempt reports it.
         return tryOrLog { try localKubeconfig(settings).config.context }
     }
 
-    /// Does `body` with a backend, which is closed afterwards.
+    /// Runs `body` with a backend, and closes the backend afterwards.
     func withBackend<Value>(
         _ settings: Settings,
         access: SSHAccessResolver? = nil,
@@ -83,7 +86,7 @@ extension ClusterOptions {
 
     private func localKubeconfig(_ settings: Settings) throws -> (config: Kubeconfig, path: String) {
         let environment = ProcessInfo.processInfo.environment["KUBECONFIG"]
-        // With `via` that key is a file on a node.
+        // With `kubernetes.via`, the setting `kubernetes.kubeconfig` names a file on a node, not a local file.
         let own = settings.kubernetes.via.isEmpty ? settings.kubernetes.kubeconfig : nil
         let path = kubeconfig ?? own ?? environment ?? HomeFolder.path + "/.kube/config"
         let config =
@@ -105,7 +108,8 @@ extension ClusterOptions {
         return config.routes(to: settings.kubernetes.endpoints)
     }
 
-    /// In a pod, and only where nobody has named a kubeconfig and the standard one is not there.
+    /// Returns the in-cluster configuration if Evenkeel runs in a pod. Nil if the user has passed `--kubeconfig`, or if
+    /// a file exists at `path`.
     private func inCluster(unless path: String) throws -> Kubeconfig? {
         guard kubeconfig == nil, !FileManager.default.fileExists(atPath: path) else { return nil }
         return try Kubeconfig.inCluster(environment: ProcessInfo.processInfo.environment)
@@ -132,19 +136,20 @@ extension ClusterOptions {
     }
 }
 
-/// Reads snapshots of any form, to save them as one file.
+/// Reads snapshots in any format, so that they can be saved as one file.
 func portableSnapshot(of paths: [String]) throws -> any PortableSnapshot { try SnapshotReader.take(from: paths) }
 
 extension Cluster {
-    /// Reads snapshots of any form, as one picture.
+    /// Reads snapshots in any format and merges them into one cluster.
     ///
-    /// - Parameter startsFirst: single pods start elsewhere before they end here, as the policy may have it.
+    /// - Parameter startsFirst: true if the policy asks to start the replacement of a single-replica pod before the old
+    ///   pod is stopped.
     init(snapshots paths: [String], startsFirst: Bool) throws {
         self = try SnapshotReader.read(paths: paths, startsFirst: startsFirst)
     }
 }
 
-/// True until it is lowered.
+/// A thread-safe flag that is true until `lower()` is called.
 private final class AtomicFlag: Sendable {
     private let raised = Atomic<Bool>(true)
 
@@ -154,7 +159,7 @@ private final class AtomicFlag: Sendable {
 }
 
 extension ClusterBackend {
-    /// Only Kubernetes is reached with a client certificate; nil for none.
+    /// Returns when the client certificate expires. Nil if there is none: only the Kubernetes backend uses one.
     func clientCertificateExpiry() async throws -> Instant? {
         try await (self as? KubernetesClient)?.clientCertificateExpiry()
     }

@@ -8,12 +8,12 @@ import SSH
 import Support
 
 extension ClusterOptions {
-    /// The hosts of the settings, where they name any and the command line no other cluster.
+    /// Returns the Compose settings, if they name hosts and the command line selects no other cluster.
     func compose(_ settings: Settings) -> ComposeSettings? {
         kubeconfig == nil && swarmVia == nil && settings.compose.isConfigured ? settings.compose : nil
     }
 
-    /// - Parameter access: how the hosts are reached; nil for what the options and the settings say.
+    /// - Parameter access: the SSH access to the hosts. Nil uses the options and the settings.
     func connect(
         _ compose: ComposeSettings,
         _ settings: Settings,
@@ -34,7 +34,7 @@ extension ClusterOptions {
     }
 }
 
-/// Tells a load balancer by the site's own commands.
+/// Controls a load balancer through the shell commands in the settings.
 struct ShellCommandLoadBalancer: LoadBalancer {
     private let settings: LoadBalancerSettings
     private let machines: [NodeSSHTarget]
@@ -52,7 +52,8 @@ struct ShellCommandLoadBalancer: LoadBalancer {
         guard try await isIdle(host) else { return false }
         guard let shut = settings.disableScript else { return true }
         try await require(shut, "out", host)
-        // Somebody with a session there may have come in between.
+        // Check again that the host has no open connection. A client with a sticky session may have connected just
+        // before the host was disabled.
         return try await isIdle(host)
     }
 
@@ -68,7 +69,8 @@ struct ShellCommandLoadBalancer: LoadBalancer {
         throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
     }
 
-    /// Each machine may have a balancer of its own, which has to know a host.
+    /// True if every load balancer has at least one of the hosts configured. There may be several load balancers, one
+    /// on each machine where the commands run.
     func knowsAny(of hosts: [String]) async throws -> Bool {
         guard let known = settings.hasHostScript else { return true }
         for target in commandTargets {
@@ -79,13 +81,13 @@ struct ShellCommandLoadBalancer: LoadBalancer {
         return true
     }
 
-    /// Where the commands run; nil stands for this machine.
+    /// The machines on which the load balancer commands run. Nil stands for the computer on which Evenkeel runs.
     private var commandTargets: [NodeSSHTarget?] {
         if machines.isEmpty { return [nil] }
         return machines
     }
 
-    /// Nil where it went well, on all machines.
+    /// Runs the script on every load balancer machine. Returns the first failure, or nil if all succeeded.
     private func failure(of script: String, _ host: String) async throws -> String? {
         for target in commandTargets {
             if let failure = try await failure(of: script, host, on: target) { return failure }

@@ -6,7 +6,7 @@ import NodeAccess
 import SSH
 import Support
 
-/// The way to a swarm manager's engine through SSH. No port of the engine has to be open.
+/// A route to the Docker Engine of a Swarm manager or other host, through SSH. The engine needs no open port.
 final class DockerOverSSHRoute: DockerRoute {
     let target: NodeSSHTarget
     private let shell: SSHNodeShell
@@ -16,7 +16,7 @@ final class DockerOverSSHRoute: DockerRoute {
     init(_ target: NodeSSHTarget, _ options: SSHNodeShell.Options) {
         self.target = target
         var options = options
-        // Another manager may answer sooner than one that boots.
+        // Do not retry the SSH connection. If this Swarm manager is rebooting, another manager may answer sooner.
         options.retry.maxAttempts = 1
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
@@ -50,7 +50,8 @@ private struct DockerOverSSHConnection: DockerConnection {
 
     var socket: String { forwarding.socket }
 
-    /// Whoever closes it has had no answer: the connection below may be as dead.
+    /// Closes the forwarded socket, and also the SSH connection. The caller closes because the Docker engine did not
+    /// answer, so the SSH connection may be dead too.
     func close() async {
         await forwarding.close()
         await shell.closeConnection(target)

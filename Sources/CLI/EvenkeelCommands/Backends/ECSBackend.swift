@@ -6,7 +6,7 @@ import Monitoring
 import Support
 
 extension ClusterOptions {
-    /// The ECS cluster of the settings, where the command line names no other cluster.
+    /// Returns the ECS settings, if there are any and the command line selects no other cluster.
     func ecs(_ settings: Settings) -> ECSSettings? {
         kubeconfig == nil && swarmVia == nil && settings.ecs.isConfigured ? settings.ecs : nil
     }
@@ -47,9 +47,9 @@ extension ClusterOptions {
     }
 }
 
-/// Asks AWS, and the services that hand out its credentials, over HTTP.
+/// Sends HTTP requests to AWS and to the services that provide its credentials.
 private struct AWSHTTPTransport: AWSTransport {
-    /// A file of certificate authorities besides the machine's.
+    /// A file with certificate authorities to trust in addition to the system's.
     let authorities: String?
 
     private static let bodyLimit = 64 << 20

@@ -1,9 +1,9 @@
 import Foundation
 import Kubernetes
 
-/// A file that people may have packed with gzip, as they pack snapshots.
+/// Decompresses a file that may be gzipped, as snapshots often are.
 enum OptionalGzip {
-    /// The bytes as they were before; those of any other file stay as they are.
+    /// Returns the decompressed bytes of gzip data. Other data is returned unchanged.
     static func decompressed(_ data: Data) throws -> [UInt8] {
         data.starts(with: Gzip.magicBytes) ? try data.withUnsafeBytes(Gzip.decompressFile) : Array(data)
     }

@@ -2,7 +2,7 @@ import Config
 import Planning
 
 extension NonKubernetesOrchestrator {
-    /// What is said of such a cluster.
+    /// The phrase that describes a cluster of this orchestrator in an error message.
     fileprivate var clusterPhrase: String {
         switch self {
         case .swarm: "is a Docker Swarm"
@@ -12,22 +12,22 @@ extension NonKubernetesOrchestrator {
     }
 }
 
-/// An option that was given, and that only some systems can follow.
+/// A command-line option that the user has passed, and that only some orchestrators support.
 struct OrchestratorSpecificOption {
-    /// As it is typed.
+    /// The option's name, as the user types it.
     var name: String
     var systems = SupportedOrchestrators.kubernetes
 }
 
 extension ClusterOptions {
-    /// Nil for Kubernetes.
+    /// Returns the cluster's orchestrator, or nil for Kubernetes.
     private func otherSystem(_ settings: Settings) -> NonKubernetesOrchestrator? {
         if swarm(settings) != nil { return .swarm }
         if compose(settings) != nil { return .compose }
         return ecs(settings) == nil ? nil : .ecs
     }
 
-    /// - Throws: `CommandFailure` for what this cluster's orchestrator has no word for.
+    /// - Throws: `CommandError` if the cluster's orchestrator does not support this kind of plan.
     func requireSupport(for purpose: PlanRequest.PlanKind, _ settings: Settings) throws {
         guard let other = otherSystem(settings) else { return }
         switch purpose {
@@ -46,7 +46,7 @@ extension ClusterOptions {
         }
     }
 
-    /// - Throws: `CommandFailure` for an option that would change nothing on this cluster.
+    /// - Throws: `CommandError` if an option has no effect on this cluster.
     func requireEffect(of options: [OrchestratorSpecificOption], _ settings: Settings) throws {
         guard let other = otherSystem(settings),
             let option = options.first(where: { $0.systems.unsupported.contains(other) })

@@ -8,10 +8,10 @@ import SSH
 import Support
 import Synchronization
 
-/// The way to the API server through a control-plane node: its kubeconfig is read there and kept in memory only, and
-/// connections to the server that it names are made from there.
+/// A route to the API server through SSH to a control-plane node. The kubeconfig is read from the node and kept only in
+/// memory.
 final class SSHTunnelAPIRoute: APIRoute {
-    /// Where kubeadm, k3s and RKE2 leave the administrator's kubeconfig.
+    /// The paths at which kubeadm, k3s and RKE2 store the admin kubeconfig.
     static let defaultKubeconfigPaths = [
         "/etc/kubernetes/admin.conf", "/etc/rancher/k3s/k3s.yaml", "/etc/rancher/rke2/rke2.yaml",
     ]
@@ -20,20 +20,21 @@ final class SSHTunnelAPIRoute: APIRoute {
     private let files: [String]
     private let context: String?
     private let shell: SSHNodeShell
-    /// It has led to a server before: what fails from then on may be a node that is at work on itself.
+    /// True once this route has worked. After that, a failure may be temporary, caused by the maintenance of the node
+    /// that the tunnel goes through.
     private let hasConnected = Atomic<Bool>(false)
 
     var name: String { target.node }
 
     /// - Parameters:
-    ///   - file: the kubeconfig on the node; nil for the first of the usual ones that is there.
-    ///   - context: nil for the kubeconfig's current one.
+    ///   - file: the path of the kubeconfig on the node. Nil uses the first default path that exists.
+    ///   - context: nil uses the kubeconfig's current context.
     init(_ target: NodeSSHTarget, file: String?, context: String?, _ options: SSHNodeShell.Options) {
         self.target = target
         self.context = context
         files = file.map { [$0] } ?? Self.defaultKubeconfigPaths
         var options = options
-        // Another node may answer sooner than a busy one.
+        // Try the SSH connection only a few times. If this node is busy, another control-plane node may answer sooner.
         options.retry.maxAttempts = 3
         shell = SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
@@ -70,8 +71,8 @@ final class SSHTunnelAPIRoute: APIRoute {
         )
     }
 
-    /// A machine that is being rebooted or upgraded refuses logins and lacks files for a while; a changed host key is
-    /// another matter.
+    /// Classifies an error as temporary or permanent. A refused login or a missing file can be temporary, because the
+    /// node may be rebooting or upgrading. A changed host key is always permanent.
     private func classify(_ error: any Error) -> any Error {
         let line: String
         switch error {
@@ -86,7 +87,7 @@ final class SSHTunnelAPIRoute: APIRoute {
     }
 }
 
-/// A port of the loopback that a node carries on to its API server. TLS goes through it unopened.
+/// A local port that a node forwards to its API server over SSH. TLS passes through end to end.
 struct SSHTunnelAPIConnection: APIConnection {
     let config: Kubeconfig
     let shell: SSHNodeShell
@@ -106,7 +107,7 @@ struct SSHTunnelAPIConnection: APIConnection {
     }
 }
 
-/// Why the node made no connection, told by the event loop and read by whoever missed it.
+/// Holds the reason why port forwarding failed. The event loop sets it, and the failed request reads it.
 final class LastForwardingFailure: Sendable {
     private let text = Mutex<String?>(nil)
 
@@ -140,7 +141,7 @@ extension SSHError {
         }
     }
 
-    /// The machine may only be down just now.
+    /// True if the SSH error may be temporary, for example because the node is rebooting.
     var isTransient: Bool {
         switch self {
         case .connectionRefused, .unreachable, .localSetupFailed, .timedOut, .noBanner, .handshakeFailed,

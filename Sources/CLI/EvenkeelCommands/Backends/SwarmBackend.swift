@@ -4,13 +4,14 @@ import NodeAccess
 import Support
 
 extension ClusterOptions {
-    /// How the command line, or else the settings, reach a Docker Swarm; nil where the cluster is none.
+    /// Returns the Swarm connection settings from the command line, or else from the settings. Nil if the cluster is
+    /// not a Swarm.
     func swarm(_ settings: Settings) -> SwarmSettings? {
         if let swarmVia { return SwarmSettings(via: swarmVia.split(separator: ",").map(String.init)) }
         return kubeconfig == nil && settings.swarm.isConfigured ? settings.swarm : nil
     }
 
-    /// - Parameter access: how the managers are reached; nil for what the options and the settings say.
+    /// - Parameter access: the SSH access to the managers. Nil uses the options and the settings.
     func connect(
         _ swarm: SwarmSettings,
         _ settings: Settings,

@@ -1,9 +1,9 @@
 import Reporting
 
-/// A text of a run in the languages of the page.
+/// A text of the dashboard, in English and Korean.
 struct BilingualText: Hashable, Sendable, Encodable, ExpressibleByStringInterpolation {
     let en: String
-    /// Nil where it is not known how to say it.
+    /// Nil if there is no translation.
     let ko: String?
 
     init(_ text: String) {

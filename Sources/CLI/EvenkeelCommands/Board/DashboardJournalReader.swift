@@ -8,16 +8,16 @@ import Rollout
 import Storage
 import Support
 
-/// Reads a run's record for a board, and later only what is new in it.
+/// Reads a run's journal for the dashboard. Later reads fetch only the new entries.
 actor DashboardJournalReader {
     private let journal: SQLiteJournal
-    /// The run that was asked for; nil for the last one.
+    /// The ID of the requested run. Nil for the latest run.
     private let runID: String?
     private let location: JournalLocation
     private let time: any WallClock
     private var followedRun: FollowedRun?
     private var isLast = true
-    /// What was put into the languages of the page: a thousand nodes say the same again and again.
+    /// A cache of translated texts, because many nodes have the same text.
     private var texts: [String: BilingualText] = [:]
 
     private static let maxLogLines = 300
@@ -33,7 +33,7 @@ actor DashboardJournalReader {
         var samples = 0
     }
 
-    /// What a state was made of. Where none of it has changed, the state has not either, but for the time that is left.
+    /// The inputs of a dashboard state. If they are unchanged, the cached state is still valid.
     private struct StateCacheKey: Hashable {
         var run: String
         var events: Int
@@ -46,15 +46,17 @@ actor DashboardJournalReader {
     private var latest: (source: StateCacheKey, state: DashboardState)?
 
     /// - Parameters:
-    ///   - file: the journal's.
-    ///   - run: nil for the last one.
-    ///   - place: how the journal was found, for the commands that are shown.
+    ///   - file: the path of the journal.
+    ///   - run: the ID of the run. Nil for the latest run.
+    ///   - location: the command-line options that selected the journal. The commands that the page suggests repeat
+    ///     these options.
     init(_ file: String, run: String?, location: JournalLocation, time: some WallClock) throws {
         journal = try SQLiteJournal.openForReading(path: file)
         (runID, self.location, self.time) = (run, location, time)
     }
 
-    /// Finds the run again: there may be a later one.
+    /// Selects the run to show. If the latest run is wanted, calling this method again switches to a run that has
+    /// started in the meantime.
     func open() async throws {
         let runs = try await journal.runs()
         let record = try JournalLocation.pick(runID, of: runs, in: journal.file)
@@ -92,10 +94,10 @@ actor DashboardJournalReader {
         return state
     }
 
-    /// As `evenkeel status --output json` prints it.
+    /// Returns the JSON that `evenkeel status --output json` prints.
     func status() async throws -> String { try Console.json(status(try await current())) + "\n" }
 
-    /// The run's report as a page, once the run has come to its end.
+    /// Returns the run's HTML report. Nil until the run has finished or was aborted.
     func report() async throws -> String? {
         let history = try await current().history
         guard [.finished, .aborted].contains(history.state) else { return nil }
@@ -177,7 +179,7 @@ actor DashboardJournalReader {
 
     private func text(_ english: String) -> BilingualText {
         if let known = texts[english] { return known }
-        // Names and times make ever new texts.
+        // Limit the cache, because names and times keep producing new texts.
         if texts.count > 10_000 { texts = [:] }
         let text = BilingualText(english)
         texts[english] = text

@@ -1,7 +1,7 @@
 import Reporting
 
 extension DashboardPage {
-    /// Keeps the page up to date by server-sent events, in English or Korean.
+    /// The JavaScript that updates the page from server-sent events, in English or Korean.
     static let script = "const dictionary = \(KoreanPageTexts.json);\n" + code
 
     private static let code = #"""

@@ -1,6 +1,6 @@
 import Reporting
 
-/// The page that shows a run while it goes on. It needs nothing from elsewhere.
+/// The self-contained HTML page that shows a run live (`evenkeel board`).
 enum DashboardPage {
     static let text = """
         <!doctype html>

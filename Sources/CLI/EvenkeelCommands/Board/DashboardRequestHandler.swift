@@ -3,19 +3,20 @@ import Foundation
 import Support
 import Synchronization
 
-/// The pages of a board: the one that people open, and the events that keep it up to date.
+/// Answers the dashboard's HTTP requests: the page, its script, the status, and the event stream that updates the page.
 struct DashboardRequestHandler: Sendable {
-    /// Tells how the run stands now.
+    /// Returns the current state of the run.
     typealias StateProvider = @Sendable () async throws -> DashboardState
 
     /// The state as `evenkeel status --output json` prints it.
     private let status: @Sendable () async throws -> String
     private let currentState: StateProvider
-    /// The run's report as a page, once it is over; nil before.
+    /// Returns the run's HTML report. Nil until the run has ended.
     private let report: @Sendable () async throws -> String?
     private let time: any WallClock
     private let openStreams = ServerSentEventStreamTracker()
-    /// Stands in the link, as other users of this machine reach the page too.
+    /// A secret that is part of the URL. It protects the dashboard, because other users of the same computer can reach
+    /// the port too.
     private let secret: String
 
     private static let interval = Duration.milliseconds(500)
@@ -33,7 +34,7 @@ struct DashboardRequestHandler: Sendable {
         )
     }
 
-    /// Where the page is, after the server's address.
+    /// The URL path of the page.
     var path: String { "/\(secret)/" }
 
     // MARK: Requests
@@ -67,16 +68,17 @@ struct DashboardRequestHandler: Sendable {
 
     // MARK: Events
 
-    /// Tells what is new until the run is over, and then gives its report.
+    /// Streams updates until the run ends, and then sends its report.
     private func streamEvents(_ write: PageResponse.Write) async throws {
         openStreams.add(1)
         defer { openStreams.add(-1) }
-        // How soon a page asks again whose connection was lost.
+        // The delay in milliseconds before a browser reconnects.
         try await write("retry: 1000\n\n")
         var shown: DashboardState?
         var lastSentAt = time.now
         while true {
-            // What happened before the end was asked for is still told.
+            // Read `isClosing` before the run's state. If the server is closing, the state is then the final one, and
+            // is still sent.
             let isEnding = openStreams.isClosing
             let state = try await currentState()
             let now = time.now
@@ -95,7 +97,7 @@ struct DashboardRequestHandler: Sendable {
         }
     }
 
-    /// Lets all pages have the last word, for three seconds at most.
+    /// Lets all open pages receive their last update. Waits three seconds at most.
     func end() async {
         openStreams.close()
         let limit = time.now + .seconds(3)
@@ -109,7 +111,7 @@ struct DashboardRequestHandler: Sendable {
     }
 }
 
-/// The pages that are open.
+/// Counts the open event streams, and signals them to end.
 private final class ServerSentEventStreamTracker: Sendable {
     private let state = Mutex((count: 0, areLeaving: false))
 

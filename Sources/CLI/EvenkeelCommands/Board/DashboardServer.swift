@@ -2,17 +2,18 @@ import Foundation
 import NIOCore
 import Support
 
-/// A board and the address that it is served at.
+/// The HTTP server of the dashboard, bound to its address.
 struct DashboardServer: Sendable {
     let routes: DashboardRequestHandler
     private let listener: ReadOnlyHTTPServer.Listener
-    /// What to open in a browser.
+    /// The URL to open in a browser.
     let link: String
 
-    /// People remember it, and `ssh -L` wants to know it.
+    /// The default port is fixed, so that users can remember it and forward it with `ssh -L`.
     static let defaultPort = 7420
 
-    /// - Parameter address: where to listen; nil for the usual port of this machine, or a free one if that is taken.
+    /// - Parameter address: the address to listen on. Nil for the default port on localhost, or a free port if that is
+    ///   taken.
     static func open(_ reader: DashboardJournalReader, at address: String?) async throws -> DashboardServer {
         let server = try server(at: address)
         let site = DashboardRequestHandler(
@@ -24,7 +25,7 @@ struct DashboardServer: Sendable {
         )
         let listener = try await listen(server, isFixed: address != nil)
         let port = listener.channel.localAddress?.port ?? server.port
-        // Nobody can open the address that stands for all of this machine.
+        // A browser cannot open a wildcard address, so the link uses the host name.
         let name = ["0.0.0.0", "::"].contains(server.host) ? ProcessInfo.processInfo.hostName : server.host
         let host = name.contains(":") ? "[\(name)]" : name
         return DashboardServer(routes: site, listener: listener, link: "http://\(host):\(port)\(site.path)")
@@ -46,7 +47,7 @@ struct DashboardServer: Sendable {
         }
     }
 
-    /// Nobody guesses 128 random bits.
+    /// Returns 128 random bits in hexadecimal, which cannot be guessed.
     private static func secret() -> String {
         var generator = SystemRandomNumberGenerator()
         return (0..<4).map { _ in
@@ -55,6 +56,6 @@ struct DashboardServer: Sendable {
         }.joined()
     }
 
-    /// Serves until it is cancelled.
+    /// Serves requests until the task is cancelled.
     func run() async throws { try await ReadOnlyHTTPServer.serve(listener) { await routes.respond(to: $0) } }
 }

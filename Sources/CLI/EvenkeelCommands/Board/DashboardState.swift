@@ -1,25 +1,25 @@
-/// A run at one moment, as a page shows it: what `evenkeel status` says, in the languages of the page. Times are in milliseconds
-/// since 1970.
+/// The state of a run as the dashboard shows it: the data of `evenkeel status`, with translated texts. Times are
+/// milliseconds since 1970.
 struct DashboardState: Hashable, Sendable {
-    /// What is said of the run as a whole.
+    /// The summary of the whole run.
     struct RunHeader: Hashable, Sendable, Encodable {
         var run: String
         var cluster: String
-        /// `Upgrade to v1.36.2`.
+        /// The run's title, such as `Upgrade to v1.36.2`.
         var title: BilingualText
-        /// As `evenkeel status --output json` has it.
+        /// The run's state, as in `evenkeel status --output json`.
         var state: String
-        /// As its screen has it: `HALTED`.
+        /// The label of the state, such as `HALTED`.
         var stateLabel: BilingualText
-        /// `good`, `warn` or `bad`.
+        /// The CSS class of the state: `good`, `warn` or `bad`.
         var stateStyle: String
         var reason: BilingualText?
         var startedAt: Int64
         var nodesDone: Int
         var nodesTotal: Int
-        /// `12 min left`.
+        /// The remaining time, such as `12 min left`.
         var timeLeft: BilingualText?
-        /// The command that somebody may need next.
+        /// The command that the user may need next.
         var next: String?
 
         private enum CodingKeys: String, CodingKey {
@@ -35,22 +35,22 @@ struct DashboardState: Hashable, Sendable {
     struct Node: Hashable, Sendable, Encodable {
         var node: String
         var wave: Int
-        /// As `evenkeel status --output json` has it.
+        /// The node's phase, as in `evenkeel status --output json`.
         var phase: String
-        /// As its screen has it.
+        /// The label of the phase.
         var state: BilingualText
         var since: Int64?
-        /// What happens on it, or what it waits for.
+        /// The node's current activity, or the condition that it waits for.
         var text: BilingualText
         var bars: [PhaseBar]
     }
 
-    /// A part of a node's time out of service.
+    /// One maintenance phase of a node, drawn as a bar.
     struct PhaseBar: Hashable, Sendable, Encodable {
-        /// `drain`, `service`, `reboot`, `verify`, `return` or `recovery`.
+        /// The phase that the bar shows: `drain`, `service` (the playbook), `reboot`, `verify`, `return` or `recovery`.
         var part: String
         var from: Int64
-        /// Nil while it goes on.
+        /// The end of the phase, in milliseconds since 1970. Nil while the phase is in progress.
         var to: Int64?
     }
 
@@ -58,9 +58,9 @@ struct DashboardState: Hashable, Sendable {
         var name: String
         var ready: Int
         var wanted: Int
-        /// What its budgets keep at least; nil without one.
+        /// The minimum number of ready pods that the workload's PDBs require. Nil without a PDB.
         var minReady: Int?
-        /// False where nobody can look just now.
+        /// False if the workload cannot be observed at the moment.
         var isObserved: Bool
 
         private enum CodingKeys: String, CodingKey {
@@ -71,7 +71,7 @@ struct DashboardState: Hashable, Sendable {
     }
 
     struct LogLine: Hashable, Sendable, Encodable {
-        /// Counts from 1 over the whole run.
+        /// The line number, counted from 1 over the whole run.
         var number: Int
         var at: Int64
         var text: BilingualText
@@ -84,20 +84,21 @@ struct DashboardState: Hashable, Sendable {
     var log: [LogLine]
 }
 
-/// What is new on a board: all of it for a page that has just been opened, else what differs from what it shows.
+/// An update of the dashboard: the full state for a newly opened page, otherwise only the changes.
 struct DashboardUpdate: Hashable, Sendable, Encodable {
-    /// What the page shows so far is void.
+    /// True if the page must discard its previous state.
     var isFullState: Bool
-    /// The moment of the state, so that a page can go by the clock of the machine that tells it.
+    /// The server's current time, so that the page can correct for clock skew.
     var now: Int64
     var head: DashboardState.RunHeader?
     var nodes: [DashboardState.Node]
     var workloads: [DashboardState.Workload]
     var log: [DashboardState.LogLine]
 
-    /// Nil where nothing is new.
+    /// Returns nil if nothing has changed.
     init?(to state: DashboardState, from shown: DashboardState?, now: Int64) {
-        // Nodes and workloads only ever come on top within a run.
+        // Within one run, nodes and workloads are never removed, so it is enough to send the changes. If the page still
+        // shows another run, send the full state.
         let shown = shown?.head.run == state.head.run ? shown : nil
         isFullState = shown == nil
         self.now = now
@@ -110,7 +111,7 @@ struct DashboardUpdate: Hashable, Sendable, Encodable {
     }
 
     private static func changed<Entry: Hashable>(_ entries: [Entry], _ shown: [Entry]) -> [Entry] {
-        // As a rule they stand in the same order.
+        // Fast path: the entries are usually in the same order.
         if entries.count == shown.count { return zip(entries, shown).filter { $0 != $1 }.map(\.0) }
         let known = Set(shown)
         return entries.filter { !known.contains($0) }

@@ -76,7 +76,8 @@ struct DemoCommand: AsyncParsableCommand {
                 try folder.write(try await server.kubeconfig(), to: "kubeconfig")
                 try folder.writeSettings(port: sshd.port)
                 group.addTask { try await walkthrough.run() }
-                // The tour, unless something that it needs ends before.
+                // Wait for the first task to end. Normally the demo's walkthrough ends first, unless a server fails or
+                // a signal arrives.
                 try await group.next()
             }
         }
@@ -87,7 +88,8 @@ struct DemoCommand: AsyncParsableCommand {
         return (pace.map { ["--pace", $0.rawValue] } ?? []) + volume
     }
 
-    /// An interrupted demo leaves a run whose cluster is gone: it cannot be resumed, and would keep a new one from starting.
+    /// Throws if the folder holds an unfinished run. An interrupted demo leaves such a run, which cannot be resumed and
+    /// would block a new one.
     private static func requireNoUnfinishedRun(in record: String) async throws {
         guard let journal = tryOrLog({ try JournalLocation(state: record).journal() }),
             let last = try await journal.runs().first
@@ -102,7 +104,7 @@ struct DemoCommand: AsyncParsableCommand {
         )
     }
 
-    /// Ends the demo as a failure would, so that nothing is left behind.
+    /// Waits for a termination signal and then throws, so that the demo cleans up as after a failure.
     static func throwOnSignal(keeping record: String?) async throws {
         for await _ in await UnixSignalsSequence(trapping: terminationSignals) {
             let left = record.map { "the simulated cluster is gone, and only the record in \($0) is left" }
@@ -111,10 +113,10 @@ struct DemoCommand: AsyncParsableCommand {
     }
 }
 
-/// The commands that a person would type, and what they answer.
+/// Runs the demo's commands (plan, run, report) as a user would type them, and shows their output.
 struct DemoWalkthrough: Sendable {
     let folder: DemoFolder
-    /// The folder that the run's record is kept in; nil if it goes with the demo.
+    /// The folder in which the run's journal is kept. Nil if it is deleted with the demo.
     let stateFolder: String?
     let runOptions: [String]
 

@@ -1,7 +1,8 @@
 import Foundation
 import Simulation
 
-/// Reboots the hosts of a Docker Swarm one after another: real engines and real SSH, on this machine alone.
+/// A demo that reboots the hosts of a Docker Swarm one after another. It uses real Docker engines and real SSH, all on
+/// the local computer.
 struct SwarmDemo {
     let runOptions: [String]
 

@@ -2,7 +2,7 @@ import BackendAPI
 import ClusterModel
 import NodeAccess
 
-/// Disks, clocks, certificates and etcd, as the machines tell of them.
+/// Checks the disks, clocks, certificates and etcd members that the nodes report over SSH.
 extension ClusterDiagnosis {
     mutating func addMachineFindings(from machines: MachineHealthReport, _ now: Instant) {
         if !machines.facts.isEmpty { notes.append("\(Self.count(machines.facts.count, "machine")) looked at over SSH") }
@@ -18,7 +18,7 @@ extension ClusterDiagnosis {
         sort()
     }
 
-    /// The kubelet's own limits: below 15 % it removes images, and below 10 % it evicts pods.
+    /// Uses the kubelet's default thresholds: it removes images below 15 % free space, and evicts pods below 10 %.
     private mutating func checkDisks(_ node: String, _ facts: NodeFacts) {
         for disk in facts.disks where disk.totalBytes > 0 {
             let percent = disk.freeBytes * 100 / disk.totalBytes
@@ -40,7 +40,8 @@ extension ClusterDiagnosis {
     }
 
     private mutating func checkClock(_ node: String, _ facts: NodeFacts) {
-        // What the way there and back may have added is no skew.
+        // The network round trip makes the measured clock skew uncertain. Subtract this uncertainty, so that only a
+        // certain skew is reported.
         let skewMilliseconds = abs(facts.clockSkewMilliseconds) - facts.clockUncertaintyMilliseconds
         guard skewMilliseconds > 1000 else { return }
         let direction = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"
@@ -64,7 +65,7 @@ extension ClusterDiagnosis {
 
     // MARK: etcd
 
-    /// etcd's own limit where none is given: 2 GiB, and it takes no more writes.
+    /// The default quota of etcd is 2 GiB. Above it, etcd accepts no more writes.
     private static let defaultEtcdQuota: Int64 = 2 << 30
 
     private mutating func checkEtcd(_ reports: [(node: String, report: EtcdStatusReport)]) {

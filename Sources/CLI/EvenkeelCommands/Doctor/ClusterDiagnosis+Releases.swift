@@ -3,26 +3,28 @@ import ClusterModel
 import KubernetesReleases
 import Planning
 
-/// What has to change before the cluster can be upgraded.
+/// Checks what must change before the cluster can be upgraded.
 extension ClusterDiagnosis {
     /// How ready a cluster is for a release of Kubernetes.
     struct ReleaseReadiness: Encodable, Hashable {
-        /// As `1.36`.
+        /// The minor version, such as `1.36`.
         var version: String
-        /// How many things have to change first.
+        /// The number of changes that are needed before the upgrade.
         var missing: Int
-        /// False if a check could not be made, so that more may be missing.
+        /// False if a check could not run, so more changes may be needed.
         var fullyChecked: Bool
     }
 
-    /// How many minors ahead it looks.
+    /// The number of upcoming minor versions to check.
     private static let minorsToCheck = 2
 
-    /// What is an obstacle to `plan upgrade` for the next minor is broken here, unless it is waived. The rest is a warning.
+    /// Reports what must change before upgrades to the next minor versions. A problem is reported as broken if it
+    /// blocks `plan upgrade` to the next minor version, and the user has not accepted it. Other problems are warnings.
     ///
     /// - Parameters:
-    ///   - report: its deprecated APIs have findings of their own, and count as missing here.
-    ///   - waivers: those that hold now.
+    ///   - report: the health report. Its deprecated APIs are reported elsewhere, but are included in the number of
+    ///     needed changes.
+    ///   - waivers: the findings that the user has accepted, without expired ones.
     mutating func checkNextReleases(_ cluster: Cluster, _ report: HealthReport, waivers: [Waiver]) {
         guard system == "Kubernetes", let server = cluster.currentVersion, server.major == 1 else { return }
         let servers = cluster.controlPlane.servers.keys.sorted()
@@ -35,7 +37,8 @@ extension ClusterDiagnosis {
             let isNext = minor == server.minor + 1
             var missing = report.deprecated.count { Version($0.removedIn)?.minor == minor }
             if isNext, EmulationFlags(in: cluster) != nil { missing += 1 }
-            // Concerns of objects keep the API servers back.
+            // A problem with an API object belongs to no single node. Attribute it to the API server nodes, whose
+            // upgrade it would block.
             var found = check.objectIssues(from: minor - 1, kubelets: minor - 1, to: minor)
                 .map { UpgradeIssueWithNodes(concern: $0, nodes: servers) }
             for node in cluster.nodes where !node.isVirtual {
@@ -71,7 +74,7 @@ extension ClusterDiagnosis {
         notes.append(readinessText)
     }
 
-    /// A concern, and the nodes that it would keep out of a plan.
+    /// A problem for an upgrade, and the nodes whose upgrade it would block.
     private struct UpgradeIssueWithNodes {
         var concern: UpgradeIssue
         var nodes: [String]
@@ -83,7 +86,8 @@ extension ClusterDiagnosis {
         }
     }
 
-    /// - Parameter same: concerns of one fact, at least one.
+    /// - Parameter concernsOfFact: one or more upgrade problems that are caused by the same change in a Kubernetes
+    ///   release.
     private static func entry(
         for concernsOfFact: [UpgradeIssueWithNodes],
         _ check: ReleaseCheck,
@@ -110,7 +114,9 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// The flag belongs to an open trial. After any other upgrade it keeps the cluster at the old minor unnoticed.
+    /// Reports the `--emulated-version` flag. It is expected during a trial upgrade, which keeps the old behavior so
+    /// that a rollback is possible. After any other upgrade, the flag silently keeps the cluster at the old minor
+    /// version.
     mutating func checkEmulatedVersion(_ cluster: Cluster) {
         guard let flags = EmulationFlags(in: cluster) else { return }
         guard let emulated = cluster.emulatedVersion else {
@@ -130,7 +136,7 @@ extension ClusterDiagnosis {
         )
     }
 
-    /// As `ready for 1.36; 2 things have to change before 1.37`.
+    /// For example `ready for 1.36; 2 things have to change before 1.37`.
     private var readinessText: String {
         nextReleases.map { release in
             guard release.missing == 0 else {

@@ -2,7 +2,7 @@ import BackendAPI
 import ClusterModel
 import Planning
 
-/// What is wrong with a cluster, the worst first.
+/// The result of `evenkeel doctor`: the problems of a cluster, the most severe first.
 struct ClusterDiagnosis: Encodable {
     typealias Severity = HealthProblem.Severity
 
@@ -16,18 +16,18 @@ struct ClusterDiagnosis: Encodable {
 
     var apiVersion = "evenkeel/v1"
     var kind = "Diagnosis"
-    /// The orchestrator.
+    /// The orchestrator's name.
     var system: String
     var version: String?
     var nodes: Int
     var pods: Int
     var checksPassed: Int
-    /// What was looked at beside the API, a line each.
+    /// Summary lines about additional checks, such as those over SSH.
     var notes: [String] = []
-    /// The next releases of Kubernetes; empty for another orchestrator.
+    /// The readiness for the next Kubernetes releases. Empty for other orchestrators.
     var nextReleases: [ReleaseReadiness] = []
     private(set) var findings: [Entry] = []
-    /// What the readers call things.
+    /// The orchestrator's wording, such as "pod" or "task".
     private let terms: OrchestratorWording
 
     private enum CodingKeys: CodingKey {
@@ -36,7 +36,8 @@ struct ClusterDiagnosis: Encodable {
 
     /// - Parameters:
     ///   - system: the orchestrator's name.
-    ///   - waivers: those of the settings. An obstacle to the next upgrade that they accept is only a warning.
+    ///   - waivers: the findings that the user has accepted in the settings. An accepted finding is only a warning,
+    ///     even if it would block the next upgrade.
     init(
         of cluster: Cluster,
         in system: String = "Kubernetes",
@@ -70,7 +71,7 @@ struct ClusterDiagnosis: Encodable {
         sort()
     }
 
-    /// The worst first, each severity in the order of the looks.
+    /// Sorts the findings by severity, the most severe first. Findings of equal severity keep their order.
     mutating func sort() {
         findings = findings.enumerated().sorted { ($0.element.severity, $0.offset) < ($1.element.severity, $1.offset) }
             .map(\.element)
@@ -143,7 +144,8 @@ struct ClusterDiagnosis: Encodable {
     }
 
     private mutating func checkDeprecatedAPIs(_ report: HealthReport, _ version: Version?) {
-        // One without a date, such as v1 Endpoints, has users in every cluster: Kubernetes' own controllers.
+        // Skip deprecated APIs whose removal is not planned, such as v1 Endpoints. Kubernetes' own controllers use them
+        // in every cluster.
         for api in report.deprecated {
             guard let removal = Version(api.removedIn) else { continue }
             let next = version.map { Version(major: $0.major, minor: $0.minor + 1) }
@@ -180,7 +182,7 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// What speaks for a node.
+    /// The name of the node agent in messages: "kubelet" or "engine".
     private var nodeAgentName: String { system == "Kubernetes" ? "kubelet" : "engine" }
 
     private mutating func checkNodes(_ report: HealthReport) {
@@ -199,7 +201,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Whoever took the machine for off may have been stopped before the taint was removed.
+    /// Finds Ready nodes that still have the out-of-service taint. The command that added the taint may have been
+    /// stopped before it could remove the taint.
     private mutating func checkOutOfServiceTaints(_ cluster: Cluster) {
         for node in cluster.nodes where node.ready && node.isOutOfService {
             add(
@@ -213,7 +216,7 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// One that somebody has forgotten keeps new pods away for good.
+    /// Reports cordoned nodes. A forgotten cordon keeps new pods away forever.
     private mutating func checkCordons(_ cluster: Cluster) {
         for node in cluster.nodes where node.unschedulable {
             let owner = node.cordonOwner
@@ -253,7 +256,8 @@ struct ClusterDiagnosis: Encodable {
         }
     }
 
-    /// Budgets are judged as the planner judges them; and where it finds no node that could leave, each of its reasons counts.
+    /// Checks the PDBs by planning a maintenance of all nodes, without running it. If no node can be drained at all,
+    /// also reports every other finding that blocks a node.
     private mutating func checkDisruptionBudgets(_ cluster: Cluster, _ now: Instant) {
         let rules: [Finding.Rule] = [.impossibleBudget, .twoBudgets, .uncountedBudget, .unhealthyPods, .emptyBudget]
         let planner = Planner(
@@ -267,10 +271,11 @@ struct ClusterDiagnosis: Encodable {
         for finding in plan.findings
         where rules.contains(finding.rule) || plan.waves.isEmpty && finding.blocksNode {
             let subject = finding.budget.map { "\($0)" } ?? finding.pod.map { "\($0)" } ?? finding.node ?? ""
-            // The tasks of one service mostly stay for one reason.
+            // Report each workload once, because its pods or tasks are usually blocked for the same reason.
             let cause = rules.contains(finding.rule) ? subject : finding.workload.map { "\($0)" } ?? finding.fix
             guard seen.insert("\(finding.rule.rawValue) \(cause)").inserted else { continue }
-            // A cluster may serve well whose nodes cannot leave.
+            // Report a finding as broken only if it is a PDB that blocks a drain. Other findings are warnings, because
+            // a cluster can work well even if its nodes cannot be drained.
             let isBroken = rules.contains(finding.rule) && finding.severity == .obstacle
             add(finding.rule.rawValue, isBroken ? .broken : .warning, subject, finding.message, finding.fix)
         }

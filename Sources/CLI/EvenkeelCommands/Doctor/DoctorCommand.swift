@@ -63,7 +63,7 @@ struct DoctorCommand: AsyncParsableCommand {
         }
     }
 
-    /// What is broken in red, and warnings in yellow.
+    /// Colors the severity labels: BROKEN in red, WARNING in yellow and NOTE dimmed.
     static func colored(_ text: String, color: Bool) -> String {
         let styles: [(String, TextStyle)] = [("  BROKEN  ", .bad), ("  WARNING  ", .warning), ("  NOTE  ", .dim)]
         return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in

@@ -2,7 +2,8 @@ import BackendAPI
 import ClusterModel
 
 extension HealthSource {
-    /// What only an upgrade needs to know. A plan can do without a part of it, and then says which check it has not made.
+    /// Collects the data that only the checks before an upgrade need. If some data cannot be read, the plan lists the
+    /// checks that were skipped for that reason.
     func upgradeEvidence() async throws -> PreUpgradeClusterFacts {
         var evidence = try await configuration()
         do {

@@ -2,14 +2,14 @@ import ClusterModel
 import Execution
 import NodeAccess
 
-/// What the machines behind the nodes say, looked at over SSH.
+/// The health data that is collected from the nodes' machines over SSH.
 struct MachineHealthReport: Sendable {
     var facts: [String: NodeFacts]
-    /// By the control-plane node that the member runs on.
+    /// The status of each etcd member, by the name of its node.
     var etcd: [String: EtcdStatusReport]
-    /// What matters only when the machines get another version of Kubernetes.
+    /// The configuration that only the upgrade checks need.
     private(set) var evidence = PreUpgradeNodeConfigs()
-    /// What could not be looked at, and why.
+    /// One line for each check that could not run, with the reason.
     var failedChecks: [String]
 
     init(facts: [String: NodeFacts] = [:], etcd: [String: EtcdStatusReport] = [:], failedChecks: [String] = []) {
@@ -18,7 +18,8 @@ struct MachineHealthReport: Sendable {
         self.failedChecks = failedChecks
     }
 
-    /// Asks every node for its facts, and some of them for their etcd.
+    /// Reads facts such as disk space and clock skew from every node, and the etcd status from the nodes that may run
+    /// an etcd member.
     static func read(_ runner: ParallelNodeRunner, of cluster: Cluster) async throws -> MachineHealthReport {
         let members = cluster.datastore == Cluster.etcd ? Set(cluster.controlPlane.members.keys) : []
         let etcdNodes = members.union(cluster.possibleEtcdMembers)

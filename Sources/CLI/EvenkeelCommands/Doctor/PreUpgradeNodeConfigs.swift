@@ -3,11 +3,11 @@ import Execution
 import KubernetesReleases
 import NodeAccess
 
-/// What the machines tell of themselves that matters only when their version changes.
+/// Configuration that is read from the nodes over SSH, and that only the upgrade checks need.
 struct PreUpgradeNodeConfigs: Sendable {
     private(set) var evidence = PreUpgradeClusterFacts()
 
-    /// Asks every node how its kubelet is set up, and control-plane nodes for the files of their programs.
+    /// Reads the kubelet configuration of every node, and the component files of the control-plane nodes.
     static func read(_ runner: ParallelNodeRunner) async throws -> PreUpgradeNodeConfigs {
         let answers = await runner.runOnEach { shell, target in
             try await shell.componentFiles(of: target, timeout: runner.timeout)
@@ -41,7 +41,8 @@ struct PreUpgradeNodeConfigs: Sendable {
         for file in files.files {
             arguments += ComponentConfigParser.arguments(in: file.text, on: node, source: file.path)
         }
-        // The command line repeats what stands in a file, and the file says where to change it.
+        // An argument may be found both in a configuration file and on the command line. Keep the entry from the file,
+        // because it shows the user where to make a change.
         var seen: Set<[String]> = []
         evidence.arguments += (arguments.filter { $0.source != nil } + arguments.filter { $0.source == nil }).filter {
             seen.insert([$0.component, $0.name, $0.value]).inserted

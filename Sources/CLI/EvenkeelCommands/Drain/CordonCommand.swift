@@ -77,7 +77,8 @@ struct UncordonCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    /// Nil for a cordon without an owner, which scripts may still call `nobody`.
+    /// Only nodes that this run or user has cordoned are uncordoned. Nil selects nodes that were cordoned without
+    /// Evenkeel; the user writes `none` for that, or the older `nobody`.
     private var cordonOwner: String? { ["none", "nobody"].contains(owner) ? nil : owner ?? CurrentUser.name }
 
     func run() async throws {

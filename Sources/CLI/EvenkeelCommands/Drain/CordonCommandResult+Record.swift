@@ -8,9 +8,10 @@ import Storage
 import Support
 
 extension CordonCommandResult {
-    /// Records the nodes that were cordoned by hand: `status` names them, and reports count them as out of service.
+    /// Records the nodes that were cordoned manually, so that `status` lists them and reports count them as out of
+    /// service.
     ///
-    /// - Parameter state: the folder that was named for the record.
+    /// - Parameter state: the state folder that the user has named, if any.
     func recordCordons(on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
             let name = await ClusterName(of: backend, settings)
@@ -41,12 +42,12 @@ extension CordonCommandResult {
         } catch { Console.printNote("evenkeel: no record says that the nodes are cordoned: \(error)") }
     }
 
-    /// Writes down that somebody has given back nodes that a run, which is over, had left cordoned. A run that can go on
-    /// looks for itself how its nodes are.
+    /// Records that a user has uncordoned nodes that a finished or aborted run, or a manual drain, had left cordoned.
+    /// Nothing is recorded for a run that can still be resumed, because such a run checks its nodes itself.
     ///
     /// - Parameters:
-    ///   - run: whose cordons were undone: a run's, or a person's after a drain without a plan.
-    ///   - state: the folder that was named for the record.
+    ///   - run: who had cordoned the nodes: a run's ID, or a user's name after a manual drain.
+    ///   - state: the state folder that the user has named, if any.
     func recordUncordons(in run: String, on backend: any ClusterBackend, _ settings: Settings, state: String?) async {
         do {
             let file = try StateFolder.file(state: state, cluster: await ClusterName(of: backend, settings))

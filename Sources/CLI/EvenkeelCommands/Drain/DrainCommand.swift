@@ -107,7 +107,7 @@ struct DrainCommand: AsyncParsableCommand {
         }
     }
 
-    /// A node whose machine is off.
+    /// Drains a node whose machine is powered off.
     private func drainPoweredOffNode(_ settings: Settings) async throws {
         let access = try SSHAccessResolver(settings, site)
         let drain = ManualPoweredOffDrain(of: node, off.proof, deletesNode: deleteNode, access)

@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Planning
 
-/// What the operator allows for one node.
+/// Command-line options for the drain of one node: its timeout and policy.
 struct DrainOptions: ParsableArguments {
     @Option(
         help:
@@ -14,7 +14,8 @@ struct DrainOptions: ParsableArguments {
 
     @OptionGroup var allowed: PolicyOptions<DrainFlagScope>
 
-    /// Limits on how many nodes are out together are a campaign's: who drains a node by name has chosen.
+    /// Returns the policy for a manual drain. The limits on how many nodes may be down at once are not applied, because
+    /// the user has chosen this node explicitly.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         var policy = try allowed.policy(over: settings, file: file, at: now)
         policy.maxOut = .percent(100)

@@ -3,20 +3,21 @@ import ClusterModel
 import Execution
 import Support
 
-/// Cordons by hand, each with the name of who made it.
+/// Cordons and uncordons nodes outside a run. An annotation on each cordoned node names the user who cordoned it.
 struct ManualCordon {
     private let backend: any ClusterBackend
     private let dryRun: Bool
     private let steps: RunningStepCheck?
 
     /// - Parameters:
-    ///   - dryRun: says what would happen, and changes nothing.
-    ///   - steps: asks machines of a run whether its step is still at work there; nil asks none.
+    ///   - dryRun: if true, only reports what would happen.
+    ///   - steps: checks, before an uncordon, whether a playbook step is still executing on the node. Nil skips this
+    ///     check.
     init(_ backend: any ClusterBackend, dryRun: Bool, steps: RunningStepCheck? = nil) {
         (self.backend, self.dryRun, self.steps) = (backend, dryRun, steps)
     }
 
-    /// Keeps the scheduler from the nodes.
+    /// Cordons the nodes.
     func cordon(_ names: [String]) async throws -> CordonCommandResult {
         if let reason = backend.cordonUnsupportedReason { throw UserError(reason) }
         return CordonCommandResult(
@@ -25,20 +26,22 @@ struct ManualCordon {
         )
     }
 
-    /// Gives nodes back to the scheduler.
+    /// Uncordons the nodes.
     ///
-    /// - Parameter owner: whose cordon is undone; nil for one that names nobody.
+    /// - Parameter owner: only nodes that this run or user has cordoned are uncordoned. Nil selects nodes that were
+    ///   cordoned without Evenkeel.
     func uncordon(_ names: [String], of owner: String?) async throws -> CordonCommandResult {
         let nodes = try await change(names, for: "uncordon") {
             try await uncordon($0, $1, of: owner)
         } settle: {
-            // Without a run nobody else sees to what comes back.
+            // Wait until the uncordoned nodes accept pods again. Normally a run waits for that, but this command works
+            // outside a run.
             try await backend.waitForReturningNodes()
         }
         return CordonCommandResult(kind: "Uncordon", nodes: nodes)
     }
 
-    /// All nodes are known before the first one is touched.
+    /// Applies `body` to each node. All names are checked before the first node is changed.
     private func change(
         _ names: [String],
         for purpose: String,
@@ -97,20 +100,25 @@ struct ManualCordon {
             return try await removeStaleAnnotations(of: previousOwner, from: name, node, wanted)
         }
         let outcome = try await backend.uncordon(node: name, cordonedBy: wanted)
-        // What a drain had it show; some may do the one and not the other.
+        // Also remove the node conditions that a drain has set. Ignore errors: the user may lack the permission to
+        // change node conditions.
         if case .uncordoned = outcome, node?.hasMaintenanceConditions == true {
             await tryOrLog { try await backend.eventRecorder?.setConditions([], on: name) }
         }
         return try await removeOutOfServiceTaint(on: node, of: wanted, after: state(name, outcome))
     }
 
-    /// Who left a name on a node that somebody else has uncordoned; nil where another owner was asked for.
+    /// Detects a leftover `evenkeel.io/cordoned-by` annotation: Evenkeel cordoned the node, and another tool has
+    /// uncordoned it. Returns the run or user that the annotation names. Nil if there is no such leftover, or if
+    /// `wanted` is neither that name nor the current user.
     private func staleOwner(of node: Node?, _ wanted: String?) -> String? {
         guard let node, !node.unschedulable, let owner = node.cordonOwner else { return nil }
         return [owner, CurrentUser.name].contains(wanted) ? owner : nil
     }
 
-    /// They would keep autoscalers from the node, and claim the next cordon for their owner.
+    /// Removes Evenkeel's leftover annotations from a node that another tool has uncordoned. The annotations would keep
+    /// autoscalers from removing the node. They would also make the node's next cordon look like one by the earlier run
+    /// or user.
     private func removeStaleAnnotations(
         of owner: String,
         from name: String,
@@ -146,7 +154,8 @@ struct ManualCordon {
         return result
     }
 
-    /// A killed drain leaves the taint behind by which the cluster takes the machine for off: no ordinary pod runs there.
+    /// Removes the out-of-service taint, which remains if the drain of a powered-off node was killed halfway. No
+    /// regular pod runs on a node with this taint.
     private func removeOutOfServiceTaint(
         on node: Node?,
         of wanted: String?,
@@ -187,35 +196,35 @@ struct ManualCordon {
     }
 }
 
-/// What came of some nodes.
+/// The result of a cordon or uncordon command for all its nodes.
 struct CordonCommandResult: Encodable, Sendable {
     let apiVersion = "evenkeel/v1"
     let kind: String
     let nodes: [NodeCordonResult]
 
-    /// A line for each.
+    /// One line for each node.
     var text: String { nodes.map { "\($0.node) \($0.outcome)" }.joined(separator: "\n") }
 
-    /// Those that were to be given back and are not.
+    /// The nodes that stay cordoned, because a different run, user or tool has cordoned them.
     var stillCordoned: [String] { nodes.filter { $0.isStillCordoned == true }.map(\.node) }
 
-    /// Those on whose machines a step is still at work.
+    /// The nodes on which a playbook step is still executing.
     var busy: [String] { nodes.filter { $0.isBusy == true }.map(\.node) }
 
-    /// Those that are uncordoned, and that still count as off.
+    /// The nodes that are uncordoned, but still have the out-of-service taint.
     var stillOutOfService: [String] { nodes.filter { $0.isStillOutOfService == true }.map(\.node) }
 }
 
-/// What came of a node.
+/// The result of a cordon or uncordon command for one node.
 struct NodeCordonResult: Encodable, Sendable {
     var node: String
     var changed: Bool
     var outcome: String
-    /// Was to be given back and is not.
+    /// True if the node stays cordoned, because a different run, user or tool has cordoned it.
     var isStillCordoned: Bool?
-    /// A taint still keeps ordinary pods away from it.
+    /// True if the out-of-service taint still keeps regular pods away from the node.
     var isStillOutOfService: Bool?
-    /// A script is at work on its machine.
+    /// True if the script of a playbook step is still executing on the node.
     var isBusy: Bool?
 
     private enum CodingKeys: String, CodingKey {

@@ -8,12 +8,12 @@ import Rollout
 import Storage
 import Support
 
-/// Empties one node by hand, outside any campaign.
+/// Drains one node without a plan, for `evenkeel drain`.
 struct ManualDrain: Sendable {
-    /// What a drain came to.
+    /// The outcome of a manual drain.
     enum Outcome: Sendable {
         case drained(DrainResult)
-        /// Nothing was done.
+        /// A problem prevents the drain, and nothing was changed. The value describes the problem.
         case blocked(DrainForecast)
     }
 
@@ -22,13 +22,13 @@ struct ManualDrain: Sendable {
     private let timeouts: TimeoutSettings
     private let timeout: Duration
 
-    /// - Parameter limit: how long the pods may take; nil for what the settings say.
+    /// - Parameter limit: the timeout of the drain; nil for the one from the settings.
     init(of node: String, _ policy: MaintenancePolicy, _ timeouts: TimeoutSettings, timeout: Duration?) {
         (self.node, self.policy, self.timeouts) = (node, policy, timeouts)
         self.timeout = timeout ?? timeouts.drain
     }
 
-    /// What would happen, pod by pod.
+    /// Predicts what the drain would do with each pod.
     func forecast(on cluster: Cluster) throws -> DrainForecast {
         DrainForecast(try plan(on: cluster), for: node, in: cluster)
     }
@@ -48,8 +48,8 @@ struct ManualDrain: Sendable {
         return planner.plan()
     }
 
-    /// - Parameter state: the folder that it is recorded in; nil for the cluster's own.
-    /// - Throws: ``Terminal/CommandFailure`` with its exit code where the drain was given up.
+    /// - Parameter state: the folder in which the drain is recorded; nil for the cluster's default folder.
+    /// - Throws: ``CommandError`` with its exit code if the drain halted or was interrupted.
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -109,7 +109,7 @@ struct ManualDrain: Sendable {
             try await notices.during { try await RunSignalHandler.run(run, SuggestedCommands()) { progress.note($0) } }
         }
         guard case .halted(let reason) = ending.conclusion else { return }
-        // Why pods that were told to end are still there.
+        // Add the reasons why evicted pods are still on the node.
         let why = ([reason] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
             "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
@@ -126,9 +126,9 @@ struct ManualDrain: Sendable {
 }
 
 extension SQLiteJournal {
-    /// The record of drains by hand.
+    /// Opens the journal of manual drains.
     ///
-    /// - Parameter state: the folder that was named for it.
+    /// - Parameter state: the state folder that the user has named, if any.
     static func open(drains state: String?, of cluster: ClusterName) throws -> SQLiteJournal {
         let file = try StateFolder.drains(state: state, cluster: cluster)
         let journal = try SQLiteJournal.open(path: file)
@@ -138,7 +138,7 @@ extension SQLiteJournal {
 }
 
 extension RunUpdate {
-    /// Says of a campaign what a drain does not have.
+    /// True for a progress update that only makes sense in a full run, not in a manual drain.
     fileprivate var isIrrelevantForDrain: Bool {
         switch self {
         case .event(.verified, _), .event(.retired, _), .event(.waveFinished, _), .event(.finished, _): true
@@ -148,6 +148,6 @@ extension RunUpdate {
 }
 
 extension Finding.Rule {
-    /// Whether waiting may remove the obstacle.
+    /// True if a problem of this kind may go away by itself, such as a PDB that allows no eviction at the moment.
     fileprivate var isTemporary: Bool { [.exhaustedBudget, .unhealthyPods, .uncountedBudget].contains(self) }
 }

@@ -6,22 +6,23 @@ import Rollout
 import Storage
 import Support
 
-/// Drains without a plan, as this machine has recorded them: somebody may have forgotten the cordon.
+/// Reads the drains that users started by hand on this computer, to find nodes that a user may have forgotten to
+/// uncordon.
 enum ManualDrainRecords {
-    /// A node that a person has drained, and that Evenkeel has not uncordoned since.
+    /// A node that a user has drained, and that Evenkeel has not uncordoned since.
     struct CordonedNode: Hashable, Sendable {
         var node: String
-        /// USER@HOST.
+        /// The user who drained or cordoned the node, as `USER@HOST`.
         var who: String
         var at: Instant
-        /// False where it was only cordoned.
+        /// False if the node was only cordoned.
         var wasDrained = true
     }
 
-    /// Older ones are forgotten for good.
+    /// The number of most recent drains that are read. Older ones are ignored.
     private static let maxRecords = 50
 
-    /// - Parameter journal: the file of the cluster's runs.
+    /// - Parameter journal: the path of the cluster's journal of runs.
     static func cordoned(beside journal: String) async -> [CordonedNode] {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file),
@@ -32,7 +33,7 @@ enum ManualDrainRecords {
         }
     }
 
-    /// Writes down that nodes are back.
+    /// Records that the nodes were uncordoned.
     static func recordUncordon(of nodes: [String], at now: Instant, beside journal: String) async throws {
         let file = StateFolder.drains(beside: journal)
         guard FileManager.default.fileExists(atPath: file) else { return }
@@ -42,7 +43,7 @@ enum ManualDrainRecords {
         }
     }
 
-    /// The latest drain of each node, where it has left the node cordoned.
+    /// Returns the latest drain of each node, if that drain has left the node cordoned.
     private static func openDrains(
         in drains: SQLiteJournal
     ) async -> [(node: String, record: RunRecord, wasDrained: Bool)] {

@@ -8,7 +8,7 @@ import Support
 import Synchronization
 import UnixSignals
 
-/// Empties a node by hand whose machine is off.
+/// Drains a node whose machine is powered off, outside a run.
 struct ManualPoweredOffDrain: Sendable {
     private let node: String
     private let claim: PowerOffProof
@@ -18,13 +18,13 @@ struct ManualPoweredOffDrain: Sendable {
     private static let purpose = "drain"
 
     /// - Parameters:
-    ///   - claim: how it is proven that the machine is off.
-    ///   - deletesNode: the Node object is deleted in the end.
+    ///   - claim: the evidence that the machine is off.
+    ///   - deletesNode: true to delete the Node object at the end.
     init(of node: String, _ claim: PowerOffProof, deletesNode: Bool, _ access: SSHAccessResolver) {
         (self.node, self.claim, self.deletesNode, self.access) = (node, claim, deletesNode, access)
     }
 
-    /// What would happen, in words.
+    /// Describes what the drain would do.
     func forecast(on backend: any ClusterBackend) async throws -> String {
         let (dead, proof, control) = try await prepare(on: backend)
         let pods = try await control.remainingResources(on: dead.name).pods.map { "\($0.id)" }
@@ -35,9 +35,9 @@ struct ManualPoweredOffDrain: Sendable {
     }
 
     /// - Parameters:
-    ///   - state: the folder that it is recorded in; nil for the cluster's own.
-    ///   - limit: how long it may take.
-    /// - Throws: ``Terminal/CommandFailure`` with its exit code where the drain was given up.
+    ///   - state: the folder in which the drain is recorded; nil for the cluster's default folder.
+    ///   - limit: the timeout of the drain.
+    /// - Throws: ``CommandError`` with its exit code if the drain timed out or was interrupted.
     func run(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -61,7 +61,7 @@ struct ManualPoweredOffDrain: Sendable {
         return try await backend.withLock(for: Self.purpose) { try await finish(drain, on: backend, limit) }
     }
 
-    /// - Throws: what stands against emptying the node; nothing has changed then.
+    /// - Throws: if the node cannot be drained. Nothing has changed in that case.
     private func prepare(
         on backend: any ClusterBackend
     ) async throws -> (dead: Node, proof: String, site: PoweredOffNodeCleaner) {
@@ -80,7 +80,8 @@ struct ManualPoweredOffDrain: Sendable {
         return (dead, proof, control)
     }
 
-    /// Keeps the lease while the node empties, and gives up after some time or at a signal.
+    /// Runs the drain, and meanwhile renews Evenkeel's Lease (its lock on the cluster). Stops at the timeout, or on a
+    /// signal.
     private func finish(
         _ drain: PoweredOffNodeDrain,
         on backend: any ClusterBackend,

@@ -7,25 +7,26 @@ import NodeAccess
 import SSH
 import Support
 
-/// What somebody says of a machine that is off, and how that is proven.
+/// The user's evidence that a node's machine is powered off: a confirmation, a check command, or both.
 struct PowerOffProof: Hashable, Sendable {
     private let confirmedNode: String?
     private let check: String?
-    /// Nil for what follows from whether the Node object is deleted.
+    /// True to remove the node's etcd member. If nil, the member is removed when the Node object is deleted.
     let removesEtcdMember: Bool?
 
     /// - Parameters:
-    ///   - confirmedNode: somebody gives his word for it.
-    ///   - check: a command that ends with 0 where the machine is off.
+    ///   - confirmedNode: the node that the user confirms to be powered off.
+    ///   - check: a command that exits with 0 if the machine is off.
     init(confirmedNode: String?, check: String?, removesEtcdMember: Bool?) {
         (self.confirmedNode, self.check, self.removesEtcdMember) = (confirmedNode, check, removesEtcdMember)
     }
 
-    /// The node is dead, and is to be emptied without its machine.
+    /// True if the user has given a confirmation or a check command. The node is then drained as powered off, without
+    /// help from its kubelet.
     var isProvided: Bool { confirmedNode != nil || check != nil }
 
-    /// - Returns: the proof in words.
-    /// - Throws: `Objection` where the machine is not proven off.
+    /// - Returns: a description of the evidence that the node's machine is powered off.
+    /// - Throws: `UserError` if the evidence does not show that the machine is off.
     func prove(_ node: Node, _ access: SSHAccessResolver) async throws -> String {
         if node.ready {
             throw UserError("\(node.name): its kubelet reports that it is Ready: the machine is not off")
@@ -47,8 +48,9 @@ struct PowerOffProof: Hashable, Sendable {
         return "by `\(command)`, and it does not answer over SSH"
     }
 
-    /// Only the silence of its own address proves anything: a refused connection, a wrong key or a refused login come from a
-    /// machine that runs, and a name that is not found or a jump host that fails say nothing of it.
+    /// Throws unless an SSH connection to the node's own address gets no response, as expected of a powered-off
+    /// machine. A refused connection, a wrong key or a refused login shows that the machine is still on. An unknown
+    /// host name or a failing jump host proves nothing.
     private func requireNoSSHResponse(of node: Node, _ access: SSHAccessResolver) async throws {
         var access = access
         let target = access.target(of: node)

@@ -4,20 +4,22 @@ import Execution
 import NodeAccess
 import Support
 
-/// A node whose machine is off, at a real site: the cluster's API, and etcd over SSH.
+/// Removes a powered-off node's pods and etcd member in a real cluster, through the cluster's API and over SSH.
 struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
-    /// What has to be done to etcd first; it bears no other failure while it counts a member that is gone.
+    /// The pending removal of the node's etcd member. A dead member still counts toward the quorum, so etcd may not
+    /// survive another failure until the member is removed.
     private var removal: EtcdMemberRemoval?
-    /// The machines of the other members.
+    /// Runs commands over SSH on the nodes of the other etcd members.
     private var members: ParallelNodeRunner?
-    /// The node to delete, on a cluster that cannot be told that its machine is off.
+    /// The UID of the Node object to delete. Set only if the cluster does not support the out-of-service taint;
+    /// deleting the Node then removes its pods.
     private var uidToDelete: String?
     private let control: any PoweredOffNodeAPI
 
     /// - Parameters:
-    ///   - node: nil where it is gone from the cluster.
-    ///   - proof: why its machine counts as off, in words.
-    /// - Throws: what stands against emptying the node; nothing has changed then.
+    ///   - node: nil if the node is no longer in the cluster.
+    ///   - proof: a description of the evidence that the node's machine is powered off.
+    /// - Throws: if the node cannot be drained. Nothing has changed in that case.
     init(
         _ node: Node?,
         proof: String,
@@ -49,7 +51,7 @@ struct PoweredOffNodeCleaner: DeadNodeCleanupOperations {
         self.members = members
     }
 
-    /// What would be done to etcd, for people.
+    /// Describes the planned removal of the node's etcd member. Nil if no member would be removed.
     var forecast: String? { removal?.text(isDone: false) }
 
     func removeMember(of node: String) async throws -> String? {

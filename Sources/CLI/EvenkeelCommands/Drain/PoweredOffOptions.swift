@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// How it is proven that a node's machine is off, and what follows from that.
+/// Command-line options that prove that a node's machine is powered off, and control the removal of its etcd member.
 struct PoweredOffOptions: ParsableArguments {
     @Option(
         name: .customLong("powered-off"),
@@ -27,7 +27,8 @@ struct PoweredOffOptions: ParsableArguments {
     )
     var removeEtcdMember: Bool?
 
-    /// The node is dead, and is to be emptied without its machine.
+    /// True if an option declares the node's machine powered off. The node's pods are then removed without waiting for
+    /// its kubelet.
     var isRequested: Bool { confirmOff != nil || offCheck != nil }
 
     func validate() throws {

@@ -2,15 +2,15 @@ import BackendAPI
 import ClusterModel
 import Support
 
-/// Gives a node by hand what people had given the one whose place it takes.
+/// Copies the user-set labels, taints and annotations of a node to its replacement node, outside a run.
 struct ReplacementNodeMetadataCopier {
     private let backend: any ClusterBackend
     private let dryRun: Bool
 
-    /// - Parameter dryRun: says what would happen, and changes nothing.
+    /// - Parameter dryRun: if true, only reports what would happen.
     init(_ backend: any ClusterBackend, dryRun: Bool) { (self.backend, self.dryRun) = (backend, dryRun) }
 
-    /// - Parameter old: the node that had them, in the cluster or deleted.
+    /// - Parameter old: the source node. It may already be deleted.
     func copyMetadata(from old: String, to node: String) async throws -> MetadataCopyResult {
         guard let register = backend.nodeReplacement else {
             throw UserError("\(backend.system) has no node metadata to copy")
@@ -24,7 +24,8 @@ struct ReplacementNodeMetadataCopier {
         return MetadataCopyResult(node: node, from: old, changed: !dryRun && !gained.isEmpty, added: gained)
     }
 
-    /// A taint may end what runs there, past every budget.
+    /// Refuses to copy `NoExecute` taints that pods on the node do not tolerate. Kubernetes would delete those pods,
+    /// ignoring all PDBs.
     private func refuseEvictingTaints(_ missing: CustomNodeMetadata, from node: String, in cluster: Cluster) throws {
         guard !missing.taints.isEmpty, let seen = cluster.node(node) else { return }
         var changed = cluster
@@ -38,17 +39,17 @@ struct ReplacementNodeMetadataCopier {
     }
 }
 
-/// What a node has got of another one.
+/// The result of copying metadata from one node to another.
 struct MetadataCopyResult: Encodable, Sendable {
     var apiVersion = "evenkeel/v1"
     var kind = "Inheritance"
     var node: String
     var from: String
     var changed: Bool
-    /// Each as `label pool=gpu`.
+    /// The added entries, for example `label pool=gpu`.
     var added: [String]
 
-    /// In one line.
+    /// Describes the result in one line.
     func text(dryRun: Bool) -> String {
         let old = from == node ? "it had before" : "\(from) had"
         if added.isEmpty { return "\(node) has all that \(old) already" }

@@ -6,21 +6,22 @@ import NIOPosix
 import NodeAccess
 import Support
 
-/// Looks whether a run's step is still at work on a machine whose node is to return to service.
+/// Checks whether a playbook step is still executing on a node. Used before the node is uncordoned.
 struct RunningStepCheck: Sendable {
     private let access: SSHAccessResolver
     private let become: SSHSettings.Become
     private let sudoPassword: String?
 
-    /// So long a machine may take to answer: it may be down, and the node is to go back all the same.
+    /// The timeout for the check over SSH. An unreachable node must not prevent the uncordon.
     private static let timeout: Duration = .seconds(10)
 
-    /// - Parameter sudoPassword: nil where sudo asks for none.
+    /// - Parameter sudoPassword: nil if sudo needs no password.
     init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?) {
         (self.access, self.become, self.sudoPassword) = (access, become, sudoPassword)
     }
 
-    /// - Returns: the script that runs there; nil where none does, or the machine cannot be asked, which a note says.
+    /// - Returns: the playbook script that is executing on the node. Nil if there is none, or if the check fails; a
+    ///   failure is printed.
     func script(on node: Node) async -> RunningScript? {
         var access = access
         let target = access.target(of: node)

@@ -45,7 +45,7 @@ struct ExecCommand: AsyncParsableCommand {
             }
             let input = try input()
             let fleet = try await hosts.fleet(site)
-            // As ssh does it, the words go to the user's shell there.
+            // As with `ssh`, the arguments are joined and passed to the user's shell on the node.
             let text = command.joined(separator: " ")
             let isText = output == .text
             let outcomes = try await fleet.eachWithProgress { machine in
@@ -73,7 +73,7 @@ struct ExecCommand: AsyncParsableCommand {
         return Array(data)
     }
 
-    /// Each line of output behind its node's name.
+    /// Prints a command's output and errors, each line prefixed with the node's name.
     private static func show(_ line: NodeCommandResult) {
         for text in (line.standardOutput ?? "").split(whereSeparator: \.isNewline) {
             Console.printResult("\(line.node): \(text)")

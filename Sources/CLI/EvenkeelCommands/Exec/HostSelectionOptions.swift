@@ -7,7 +7,8 @@ import NIOPosix
 import NodeAccess
 import Support
 
-/// On which machines, and how they are reached.
+/// Command-line options that select the nodes for `evenkeel exec` and `evenkeel facts`, and set concurrency and
+/// timeout.
 struct HostSelectionOptions: ParsableArguments {
     @Option(
         help: "A file with one address a line, in place of the cluster's nodes; - for standard input.",

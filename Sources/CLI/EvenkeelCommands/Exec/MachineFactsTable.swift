@@ -2,7 +2,7 @@ import ClusterModel
 import Execution
 import NodeAccess
 
-/// What is known of one machine.
+/// The facts collected from one node's machine, or the error that prevented collecting them.
 struct MachineFacts: Encodable, Sendable {
     var node: String
     var facts: NodeFacts?
@@ -18,13 +18,13 @@ struct MachineFacts: Encodable, Sendable {
     }
 }
 
-/// The facts as a table, a line for each machine.
+/// Renders the facts as a table, with one line for each machine.
 struct MachineFactsTable {
     let text: String
 
     private static let heads = ["NODE", "SYSTEM", "KERNEL", "KUBELET", "UP", "REBOOT", "FREE", "CLOCK", "CERTIFICATES"]
 
-    /// - Parameter now: certificates have so long left.
+    /// - Parameter now: the time from which certificate expiry is counted.
     init(_ lines: [MachineFacts], now: Instant) {
         let rows =
             [Self.heads]
@@ -37,7 +37,7 @@ struct MachineFactsTable {
     }
 
     private static func row(_ node: String, _ facts: NodeFacts, _ now: Instant) -> [String] {
-        // The fullest disk is the one that matters.
+        // Show only the disk with the least free space.
         let fullest = facts.disks.min { $0.freeBytes < $1.freeBytes }
         let disk = fullest.map { "\(gigabytes($0.freeBytes)) of \(gigabytes($0.totalBytes)) \($0.path)" }
         let first = facts.certificates.map(\.expires.milliseconds).min()

@@ -5,7 +5,7 @@ import Synchronization
 import UnixSignals
 
 extension ParallelNodeRunner {
-    /// As ``each(tell:_:)`` before a person's eyes: a terminal shows how many machines have ended, and Ctrl-C breaks off.
+    /// Runs `work` for every node's machine, and shows on the terminal how many have finished. Ctrl-C cancels the work.
     func eachWithProgress<Value: Sendable>(
         onOutcome: @escaping @Sendable (PerNodeResult<Value>) -> Void = { _ in },
         _ work: @escaping @Sendable (SSHNodeShell, NodeSSHTarget) async throws -> Value
@@ -43,9 +43,9 @@ extension ParallelNodeRunner {
 }
 
 extension Array {
-    /// Ends the command with its own exit code where Ctrl-C has broken work off.
+    /// Throws an error with the exit code for interruptions if Ctrl-C has cancelled any work.
     ///
-    /// - Parameter rest: what that means for the machines.
+    /// - Parameter consequence: a text that says what the interruption means for the nodes.
     func requireUninterrupted<Value>(_ consequence: String) throws where Element == PerNodeResult<Value> {
         let cancelled = count { if case .failure(is CancellationError) = $0.outcome { true } else { false } }
         guard cancelled > 0 else { return }

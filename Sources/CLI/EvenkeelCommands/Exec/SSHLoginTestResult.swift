@@ -4,17 +4,17 @@ import Execution
 import NodeAccess
 import SSH
 
-/// How the nodes let somebody in.
+/// The result of testing the SSH login and root access on all nodes.
 struct SSHLoginTestResult: Sendable {
-    /// As the options say it; nil for what `ssh NODE` takes.
+    /// The SSH user from the command-line options. Nil for the user that `ssh NODE` would choose.
     var user: String?
     var nodes = 0
-    /// Why a node could not be entered, or nobody becomes root there.
+    /// The nodes on which the login or root access failed, with the reason.
     var problems: [(node: String, reason: String)] = []
 
     /// Logs in to all nodes, and tries to become root there.
     ///
-    /// - Parameter user: who was named for it.
+    /// - Parameter user: the SSH user from the options.
     static func attempt(
         _ nodes: [Node],
         _ access: SSHAccessResolver,
@@ -23,7 +23,7 @@ struct SSHLoginTestResult: Sendable {
     ) async throws -> SSHLoginTestResult {
         var fleet = try await access.parallelRunner(nodes)
         fleet.options.usesSudo = become == .sudo
-        // A node that does not answer is told; nobody waits for it.
+        // Do not retry: a node that does not answer is only reported.
         fleet.options.retry.maxAttempts = 1
         let outcomes = try await fleet.eachWithProgress { shell, target in
             try await shell.checkConnection(target)

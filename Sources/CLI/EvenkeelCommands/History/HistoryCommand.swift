@@ -44,7 +44,7 @@ struct HistoryListCommand: AsyncParsableCommand {
                 var style = TextLayoutOptions.forTerminal(
                     since: histories.map(\.record.startedAt).min() ?? MonotonicWallClock().now
                 )
-                // A file has room for every column.
+                // If the output is a file, use a width that fits every column.
                 if Console.screenHeight == nil { style.width = 200 }
                 Console.printStyled(list.text(style))
             }

@@ -38,7 +38,7 @@ struct HistoryImportCommand: AsyncParsableCommand {
             let path = try StateFolder.file(state: state, cluster: ClusterName(""))
             var cluster: String?
             let text = try OptionalGzip.decompressed(data)
-            // Texts in it may have the other line ends of Unicode.
+            // Split only at LF and CRLF, because JSON strings may contain other Unicode line separators.
             let lines = String(decoding: text, as: UTF8.self).split { $0 == "\n" || $0 == "\r\n" }.lazy.map(String.init)
             let counts = try await HistoryTransfer.import(
                 lines,

@@ -4,7 +4,7 @@ import Planning
 import Reporting
 import Rollout
 
-/// What happened in one run, or to one node in it.
+/// The event log of one run, or of one node in it, as `evenkeel history show` prints it.
 struct RunEventLog: Encodable, Sendable {
     struct Entry: Encodable, Sendable {
         var at: String
@@ -20,11 +20,11 @@ struct RunEventLog: Encodable, Sendable {
     var state: RunHistory.State
     var reason: String?
     var waivers: [String]
-    /// How the node stands, of a node's story.
+    /// The node's current state. Nil if the log covers the whole run.
     var nodeState: String?
     var entries: [Entry]
 
-    /// - Parameter node: whose story it is; nil for the whole run.
+    /// - Parameter node: the node whose events are listed. Nil for the whole run.
     init(_ history: RunHistory, of node: String?) {
         entries = history.events.flatMap { entry -> [Entry] in
             guard node == nil || entry.event.concerns(node ?? "", in: history) else { return [] }
@@ -43,7 +43,7 @@ struct RunEventLog: Encodable, Sendable {
         nodeState = node.map { history.nodeStatusText.text(of: $0) }
     }
 
-    /// For people: a line for each event, with its time as the clocks of a zone show it.
+    /// Renders one line for each event, with its time in the clock's time zone.
     func text(_ clock: ZonedTimeFormatter) -> String {
         func time(_ text: String) -> String {
             Instant(text: text).map { "\(clock.dateAndTime($0).dropLast(5))\(clock.time($0))" } ?? text
@@ -65,7 +65,7 @@ struct RunEventLog: Encodable, Sendable {
 }
 
 extension RunEvent {
-    /// Whether it belongs to the node's story: its own, its wave's, and who took the run up or stopped it.
+    /// True if the event belongs in the node's log: events of the node, of its wave, and of the whole run.
     fileprivate func concerns(_ node: String, in history: RunHistory) -> Bool {
         if let subject = self.node { return subject == node }
         switch self {

@@ -3,7 +3,7 @@ import Planning
 import Reporting
 import Rollout
 
-/// All runs and drains that are recorded on this machine, the newest first.
+/// All runs and drains that are recorded on the computer that runs Evenkeel, the newest first.
 struct RunList {
     struct Entry: Encodable, Sendable {
         var run: String
@@ -16,7 +16,7 @@ struct RunList {
         var nodesDone: Int
         var nodesTotal: Int
         var lastEventAt: String?
-        /// `Upgrade to v1.36.2`
+        /// The run's title, such as `Upgrade to v1.36.2`.
         var title: String
     }
 
@@ -43,14 +43,14 @@ struct RunList {
         )
     }
 
-    /// Who gave the run up.
+    /// Returns "aborted by USER", or nil if the run was not aborted.
     private static func abortReason(of history: RunHistory) -> String? {
         history.events.reversed().lazy.compactMap {
             if case .aborting(let user) = $0.event { "aborted by \(user)" } else { nil }
         }.first
     }
 
-    /// A line for each.
+    /// Renders a table with one line for each run.
     func text(_ style: TextLayoutOptions) -> String {
         if entries.isEmpty { return "no runs" }
         var table = TextTable([

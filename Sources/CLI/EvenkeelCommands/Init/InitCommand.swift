@@ -57,7 +57,7 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    /// What was found, and the command that comes next.
+    /// Summarizes the cluster and the login test, and names the next command.
     private func summary(of cluster: Cluster, _ system: String, _ login: SSHLoginTestResult) -> String {
         let version = cluster.serverVersion.map { " \($0)" } ?? ""
         var lines = ["\(system)\(version), \(cluster.nodes.count.counted("node")). Settings are in \(output)."]
@@ -80,7 +80,7 @@ struct InitCommand: AsyncParsableCommand {
         }
     }
 
-    /// By the way that was asked for, or else by the first that opens most nodes.
+    /// Tests the SSH login on all nodes. If no user was given and every login fails, tries again as root.
     private func login(to nodes: [Node], _ settings: Settings) async throws -> SSHLoginTestResult {
         let first = try await SSHLoginTestResult.attempt(
             nodes,

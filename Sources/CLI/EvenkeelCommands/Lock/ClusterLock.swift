@@ -2,7 +2,7 @@ import BackendAPI
 import Support
 
 extension ClusterBackend {
-    /// Does `body` with the cluster's lease held, so that no campaign is at work meanwhile.
+    /// Runs `body` while holding Evenkeel's Lease (its lock on the cluster), so that no run is active at the same time.
     func withLock<Value>(for purpose: String, _ body: () async throws -> Value) async throws -> Value {
         let holder = ClusterLock.holder(for: purpose)
         if case .heldBy(let other, let renewed) = try await acquireLease(holder: holder, duration: .seconds(30)) {
@@ -23,7 +23,7 @@ extension ClusterBackend {
 }
 
 extension ClusterLock {
-    /// Under which name this process holds the lease.
+    /// Returns the holder name that this process writes into Evenkeel's Lease (its lock on the cluster).
     static func holder(for purpose: String) -> String {
         "\(purpose)-by-\(CurrentUser.name)-\(CurrentUser.processID)"
     }

@@ -4,20 +4,20 @@ import Config
 import RemoteAgent
 import Support
 
-/// Follows the cluster for machines that are dead, for `evenkeel maintain` and the agent alike.
+/// Watches the cluster for nodes whose machines are dead. Used by `evenkeel maintain` and `evenkeel agent`.
 struct DeadMachineMonitor {
     private let site: ClusterOptions
     private let live: any ScheduledMaintenanceContext
     private let tool: SubprocessDeadMachineActions
 
-    /// How often it looks for them, as long as the cluster changes at all.
+    /// The minimum time between two checks. A check happens only when the watch delivers an event.
     private static let checkInterval = Duration.seconds(30)
 
     init(_ site: ClusterOptions, _ program: AgentCommandRunner, _ live: any ScheduledMaintenanceContext) {
         (self.site, self.live, tool) = (site, live, SubprocessDeadMachineActions(program, live))
     }
 
-    /// Settings that cannot be read now, or a cluster that is away, are no reason to end.
+    /// Watches forever. If the settings are unreadable or the cluster is unreachable, logs the error and tries again.
     func watch() async throws {
         while true {
             do { try await check(once: false) } catch {
@@ -28,7 +28,7 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// Follows the cluster until that is away, or the settings have no `deadMachines`.
+    /// Checks for dead machines until the cluster is unreachable, or the settings no longer have `deadMachines`.
     func check(once: Bool) async throws {
         let settings = try live.settings()
         guard settings.deadMachines != nil else { return }
@@ -52,7 +52,8 @@ struct DeadMachineMonitor {
         }
     }
 
-    /// The first word is the run's own name, which stays when another process takes the run up.
+    /// Returns the ID of the run that holds Evenkeel's cluster lock. The ID is the first word of the holder name. It
+    /// stays the same if another computer takes the run over.
     private static func lockHolder(of backend: any ClusterBackend) async throws -> String? {
         guard let lock = try await backend.lock(), !lock.isExpired else { return nil }
         return String(lock.holder.prefix { $0 != " " })

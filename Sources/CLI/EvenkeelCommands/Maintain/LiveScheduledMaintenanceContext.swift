@@ -8,14 +8,15 @@ import Storage
 import Support
 import Synchronization
 
-/// The settings file, the state folder and the cluster of a real site.
+/// Gives unattended maintenance access to the real settings file, state folder and cluster.
 final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
     private struct State {
-        /// The settings as they could be read last. Their hooks hear of a file that cannot be read any more.
+        /// The last settings that could be read. If the settings file becomes unreadable, the hooks from these settings
+        /// are notified.
         var settings: Settings
-        /// The records as they are in the cluster, by name.
+        /// The records of unattended maintenance as they are stored in the cluster, by record name.
         var stored: [String: String] = [:]
-        /// The records as this process has written them to the state folder, by name.
+        /// The records of unattended maintenance as this process has written them to the state folder, by record name.
         var written: [String: String] = [:]
     }
 
@@ -24,7 +25,7 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
     private let folder: String
     private let state: Mutex<State>
 
-    /// - Parameter state: the folder that runs are recorded in.
+    /// - Parameter state: the folder in which runs are recorded.
     init(_ options: ClusterOptions, _ settings: Settings, cluster: ClusterName, state folder: String) {
         (self.options, self.cluster, self.folder) = (options, cluster, folder)
         state = Mutex(State(settings: settings))
@@ -70,13 +71,15 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // The journal is written first, so it knows at least as much as a copy that this pod has written.
+            // The run is recorded both in the local journal and in the cluster. If this Evenkeel pod wrote both, prefer
+            // the journal: it is written first, so it is at least as new.
             let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
     }
 
-    /// Only this machine's own run counts, unless another machine has taken it over and ended it.
+    /// Returns the last run that is recorded on this computer. The run is reported as finished if another computer has
+    /// taken it over and ended it.
     private func lastRunOutsideCluster(_ local: RecordedRun?) async throws -> RecordedRun? {
         guard var run = local, !run.summary.isOver else { return local }
         let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
@@ -84,7 +87,7 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
         return run
     }
 
-    /// Nil where there is none, or where the rights do not allow one.
+    /// Returns the run state that is stored in the cluster. Nil if there is none, or if access is denied.
     private static func sharedRunState(in backend: any ClusterBackend) async throws -> SharedRunState? {
         do {
             guard let stored = try await backend.store?.loadRunState() else { return nil }
@@ -116,7 +119,8 @@ final class LiveScheduledMaintenanceContext: ScheduledMaintenanceContext {
                 try await $0.maintenanceRecords?.maintenanceRecord(named: name)
             }
         } catch ClusterAPIError.denied {
-            // The first write meets the same refusal, and reports it.
+            // Ignore the missing permission here. The first attempt to write the run state fails too, and reports the
+            // problem.
             return nil
         }
     }

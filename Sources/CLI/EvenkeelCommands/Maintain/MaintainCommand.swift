@@ -46,7 +46,7 @@ struct MaintainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    /// The time between two messages to the hooks for `heartbeat`.
+    /// The interval between two notifications to the `heartbeat` hooks.
     private static let heartbeatInterval: Duration = .seconds(300)
 
     func run() async throws {
@@ -76,7 +76,8 @@ struct MaintainCommand: AsyncParsableCommand {
         }
     }
 
-    /// A cluster that is away at the start is no reason to end: the hooks must hear of that.
+    /// Creates the object that performs the maintenance actions. Does not fail if the cluster is unreachable at
+    /// startup, because the hooks must still be notified of that problem.
     private func tool(
         _ settings: Settings
     ) async throws -> (SubprocessMaintenanceActions, ScheduledMaintenanceStateFiles) {
@@ -117,7 +118,8 @@ struct MaintainCommand: AsyncParsableCommand {
                     "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
                 )
             }
-            // A pause must reach the cluster's record before this pod ends, so it is looked for every second.
+            // While sleeping, check every second whether a user has asked for a pause. The pause must be saved in the
+            // cluster before the pod that runs Evenkeel is deleted.
             let end =
                 MonotonicWallClock().now + min(next.since(SystemWallClock().now), MaintenanceScheduler.pollInterval)
             let known = tool.pauseRequest

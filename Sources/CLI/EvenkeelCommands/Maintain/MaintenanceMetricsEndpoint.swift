@@ -1,22 +1,23 @@
 import ClusterModel
 import Execution
 
-/// What `evenkeel maintain --metrics-listen` serves: metrics for a Prometheus, and an answer for a liveness probe.
+/// Serves Prometheus metrics and a liveness endpoint for `evenkeel maintain --metrics-listen`.
 struct MaintenanceMetricsEndpoint: Sendable {
     private let files: ScheduledMaintenanceStateFiles
     private let now: @Sendable () -> Instant
 
-    /// A look may wait for many machines, so only a much longer silence shows that the service hangs.
+    /// `evenkeel maintain` counts as hung if it has not checked for due maintenance for this long. The limit is long,
+    /// because one check may wait for many nodes.
     private static let livenessTimeout: Duration = .seconds(3600)
 
     init(_ files: ScheduledMaintenanceStateFiles, now: @escaping @Sendable () -> Instant) {
         (self.files, self.now) = (files, now)
     }
 
-    /// Whether the service has looked recently. One that has just started has not looked at all.
+    /// True if `evenkeel maintain` has checked for due maintenance recently, or has not made its first check yet.
     var isAlive: Bool { files.lastCheck.map { now().since($0) < Self.livenessTimeout } ?? true }
 
-    /// Serves until it is cancelled.
+    /// Serves requests until the task is cancelled.
     func serve(_ listener: ReadOnlyHTTPServer.Listener) async throws {
         try await ReadOnlyHTTPServer.serve(listener) { request in
             guard request.path == "/healthz" else { return await MetricsServer.respond(to: request) { try text() } }
@@ -24,7 +25,7 @@ struct MaintenanceMetricsEndpoint: Sendable {
         }
     }
 
-    /// In the format of OpenMetrics.
+    /// Renders the metrics in the OpenMetrics format.
     func text() throws -> String {
         let record = try files.readRecord() ?? MaintenanceRecord()
         func label(_ name: String) -> String {

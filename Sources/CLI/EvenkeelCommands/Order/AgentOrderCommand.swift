@@ -124,7 +124,8 @@ struct AgentOrderShowCommand: AsyncParsableCommand {
         }
     }
 
-    /// Whoever signs the order signs all of this.
+    /// Lists the plan's waves and its full playbook. The user must see all of this, because signing the order approves
+    /// all of it.
     private static func lines(_ plan: Plan) -> [String] {
         let size = "\(plan.nodes.count.counted("node")) in \(plan.waves.count.counted("wave"))"
         var lines = ["\(plan.request.title), \(size)"]

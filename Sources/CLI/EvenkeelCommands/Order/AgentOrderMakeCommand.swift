@@ -177,7 +177,8 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return report
     }
 
-    /// The cluster, and the order's number there.
+    /// Returns the target cluster's identity, and the serial number for the new order (a signed instruction for a
+    /// remote agent). Both come from the options, or from the agent's last report.
     private func clusterAndSerial(at now: Instant) async throws -> (cluster: String, serial: Int) {
         let last = try await lastReport(at: now)
         guard let cluster = clusterID ?? last?.identity, let serial = serial ?? last.map({ $0.serial + 1 }) else {
@@ -205,7 +206,8 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return (start, max(now, start ?? now) + length)
     }
 
-    /// What the playbook brings to the nodes. What is not here must be at the site.
+    /// Returns the files that the playbook uploads to the nodes, to attach them to the order for the remote site. A
+    /// file that is missing on this computer is not attached, so the remote site must already have it.
     private func files(of source: LoadedPlan) throws -> [AgentOrderAttachment]? {
         let carried = try PlanUploadFiles(of: source.plan, in: source.plan.playbook?.uploadFolder ?? ".")
         let files = try carried.paths.compactMap { path -> AgentOrderAttachment? in
@@ -229,7 +231,8 @@ struct AgentOrderMakeCommand: AsyncParsableCommand {
         return try read(path, at: path)
     }
 
-    /// Gigabytes take their time.
+    /// Reads a file to attach it to the order (a signed instruction for a remote agent). Prints a note first if the
+    /// file is large, because reading takes time.
     private func read(_ path: String, at location: String) throws -> AgentOrderAttachment {
         let size = tryOrLog { try FileManager.default.attributesOfItem(atPath: location) }?[.size] as? UInt64 ?? 0
         if size > 100 << 20 { Console.printNote("evenkeel: reading \(location) (\(ByteCount.text(size)))") }

@@ -5,21 +5,22 @@ import NodeAccess
 import Planning
 import Rollout
 
-/// What the nodes have answered to a playbook's `needed`.
+/// The results of a playbook's `needed` script, which checks on each node whether the node needs maintenance.
 struct NodeUpToDateCheckResults: Sendable {
-    /// The nodes on which nothing is to be done.
+    /// The nodes that need no maintenance.
     var upToDate: [String] = []
-    /// A finding for each node that has said neither yes nor no.
+    /// A finding for each node on which the `needed` script could not determine whether maintenance is needed.
     var unknown: [Finding] = []
 
     init() {}
 }
 
 extension ChosenPlaybook {
-    /// Asks the campaign's nodes over SSH. A node without an answer stays in the plan, and the run asks it again. If no node
-    /// has answered, that is an obstacle.
+    /// Runs the playbook's `needed` script over SSH, to find out which of the selected nodes need maintenance. A node
+    /// that gives no answer stays in the plan, and the run checks that node again. If no node answers, the result has a
+    /// blocking finding.
     ///
-    /// - Parameter script: the playbook's `needed`.
+    /// - Parameter script: the playbook's `needed` script.
     func runNeededScript(
         of request: PlanRequest,
         needed script: String,

@@ -5,14 +5,14 @@ import Foundation
 import Planning
 import Support
 
-/// The playbook of `--playbook`, checked before the cluster is read.
+/// The playbook that `--playbook` names. It is validated before the cluster is read.
 struct ChosenPlaybook: Sendable {
     let playbook: Playbook
-    /// As the plan carries it. Its secrets come with the run.
+    /// The playbook in the form that the plan stores. Secrets are not included: they are supplied when the plan is run.
     let attached: AttachedPlaybook
     private var inputs: [String: String]
 
-    /// - Parameter inputs: each as `NAME=VALUE`.
+    /// - Parameter inputs: the values of the inputs, each as `NAME=VALUE`.
     init(file: String, inputs: [String]) throws {
         let source = try PlaybookFile(file)
         playbook = source.playbook
@@ -26,12 +26,14 @@ struct ChosenPlaybook: Sendable {
         attached = AttachedPlaybook(file: file, in: folder, text: source.text, inputs: given)
     }
 
-    /// Asks a node whether there is anything to do.
+    /// The script that checks whether a node needs maintenance.
     var needed: String? { playbook.needed }
 
-    /// Gives the scripts that a plan runs on the machines the secrets that a run would give them. The plan does not keep them.
+    /// Loads the playbook's secret inputs for the scripts that run on the nodes during planning. The plan does not
+    /// store the secrets.
     ///
-    /// - Parameter file: `secrets` of the settings. A required secret that it lacks is asked for on a terminal.
+    /// - Parameter file: the `secrets` file from the settings. If the file lacks a required secret, the user is asked
+    ///   on the terminal.
     mutating func readSecrets(from file: String?) throws {
         let used = playbook.inputs.filter { input in
             input.secret && playbook.planningScripts.contains { $0.contains(input.name) }
@@ -43,7 +45,7 @@ struct ChosenPlaybook: Sendable {
 
     var work: PlaybookWithInputs { PlaybookWithInputs(playbook: playbook, inputs: inputs) }
 
-    /// What its scripts see before there is a run.
+    /// Returns the environment variables for scripts that run during planning.
     func variables(for node: Node, as role: PlaybookNodeRole, target: Version?) -> [String: String] {
         let environment = PlaybookEnvironment(
             node: node.name,
@@ -55,7 +57,8 @@ struct ChosenPlaybook: Sendable {
         return playbook.variables(environment, inputs: inputs)
     }
 
-    /// Refuses versions by which the playbook cannot find what it installs, all of them at once.
+    /// Throws if the playbook needs full versions such as `1.35.4`, but the plan has versions such as `1.35`. The error
+    /// lists all such versions.
     func checkVersions(of plan: Plan) throws {
         guard playbook.needsPatch, let target = plan.request.installedVersion else { return }
         let versions = [target] + Set(plan.waves.compactMap(\.version)).subtracting([target]).sorted()
@@ -73,7 +76,7 @@ struct ChosenPlaybook: Sendable {
         )
     }
 
-    /// The only nodes that it may run on; nil for any.
+    /// Returns the only nodes that the playbook may run on. Nil if it may run on any.
     func nodes(in cluster: Cluster) throws -> [String]? {
         if let unknown = playbook.unknownNodes(in: cluster.nodes.map(\.name)).first {
             throw UserError("\(unknown)")
@@ -83,8 +86,10 @@ struct ChosenPlaybook: Sendable {
 }
 
 extension AttachedPlaybook {
-    /// What relative paths of files to upload are seen from: the playbook's folder, as it was when the plan was made. On a
-    /// machine without them, the folder of the same playbook seen from the working folder, or the working folder.
+    /// The folder against which the playbook's relative upload paths are resolved: the folder of the playbook file.
+    ///
+    /// The playbook is first searched where it was at the time of planning. On another computer it may be missing
+    /// there. Then its path is tried relative to the working folder, and finally its file name in the working folder.
     var uploadFolder: String {
         let planned = plannedFile
         let candidates = [planned, URL(fileURLWithPath: file), URL(fileURLWithPath: planned.lastPathComponent)]
@@ -93,18 +98,20 @@ extension AttachedPlaybook {
         return folders[found ?? folders.firstIndex(where: FileManager.default.fileExists) ?? 0]
     }
 
-    /// Where it was when the plan was made.
+    /// The location of the playbook file at the time of planning.
     private var plannedFile: URL {
         URL(fileURLWithPath: file, relativeTo: folder.map { URL(fileURLWithPath: $0, isDirectory: true) })
     }
 
-    /// A run does what was checked, so an edited file changes nothing. Whoever has edited it must be told.
+    /// Returns a warning if the playbook file was edited after planning. The run ignores such edits, and uses the copy
+    /// in the plan.
     ///
-    /// - Parameter wayOut: what to do before the next plan; nil where nothing is.
-    /// - Returns: nil where the file still has the plan's text, or is not on this machine.
+    /// - Parameter abortCommand: the command with which the user must abort the run before planning again; nil if no
+    ///   abort is needed.
+    /// - Returns: nil if the file is unchanged, or does not exist on this computer.
     func changeWarning(abortCommand: String?) -> String? {
         let path = URL(fileURLWithPath: plannedFile.path).resolvingSymlinksInPath().path
-        // The playbook may have come from a pipe, which nobody must read again.
+        // Only read regular files. The playbook may have come from a pipe, which must not be read again.
         guard
             let type = tryOrLog({ try FileManager.default.attributesOfItem(atPath: path)[.type] as? FileAttributeType }
             ),

@@ -7,16 +7,17 @@ import Rollout
 import Storage
 import Support
 
-/// The first part of an upgrade with a way back, and what may follow it.
+/// A trial upgrade: a first phase of an upgrade that can still be rolled back. The control plane gets the new version,
+/// but emulates the old one.
 ///
-/// Source: KEP-4330. The limits are those within which it was tried: one minor, from 1.33 on.
+/// Source: KEP-4330. Only the tested cases are allowed: an upgrade by one minor version, from 1.33 on.
 struct EmulatedVersionUpgrade {
     private let step: TrialPhase
     private let servers: [String]
 
     private static let first = Version(major: 1, minor: 33)
 
-    /// - Throws: ``CommandFailure`` where such an upgrade cannot be promised to have a way back.
+    /// - Throws: ``CommandError`` if a rollback cannot be guaranteed for this upgrade.
     init(to target: Version, on cluster: Cluster) throws {
         func refuse(_ why: String) -> CommandError { CommandError("--trial: \(why)") }
         servers = cluster.controlPlane.servers.keys.sorted()
@@ -36,7 +37,8 @@ struct EmulatedVersionUpgrade {
         step = TrialPhase(.trial, from: from, to: target)
     }
 
-    /// Makes the campaign a trial.
+    /// Changes the plan request into one for a trial upgrade: only the control plane is upgraded, and it emulates the
+    /// old version.
     func apply(to request: inout PlanRequest) throws {
         if let node = servers.first(where: request.skippedNodes.contains) {
             throw CommandError("--trial: the settings skip \(node), and the whole control plane takes part")
@@ -46,17 +48,22 @@ struct EmulatedVersionUpgrade {
     }
 }
 
-/// Confirms a trial, or takes it back: a plan for the cluster as it is now, with the trial's playbook and policy.
+/// Plans the end of a trial upgrade, in which the upgraded control plane still emulates the old version. The plan
+/// either confirms the upgrade or rolls it back. It uses the live cluster, and the playbook and policy of the trial
+/// upgrade.
 struct UpgradeConfirmOrRollbackPlanner {
     private let kind: TrialPhase.Kind
 
-    /// - Parameter kind: confirms it, or takes it back.
+    /// - Parameter kind: whether to confirm the trial upgrade (the phase that can still be rolled back) or to roll it
+    ///   back.
     init(kind: TrialPhase.Kind) { self.kind = kind }
 
     private var option: String { kind == .confirm ? "--finish-upgrade" : "--rollback" }
 
-    /// - Parameter waivers: those of the settings, which count beside the trial's own.
-    /// - Throws: ``CommandFailure`` where the last run was no trial, or the way back is no longer open.
+    /// - Parameter waivers: the findings that the user has accepted in the settings. They apply in addition to those
+    ///   accepted for the trial upgrade.
+    /// - Throws: ``CommandError`` if the last run was not a trial upgrade (`--trial`), or a rollback is no longer
+    ///   possible.
     func plan(
         on backend: any ClusterBackend,
         _ settings: Settings,
@@ -80,7 +87,8 @@ struct UpgradeConfirmOrRollbackPlanner {
         return try LoadedPlan(text: plan.text(), named: "the plan for \(option)")
     }
 
-    /// The last run, but for confirmations that were given up.
+    /// Returns the most recent run. Skips runs that were meant to confirm a trial upgrade (`--finish-upgrade`), but
+    /// were aborted.
     private func lastTrialRun(in journal: SQLiteJournal) async throws -> RunHistory? {
         let runs = try await journal.runs()
         for record in runs {
@@ -90,7 +98,8 @@ struct UpgradeConfirmOrRollbackPlanner {
         return nil
     }
 
-    /// One API server that behaves as the new version is enough for objects that the old one cannot handle.
+    /// Throws unless every API server still emulates the old version. Even one API server without emulation could store
+    /// objects that the old version cannot handle after a rollback.
     private func requireOldBehaviour(of version: Version, on cluster: Cluster) throws {
         let others = cluster.effectiveServerVersions.filter { $0.value.minor != version.minor }
         let behaviour = cluster.emulatedVersion
@@ -123,7 +132,8 @@ struct UpgradeConfirmOrRollbackPlanner {
             createdAt: MonotonicWallClock().now
         )
         let plan = try planner.proven(planner.plan(), on: cluster)
-        // A control plane with two versions for good is worse than a wait.
+        // The plan must include every control plane node. Otherwise fail, so that the user tries again later: a partial
+        // plan would leave the control plane on two versions.
         let servers = cluster.controlPlane.servers.keys
         if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {
             let causes = plan.obstacles.filter { $0.rule != .controlPlaneFirst }
@@ -135,10 +145,10 @@ struct UpgradeConfirmOrRollbackPlanner {
     }
 }
 
-/// Says whether the version that has come back takes the pods of all workloads: what it does not know it refuses, and such
-/// pods do not come back from a drain.
+/// Checks after a rollback that the API server still admits the pods of all workloads. The old version rejects pods
+/// that use features it does not know. Such pods could not be recreated after a drain.
 enum PodTemplateCheck {
-    /// Tells a person.
+    /// Runs the check and prints the result.
     static func runAndPrint(_ backend: any ClusterBackend) async throws {
         guard let health = backend.health else { return }
         do {

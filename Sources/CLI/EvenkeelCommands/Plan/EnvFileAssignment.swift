@@ -1,9 +1,10 @@
 import Support
 
-/// A line of NAME=VALUE in a file that a shell may read too. The value is the one that `sh` gives, or the line is refused.
+/// Parses a line `NAME=VALUE` from a file that a shell may also read. If `sh` would get a different value from the
+/// line, the line is rejected.
 ///
-/// A value without quotes that is no single word for a shell, such as `two words` or `a&b`, has only one meaning, and is
-/// taken as it stands.
+/// The exception is an unquoted value that is not one shell word, such as `two words` or `a&b`. Its meaning is clear,
+/// so it is taken literally.
 struct EnvFileAssignment {
     let name: String
     let value: String
@@ -11,7 +12,7 @@ struct EnvFileAssignment {
     private static let advice = "put the value between single quotes"
 
     /// - Returns: nil for an empty line or a comment.
-    /// - Throws: ``Ports/Objection`` that has no part of the line in it.
+    /// - Throws: ``UserError`` for an invalid line. The message never includes the line, which may contain a secret.
     init?(line: Substring) throws {
         var rest = line.drop(while: Self.isBlank)
         if rest.allSatisfy(\.isWhitespace) || rest.hasPrefix("#") { return nil }
@@ -26,10 +27,10 @@ struct EnvFileAssignment {
 
     private static func isBlank(_ character: Character) -> Bool { character == " " || character == "\t" }
 
-    /// Whether nothing follows but blanks and a comment.
+    /// True if the text is empty, or contains only blanks and an optional `#` comment.
     private static func isEnd(_ text: Substring) -> Bool { text.wholeMatch(of: /[ \t]*|[ \t]+#.*/) != nil }
 
-    /// Whether a shell would put a variable or the output of a command in place of the beginning of this text.
+    /// True if the text begins with a variable or a command substitution that a shell would expand.
     private static func isExpansion(_ text: Substring) -> Bool {
         text.prefixMatch(of: /`|\$[A-Za-z0-9_{(@*#?$!\-]/) != nil
     }
@@ -37,18 +38,20 @@ struct EnvFileAssignment {
     private static func plain(_ text: Substring) throws -> String {
         let value = text[..<(text.indices.first { isEnd(text[$0...]) } ?? text.endIndex)]
         let isOneWord = !value.replacing(/'[^']*'|"[^"]*"|\\./, with: "").contains(/[ \t&|<>()'"]/)
-        // A shell would drop quotes or a backslash.
+        // Reject a value with quotes or a backslash, because a shell would drop these characters.
         let hasQuoting = isOneWord && value.contains(/['"\\]/)
-        // Older releases took a comment for a part of the value, and a secret must not change without a word.
+        // Reject a value that is followed by a `#` comment. Older Evenkeel releases read the comment as part of the
+        // value, so dropping it could silently change a secret.
         let hasComment = text[value.endIndex...].contains("#")
-        // A shell would see an empty value, replace a tilde, drop a semicolon, or set a second name.
+        // Reject a value that a shell would read differently. The shell would see an empty value, expand a tilde, drop
+        // a semicolon, or set a second variable.
         let hasSyntax = value.contains(/^[ \t]|(^|:)~(\/|$)|;$|[ \t;][A-Za-z_][A-Za-z0-9_]*=/)
         let isAmbiguous = hasQuoting || hasComment || hasSyntax || value.indices.contains { isExpansion(value[$0...]) }
         if isAmbiguous { throw UserError("a shell would not take this value as it stands: \(advice)") }
         return String(value)
     }
 
-    /// Reads one word of a shell, which may have several parts, as `'it'\''s'`.
+    /// Parses one shell word, which may have several parts, as in `'it'\''s'`.
     private static func word(_ text: Substring) throws -> String {
         var (rest, value) = (text, "")
         var quote: Character?

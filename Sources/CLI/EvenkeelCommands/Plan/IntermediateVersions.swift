@@ -2,14 +2,16 @@ import ClusterModel
 import Planning
 import Support
 
-/// The patches of the minors on an upgrade's way, as `--through` names them.
+/// The versions that an upgrade passes on its way to the target version, as given by `--through`. Each is a patch
+/// release of an earlier minor version.
 struct IntermediateVersions {
-    /// As they were typed.
+    /// The versions as the user typed them.
     private let texts: [String]
-    /// The oldest first.
+    /// The parsed versions, the oldest first.
     let versions: [Version]
 
-    /// - Throws: ``Ports/Objection`` for what is no patch on the way to `target`.
+    /// - Throws: ``UserError`` if a text is not a full version such as `1.34.2`, or its minor version is not older than
+    ///   `target`.
     init(_ texts: [String], before target: Version) throws {
         var found: [Version] = []
         for text in texts {
@@ -30,7 +32,8 @@ struct IntermediateVersions {
         (self.texts, versions) = (texts, found.sorted())
     }
 
-    /// Says that workers are drained more often than the skew policy of Kubernetes asks for. Nil where they are not.
+    /// Returns a note if workers are drained more often than the version skew policy of Kubernetes requires. Otherwise
+    /// nil.
     static func noteOnWorkers(of request: PlanRequest, in cluster: Cluster) -> String? {
         var shorter = request
         shorter.skipsMinors = true
@@ -42,8 +45,8 @@ struct IntermediateVersions {
             + "\(drains[0]) drains; with --skip-minors \(drains[1])"
     }
 
-    /// Names stops that no node makes: one that has a minor already does not get another patch of it on the way. Nil where
-    /// there are none.
+    /// Returns a note on the `--through` versions that no node will be upgraded to. Nil if all versions are used. For
+    /// example, a node that already runs 1.34.1 is not upgraded to 1.34.2 on its way to 1.35.
     func note(on request: PlanRequest, in cluster: Cluster) -> String? {
         guard let path = UpgradePath(of: request, in: cluster), !path.hops.isEmpty else { return nil }
         let unused = texts.filter { text in Version(text).map(path.unusedIntermediateVersions.contains) ?? false }

@@ -6,7 +6,7 @@ import Planning
 import Support
 
 extension LoadedPlan {
-    /// - Throws: ``Ports/Objection`` where the file is no plan.
+    /// - Throws: ``UserError`` if the file is not a plan.
     static func read(_ path: String) throws -> LoadedPlan {
         guard let data = try UserInputFile.contents(of: path, limit: UserInputFile.largeMaxBytes) else {
             throw UserError("\(path): there is no such plan: write one with `evenkeel plan … --save FILE`")
@@ -17,7 +17,7 @@ extension LoadedPlan {
 
     /// Reads a plan for a run.
     ///
-    /// - Throws: ``Ports/Objection`` where the file is no plan, or its names are no cluster's own.
+    /// - Throws: ``UserError`` if the file is not a plan, or has anonymized names.
     static func readForRun(_ path: String) throws -> LoadedPlan {
         let source = try read(path)
         if source.plan.anonymizedAt == nil { return source }
@@ -28,9 +28,9 @@ extension LoadedPlan {
         )
     }
 
-    /// The same plan with the true names, from the list that `evenkeel snapshot --names` has written.
+    /// Restores the real names in the plan, from the list that `evenkeel snapshot --names` has written.
     ///
-    /// - Throws: ``Ports/Objection`` where the file is no such list, or belongs to another snapshot.
+    /// - Throws: ``UserError`` if the file is not such a list, or belongs to another snapshot.
     func restored(withNamesIn path: String) throws -> LoadedPlan {
         guard let data = try UserInputFile.contents(of: path),
             let names = AnonymizedNameMap(text: try TextFileDecoder.decode(data, of: path))
@@ -44,14 +44,16 @@ extension LoadedPlan {
         }
     }
 
-    /// SHA-256 in hexadecimal, by which plans are told apart.
+    /// Returns the SHA-256 of the text in hexadecimal, which identifies a plan.
     static func digest(of text: String) -> String { SHA256.digest(of: text.utf8).hexadecimal }
 }
 
 extension AttachedPlaybook {
-    /// By which people tell what runs on the nodes: SHA-256 in hexadecimal. Without inputs and includes it is that of the playbook's file.
+    /// The SHA-256 of the playbook's text and input values, in hexadecimal. It identifies what runs on the nodes. For a
+    /// playbook without inputs and includes, it equals the SHA-256 of the playbook's file.
     var digest: String {
-        // No YAML has a zero byte, so no playbook can look like another one with inputs.
+        // Put a zero byte before each input. YAML never contains a zero byte, so a playbook's text cannot produce the
+        // same digest as another playbook with inputs.
         let values = inputs.sorted { $0.key < $1.key }.map { "\0\($0.key)=\($0.value)" }
         return LoadedPlan.digest(of: text + values.joined())
     }

@@ -4,9 +4,9 @@ import Planning
 import Support
 
 extension MaintenancePolicy {
-    /// What the settings allow.
+    /// Creates the policy from the settings.
     ///
-    /// - Parameter file: where they come from, for messages.
+    /// - Parameter file: the name of the settings file, for messages.
     init(_ settings: PolicySettings, file: String) throws {
         self.init(
             maxOut: settings.maxOut,

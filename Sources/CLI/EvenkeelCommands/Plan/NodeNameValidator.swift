@@ -1,10 +1,10 @@
 import ClusterModel
 import Support
 
-/// Names of nodes as people type them.
+/// Validates node names that users type.
 enum NodeNameValidator {
-    /// - Parameter option: what gave the name, for the message.
-    /// - Returns: the node of that name.
+    /// - Parameter option: the option or command that the name came from, for the error message.
+    /// - Returns: the node with this name.
     @discardableResult
     static func check(_ name: String, option: String, in cluster: Cluster) throws -> Node {
         if let node = cluster.node(name) { return node }

@@ -1,21 +1,22 @@
 import ClusterModel
 import Config
 
-/// Tells a selector by which no node is meant: it is misspelt, or a loop over all pools has come to an empty one.
+/// Explains why a label selector matches no node. The selector may be misspelt, or its node pool may be empty.
 struct NodeSelectorCheck {
     private let text: String
     private let selector: LabelSelector
     private let cluster: Cluster
 
-    /// So many labels are named.
+    /// The maximum number of labels or values that are suggested when a selector matches no node.
     private static let maxSuggestions = 6
 
-    /// - Parameter text: as it was typed.
+    /// - Parameter text: the selector as the user typed it.
     init(text: String, selector: LabelSelector, cluster: Cluster) {
         (self.text, self.selector, self.cluster) = (text, selector, cluster)
     }
 
-    /// Names labels which nodes do have; nil where the selector matches some.
+    /// A message that the selector matches no node, with labels that the nodes do have. Nil if the selector matches at
+    /// least one node.
     var note: String? {
         if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
         return "--selector \(text): matches no node, so the plan is empty: \(hint)"
@@ -38,14 +39,14 @@ struct NodeSelectorCheck {
         return "each part of it matches some nodes, but no node matches all of them"
     }
 
-    /// The words that are most like it.
+    /// Lists the words that are most similar to `word`.
     private func nearest(to word: String, in words: [String]) -> String {
         let sorted = words.map { (distance($0, word), $0) }.sorted { $0 < $1 }.map(\.1)
         let rest = sorted.count - Self.maxSuggestions
         return sorted.prefix(Self.maxSuggestions).joined(separator: ", ") + (rest > 0 ? " and \(rest) more" : "")
     }
 
-    /// How many characters to change, add or take out; a prefix of a label's domain costs nothing.
+    /// Returns the edit distance. A label is also compared without its domain prefix.
     private func distance(_ label: String, _ word: String) -> Int {
         min(
             SpellingSuggestion.distance(label, word),

@@ -4,18 +4,18 @@ import Reporting
 import Storage
 import Support
 
-/// What earlier runs on this cluster, from this machine, tell of how long a plan takes.
+/// Loads the durations of earlier runs on this cluster from the local journal, to estimate how long a plan takes.
 struct PastDurationLoader: Sendable {
     private let state: String?
     private let cluster: ClusterName?
     private let playbook: AttachedPlaybook?
 
-    /// As many runs are looked at.
+    /// The number of most recent runs that are read.
     private static let maxRuns = 10
 
     /// - Parameters:
-    ///   - state: the folder that was named for them.
-    ///   - cluster: its name in the state folder; nil where nobody says it.
+    ///   - state: the state folder that the user has named, if any.
+    ///   - cluster: the cluster's name in the state folder; nil if unknown.
     init(
         state: String? = nil,
         cluster: ClusterName? = nil,
@@ -24,18 +24,19 @@ struct PastDurationLoader: Sendable {
         (self.state, self.cluster, self.playbook) = (state, cluster, playbook)
     }
 
-    /// A history that cannot be read is said, and not used: a plan is right without it.
+    /// Returns the durations that earlier runs have measured. If the journal cannot be read, the problem is reported
+    /// and ignored, because a plan is valid without these durations.
     func measured() async -> MeasuredDurations {
         guard state != nil || cluster != nil else { return MeasuredDurations([]) }
         return await measured {
             let file = try StateFolder.file(state: state, cluster: cluster ?? ClusterName(""))
-            // Without a name there may well have been none yet.
+            // In the default folder, a missing journal is normal: there may have been no run yet.
             guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
             return try SQLiteJournal.openForReading(path: file)
         }
     }
 
-    /// The same from a record that is open.
+    /// Returns the measured durations from an open journal.
     func measured(in journal: () throws -> SQLiteJournal?) async -> MeasuredDurations {
         do {
             guard let journal = try journal() else { return MeasuredDurations([]) }
@@ -46,7 +47,7 @@ struct PastDurationLoader: Sendable {
         }
     }
 
-    /// Those of runs with the same playbook.
+    /// Returns the node reports of recent runs with the same playbook.
     private func nodes(from journal: SQLiteJournal) async throws -> [SingleRunReport.Node] {
         var nodes: [SingleRunReport.Node] = []
         for record in try await journal.runs().prefix(Self.maxRuns) {

@@ -24,7 +24,8 @@ struct PlanCommand: AsyncParsableCommand {
     )
 }
 
-/// Where an upgrade goes, and how.
+/// Command-line options for an upgrade: the target version, the versions in between, and `--trial` (a first phase that
+/// can be rolled back).
 struct UpgradeOptions: ParsableArguments {
     @Option(name: .customLong("to"), help: "The version to reach, for example 1.36.2.")
     var target: String
@@ -159,7 +160,8 @@ struct PlanMaintenance: PlanCreatingSubcommand {
 
     @OptionGroup(title: "Cluster") var site: ClusterOptions
 
-    /// `evenkeel maintain` names the nodes that have had their turn. Unlike those of `--skip`, they may be gone by now.
+    /// The nodes that `evenkeel maintain` has already maintained, which the plan leaves out. Unlike nodes named with
+    /// `--skip`, they need not exist any more.
     @Option(help: .hidden)
     var served: [String] = []
 
@@ -174,7 +176,7 @@ struct PlanMaintenance: PlanCreatingSubcommand {
     }
 }
 
-/// What takes the node's place, and what becomes of its object.
+/// Command-line options for replacing a node: the new node, and whether to delete the old Node object.
 struct ReplacementOptions: ParsableArguments {
     @Option(name: .customLong("with"), help: "The replacement node, if it has already joined the cluster.")
     var replacement: String?

@@ -4,18 +4,18 @@ import Planning
 import Reporting
 import Support
 
-/// Makes the plan of a campaign, and proves it.
+/// Creates the plan for a request, and verifies that the plan is safe.
 struct PlanMaker: Sendable {
     private let cluster: Cluster
     private let settings: Settings
     private let playbook: ChosenPlaybook?
     private let measured: MeasuredDurations
-    /// Checks the machines; nil for a plan without SSH.
+    /// Runs the preflight checks on the nodes over SSH. Nil if the plan is made without SSH.
     var preflight: PlanPreflight?
-    /// What is known of the machines already.
+    /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
 
-    /// - Parameter measured: what earlier runs took.
+    /// - Parameter measured: the durations measured in earlier runs, used for the plan's time estimates.
     init(
         on cluster: Cluster,
         _ settings: Settings,
@@ -25,10 +25,10 @@ struct PlanMaker: Sendable {
         (self.cluster, self.settings, self.playbook, self.measured) = (cluster, settings, playbook, measured)
     }
 
-    /// The plan, with what people want to know of it.
+    /// Returns the plan together with its notes for the user.
     ///
-    /// - Parameter runOptions: by which a run reaches the same cluster, as they were typed.
-    /// - Throws: ``Ports/Objection`` for a plan that does not pass its own proof, or that the playbook cannot carry out.
+    /// - Parameter runOptions: the command-line options with which a run reaches the same cluster.
+    /// - Throws: ``UserError`` if the plan fails verification, or the playbook cannot execute it.
     func document(
         of request: PlanRequest,
         _ policy: MaintenancePolicy,
@@ -52,7 +52,8 @@ struct PlanMaker: Sendable {
         planner.machineFindings = machineFindings + unmet
         var best = try await progressNotice.during("searching for the best order") { [planner] in planner.plan() }
         try playbook?.checkVersions(of: best)
-        // The checks of a playbook that fits no node would only repeat that.
+        // Skip the preflight checks if no node meets the playbook's requirements. The checks would only report the same
+        // problem again.
         let fitsNoNode = best.waves.isEmpty && best.obstacles.contains { $0.rule == .playbookRequirement }
         let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster)
         if let found = checked?.findings, !found.isEmpty {
@@ -76,7 +77,8 @@ struct PlanMaker: Sendable {
         return PlanDocument(plan: plan, notes: notes)
     }
 
-    /// What a person has cordoned is no obstacle to a plan of theirs. Such a node stays cordoned afterwards.
+    /// Adds a waiver (an accepted finding) for each selected node that the current user has cordoned. Without the
+    /// waiver, the existing cordon would keep the node out of the plan. Such nodes stay cordoned after the run.
     private func accepting(
         ownCordonsIn request: PlanRequest,
         _ policy: MaintenancePolicy,

@@ -6,7 +6,7 @@ import Planning
 import Reporting
 import Support
 
-/// Which nodes take part.
+/// Command-line options that select the nodes of a plan.
 struct NodeSelectionOptions: ParsableArguments {
     @Option(help: "Only nodes with these labels, as for kubectl.")
     var selector: String?
@@ -25,14 +25,14 @@ struct NodeSelectionOptions: ParsableArguments {
         return parsed
     }
 
-    /// Says so if no node has such labels.
+    /// Prints a note if no node matches the selector.
     func check(against cluster: Cluster) throws {
         guard let selector else { return }
         let check = NodeSelectorCheck(text: selector, selector: try labelSelector(), cluster: cluster)
         if let note = check.note { Console.printNote("evenkeel: \(note)") }
     }
 
-    /// The campaign over the selection.
+    /// Creates the plan request for the selected nodes.
     func planRequest(_ purpose: PlanRequest.PlanKind, _ settings: Settings) throws -> PlanRequest {
         PlanRequest(
             purpose: purpose,
@@ -42,7 +42,7 @@ struct NodeSelectionOptions: ParsableArguments {
     }
 }
 
-/// What every plan takes, besides the cluster and the policy.
+/// Command-line options that all `plan` commands share, besides the cluster and policy options.
 struct PlanOptions: ParsableArguments {
     @Option(
         help: "The steps to run on each node: a playbook file, or a name from `evenkeel playbook list`.",
@@ -78,7 +78,8 @@ struct PlanOptions: ParsableArguments {
     var state: String?
 }
 
-/// A command that plans. Its groups of options stand side by side, as a debug build checks a group again for each around it.
+/// A command that creates a plan. Its option groups are deliberately not nested. In a debug build, ArgumentParser
+/// validates a nested group once more for each enclosing group.
 protocol PlanCreatingSubcommand: AsyncParsableCommand, Sendable {
     var options: PlanOptions { get }
     var detail: PlanOutputOptions { get }
@@ -90,11 +91,11 @@ protocol PlanCreatingSubcommand: AsyncParsableCommand, Sendable {
 }
 
 extension PlanCreatingSubcommand {
-    /// The way from the options to a proven plan.
+    /// Reads the cluster, creates a plan from the options, verifies that the plan is safe, and prints it.
     ///
     /// - Parameters:
-    ///   - named: nodes that options name, with the option's name.
-    ///   - refine: what is still to be said once the cluster is known.
+    ///   - named: the node names given in options, each with its option's name.
+    ///   - refine: adjusts the plan request once the cluster has been read.
     func plan(
         named: [(option: String, node: String)],
         selection: NodeSelectionOptions? = nil,
@@ -156,7 +157,7 @@ extension PlanCreatingSubcommand {
         }
     }
 
-    /// How the kubelets and the control plane are set up. A machine that cannot be reached is named.
+    /// Reads the configuration of the kubelets and the control plane over SSH. Unreachable machines are reported.
     private func machineEvidence(
         of cluster: Cluster,
         _ campaign: PlanRequest,
@@ -166,7 +167,7 @@ extension PlanCreatingSubcommand {
         return try await PreUpgradeNodeConfigs.read(fleet).evidence
     }
 
-    /// Those that the run needs as well.
+    /// The options of this `plan` command that the user must also pass to `evenkeel run`.
     private var runOptions: [String] {
         site.arguments + sudo.arguments + (options.state.map { ["--state-dir", $0] } ?? [])
     }
@@ -187,12 +188,12 @@ extension PlanCreatingSubcommand {
     }
 }
 
-/// The forms of a plan.
+/// The output formats of a plan.
 enum PlanOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, markdown, html
 }
 
-/// How much of a plan is shown, and in which form.
+/// Command-line options for the format and the level of detail of a plan's output.
 struct PlanOutputOptions: ParsableArguments {
     @Flag(help: "Show everything: all waves, all names, notes, and how good the plan is.")
     var verbose = false
@@ -210,7 +211,7 @@ struct PlanOutputOptions: ParsableArguments {
     @Option(help: "The language of the html or markdown: en or ko.")
     var language: ReportLanguage = .en
 
-    /// - Parameter assumptions: what the time was estimated from, where that is known.
+    /// - Parameter assumptions: a text that explains what the plan's time estimate is based on, if that is known.
     func show(_ document: PlanDocument, _ next: NextCommandHint, assumptions: String? = nil) throws {
         let file = if case .run(let file, _) = next { file } else { nil as String? }
         switch output {

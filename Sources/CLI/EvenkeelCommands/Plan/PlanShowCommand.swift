@@ -28,7 +28,7 @@ struct PlanShowCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let source = try LoadedPlan.read(file)
-            // Notes that somebody has spoilt do not make a plan less right.
+            // Ignore notes that cannot be decoded, because the plan is valid without them.
             let notes =
                 tryOrLog { try JSONDecoder().decode(PlanNotes.self, from: Data(source.text.utf8)) } ?? PlanNotes()
             let next = NextCommandHint.run(file: file, options: notes.runOptions ?? [])

@@ -3,9 +3,10 @@ import Planning
 import Support
 
 extension Planner {
-    /// The plan if it passes the proof, or else the last draft that does.
+    /// Returns the plan if the verifier accepts it. Otherwise returns the latest earlier draft of the plan that the
+    /// verifier accepts.
     ///
-    /// - Throws: ``Ports/Objection`` if no draft passes.
+    /// - Throws: ``UserError`` if the verifier accepts no draft.
     func proven(_ plan: Plan, on cluster: Cluster) throws -> Plan {
         switch prove(plan, by: PlanVerifier(cluster: cluster, policy: plan.policy, request: plan.request)) {
         case .proven: return plan

@@ -2,7 +2,7 @@ import Config
 import Foundation
 import Support
 
-/// What `--input NAME=VALUE` and `--input-file FILE` give.
+/// Parses the playbook inputs from `--input NAME=VALUE` and `--input-file FILE`.
 enum PlaybookInputParser {
     static func read(_ inputs: [String]) throws -> [String: String] {
         try inputs.reduce(into: [:]) { values, input in
@@ -13,7 +13,7 @@ enum PlaybookInputParser {
         }
     }
 
-    /// Reads lines of NAME=VALUE; see ``ShellAssignment``.
+    /// Reads a file with lines of `NAME=VALUE`; see ``EnvFileAssignment``.
     static func read(file: String) throws -> [String: String] {
         let text = try SecretFile.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
@@ -23,7 +23,7 @@ enum PlaybookInputParser {
                     values[assignment.name] = assignment.value
                 }
             } catch {
-                // The line itself may hold a secret, so it is not shown.
+                // Do not show the line itself, because it may contain a secret.
                 throw UserError("\(file):\(line.offset + 1): \(error)")
             }
         }
@@ -36,8 +36,8 @@ enum PlaybookInputParser {
 }
 
 extension Playbook {
-    /// The same values, with the relative path of a file to upload seen from the working folder, in which somebody typed it.
-    /// Where nothing lies there, it is seen from the playbook's folder, as the paths in the playbook are.
+    /// Resolves inputs that are relative paths of files to upload. Each file is searched in the working folder first,
+    /// and then in the playbook's folder.
     func locating(_ given: [String: String], beside folder: String?) -> [String: String] {
         resolvingUploadPaths(given) { path in
             let typed = "\(FileManager.default.currentDirectoryPath)/\(path)"
@@ -47,7 +47,7 @@ extension Playbook {
         }
     }
 
-    /// Refuses secrets on the command line, where every user of the machine can read them.
+    /// Refuses secrets on the command line, where every user of this computer can read them.
     func refuseSecrets(in given: [String: String]) throws {
         guard let secret = secretInputs.first(where: { given[$0] != nil }) else { return }
         throw UserError(

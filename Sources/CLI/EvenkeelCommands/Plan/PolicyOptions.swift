@@ -3,11 +3,12 @@ import ClusterModel
 import Config
 import Planning
 
-/// What the operator allows; each option has a key under `policy` in evenkeel.yaml, and wins over it.
+/// Command-line options for the policy. Each option overrides a key under `policy` in evenkeel.yaml.
 struct PolicyOptions<Scope: PolicyFlagScope>: ParsableArguments {
     @OptionGroup var flags: TableDrivenPolicyFlags<Scope>
 
-    /// It is no row of the table, as only the planner knows the rules that can be waived.
+    /// The `--waive` options, with which the user accepts findings that would block the plan. They are not in
+    /// `PolicyOption.table`, because only the planner knows which findings can be accepted.
     @Option(
         name: .customLong("waive"),
         help: ArgumentHelp(
@@ -19,8 +20,8 @@ struct PolicyOptions<Scope: PolicyFlagScope>: ParsableArguments {
     var waivers: [Waiver] = []
 
     /// - Parameters:
-    ///   - file: where the settings come from, for messages.
-    ///   - now: an option that waives something must hold then.
+    ///   - file: the name of the settings file, for error messages.
+    ///   - now: the current time, used to reject a `--waive` option that has expired.
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         if let expired = waivers.first(where: { $0.expires <= now }) {
             throw CommandError(

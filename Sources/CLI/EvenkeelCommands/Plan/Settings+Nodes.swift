@@ -4,11 +4,13 @@ import SSH
 import Support
 
 extension Settings {
-    /// An entry for one node that the cluster does not have is a misspelt name: what it says would be ignored.
+    /// Throws if an entry under `nodes` in the settings names a node that is not in the cluster. The name is probably
+    /// misspelt, and the entry would have no effect.
     ///
-    /// - Parameter file: of the settings, as it was named.
+    /// - Parameter file: the name of the settings file, for messages.
     func checkNodes(against cluster: Cluster, file: String?) throws {
-        // The API may be reached through a machine that is no node.
+        // Also accept entries for the hosts in `kubernetes.via`. Evenkeel reaches the API through these hosts, and they
+        // need not be nodes.
         let gateways = Set(kubernetes.via.compactMap { SSHJumpHost($0)?.host })
         for entry in nodes {
             guard case .name(let pattern) = entry.match, !pattern.description.contains(where: { "*?".contains($0) })

@@ -4,10 +4,10 @@ import Config
 import Reporting
 
 extension Settings {
-    /// An objective that stands for no workload is a misspelt name mostly, and nothing is counted for it. The workload may also
-    /// come some day, so this refuses nothing.
+    /// Returns a warning for each availability objective in the settings that matches no workload. The cause is usually
+    /// a misspelt name. It is only a warning, because the workload may be created later.
     ///
-    /// - Parameter file: of the settings, as it was named.
+    /// - Parameter file: the name of the settings file, for messages.
     func notesOnObjectives(in cluster: Cluster, file: String?) -> [String] {
         if objectives.isEmpty { return [] }
         let labels = cluster.labelsOfWorkloads

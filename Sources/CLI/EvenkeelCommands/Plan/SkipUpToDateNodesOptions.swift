@@ -4,7 +4,8 @@ import Config
 import NodeAccess
 import Planning
 
-/// Asking the nodes beforehand whether the playbook has anything to do there.
+/// The option `--only-needed`. During planning, it checks on each node whether the node needs the playbook's
+/// maintenance at all.
 struct SkipUpToDateNodesOptions: ParsableArguments {
     @Flag(
         help: """
@@ -13,7 +14,7 @@ struct SkipUpToDateNodesOptions: ParsableArguments {
     )
     var onlyNeeded = false
 
-    /// Asks the nodes of the campaign, if the option is given.
+    /// Runs the playbook's `needed` script on the requested nodes, if the option is set.
     func answers(
         of request: PlanRequest,
         _ playbook: ChosenPlaybook?,

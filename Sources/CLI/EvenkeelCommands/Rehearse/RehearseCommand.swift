@@ -122,7 +122,8 @@ struct RehearseCommand: AsyncParsableCommand {
         }
     }
 
-    /// What shows a night of this rehearsal, without the night's number.
+    /// The command-line arguments that repeat this simulation. With `--show-run` added, the command shows one of the
+    /// simulated runs.
     private var command: [String] {
         ["rehearse", plan] + snapshot.cluster.flatMap { ["--snapshot", $0] } + site.arguments
             + (state.map { ["--state-dir", $0] } ?? []) + (seed == 1 ? [] : ["--seed", "\(seed)"])
@@ -151,7 +152,7 @@ struct RehearseCommand: AsyncParsableCommand {
         }
     }
 
-    /// The same report as for a real run.
+    /// Prints one simulated run with the same log and report as a real run.
     private func show(_ record: SimulatedRunBackend.JournalContents, _ plan: Plan) throws {
         let end = record.events.last?.at ?? record.run.startedAt
         let entry = AvailabilityHistory.RunEntry(
@@ -193,12 +194,12 @@ struct RehearseCommand: AsyncParsableCommand {
     }
 }
 
-/// The forms of a rehearsal.
+/// The output formats of `evenkeel rehearse`.
 enum SimulationOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, html
 }
 
 extension MaintenanceWindowSettings {
-    /// From its opening to its close.
+    /// The length of the maintenance window in minutes.
     fileprivate var minutes: Int { end > start ? end - start : end + 1440 - start }
 }

@@ -7,20 +7,22 @@ import Rollout
 import Storage
 import Support
 
-/// Gathers what runs and observers wrote down.
+/// Loads the availability history from the data that runs and `evenkeel watch` have recorded.
 struct AvailabilityHistoryLoader: Sendable {
     private let location: JournalLocation
     private let now: Instant
     private let series: PrometheusHistoryReader
 
-    /// - Parameter series: what a Prometheus knows besides.
+    /// - Parameter series: additional measurements from Prometheus.
     init(_ location: JournalLocation, now: Instant, series: PrometheusHistoryReader = PrometheusHistoryReader()) {
         (self.location, self.now, self.series) = (location, now, series)
     }
 
     /// - Parameters:
-    ///   - run: The one run that the report is about (nil in it: the last one); nil for a period.
-    ///   - lookingBack: How long before the period's end the objectives look.
+    ///   - run: the ID of the single run to report on. `.some(nil)` means the last run. Nil to report on `period`
+    ///     instead.
+    ///   - lookingBack: how much history before the end of the period is needed to evaluate the availability objectives
+    ///     (SLOs).
     func loadHistory(
         run: String??,
         in period: ReportPeriod?,
@@ -71,7 +73,8 @@ struct AvailabilityHistoryLoader: Sendable {
         return (history, period)
     }
 
-    /// The samples of a run that lies outside the time in question stay where they are.
+    /// Loads the health samples of the runs that overlap the interval `horizon`. The samples of other runs are not
+    /// read.
     private func addSamples(
         to entries: inout [AvailabilityHistory.RunEntry],
         _ journal: SQLiteJournal,
@@ -83,7 +86,8 @@ struct AvailabilityHistoryLoader: Sendable {
         }
     }
 
-    /// What people have drained by hand: work as well. Who looks at a drain that is at work sees it up to now.
+    /// Loads the drains that users started by hand, without a plan. Reports count these drains as maintenance, like
+    /// runs.
     private func drains(beside file: String, in time: Interval) async throws -> [AvailabilityHistory.RunEntry] {
         let path = StateFolder.drains(beside: file)
         guard FileManager.default.fileExists(atPath: path) else { return [] }

@@ -5,16 +5,18 @@ import Foundation
 import Reporting
 import Support
 
-/// The nodes and workloads that the records have, so that a misspelt name does not give an empty report.
+/// Checks names against the recorded nodes and workloads, so that a misspelt name gives an error instead of an empty
+/// report.
 struct NodeAndWorkloadNameValidator {
     private let nodes: [String]
-    /// Each as `NAMESPACE/NAME`.
+    /// The workloads, each as `NAMESPACE/NAME`.
     private let workloads: [String]
 
-    /// So many are named in a message.
+    /// The maximum number of names in an error message.
     private static let maxListedNames = 8
 
-    /// - Parameter now: what was recorded up to then counts, also before the time that the report is about.
+    /// - Parameter now: names from all records up to this time are accepted, including records from before the report's
+    ///   period.
     init(in history: AvailabilityHistory, upTo now: Instant) {
         let always = Interval(from: Instant(milliseconds: 0), to: now)
         let report = history.report(on: ReportPeriod(always, name: "always", zone: .current))
@@ -23,12 +25,12 @@ struct NodeAndWorkloadNameValidator {
         workloads = Set(report.workloads.map(\.workload) + report.probes.map(\.workload)).sorted()
     }
 
-    /// - Throws: ``Ports/Objection`` where nodes are recorded, and none of this name.
+    /// - Throws: ``UserError`` if nodes are recorded, but none with this name.
     func check(node: String) throws {
         try check("--node \(node)", "node", nodes) { $0 == node }
     }
 
-    /// - Throws: ``Ports/Objection`` where workloads are recorded, and none that the pattern matches.
+    /// - Throws: ``UserError`` if workloads are recorded, but none that matches the pattern.
     func check(workload: String) throws {
         let pattern = GlobPattern(workload)
         try check("--workload \(workload)", "workload", workloads) { pattern.matches($0) }

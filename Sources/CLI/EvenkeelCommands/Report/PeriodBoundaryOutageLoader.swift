@@ -4,15 +4,17 @@ import Reporting
 import Rollout
 import Storage
 
-/// What was seen outside a window of outages that cross its borders: when they began, and whether they are over.
+/// Finds the start and the end of outages that lie only partly in a report's period. For that, loads health data from
+/// before and after the period.
 struct PeriodBoundaryOutageLoader {
     let journal: SQLiteJournal
-    /// Where the journal is.
+    /// The path of the journal.
     let file: String
     let window: Interval
     let now: Instant
 
-    /// Adds what runs and watchers know. False where there is nothing to know.
+    /// Adds the health data of `workloads` that runs and `evenkeel watch` recorded outside the report's period. Returns
+    /// false if no outage crosses the start or the end of the period.
     func add(
         to entries: inout [AvailabilityHistory.RunEntry],
         _ watch: inout RecordedClusterHealth,
@@ -33,7 +35,8 @@ struct PeriodBoundaryOutageLoader {
         return true
     }
 
-    /// Asks one run after another, until each workload was seen not to be down.
+    /// Reads the health samples of one run after another. Stops when each workload has a sample in which it is not
+    /// down.
     private func addSamples(
         of workloads: Set<WorkloadID>,
         to entries: inout [AvailabilityHistory.RunEntry],

@@ -2,7 +2,7 @@ import ArgumentParser
 import Config
 import Monitoring
 
-/// A Prometheus that knows when a workload was up.
+/// Command-line options for reading the availability of workloads from Prometheus.
 struct PrometheusOptions: ParsableArguments {
     @Option(help: "The URL of a Prometheus server to query for the availability of workloads; needs --query.")
     var prometheus: String?
@@ -21,7 +21,7 @@ struct PrometheusOptions: ParsableArguments {
         if (prometheus == nil) != query.isEmpty { throw ValidationError("--prometheus and --query go together") }
     }
 
-    /// What the settings name, and what the command line adds to it.
+    /// Returns the Prometheus queries from the settings and from the command line.
     func series(_ settings: Settings) throws -> PrometheusHistoryReader {
         var series = PrometheusHistoryReader(
             configuredProbes: settings.probes.filter { !$0.isActive },

@@ -3,14 +3,14 @@ import ClusterModel
 import Config
 import Reporting
 
-/// The forms of a report.
+/// The output formats of `evenkeel report`.
 enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, csv, html, openmetrics
 
-    /// Forms that a run's own report does not have.
+    /// True for formats that are only available in a report over a time period, not in the report of a single run.
     var needsPeriodReport: Bool { self == .csv || self == .html || self == .openmetrics }
 
-    /// The report in this form, with its last line's end.
+    /// Renders the report in this format, ending with a newline.
     func render(_ report: PeriodReport, language: ReportLanguage) throws -> String {
         switch self {
         case .text:
@@ -30,7 +30,7 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
 
 extension ReportLanguage: ExpressibleByArgument {}
 
-/// Names of workloads as people type them, with `*` for any characters.
+/// Matches workloads by a `NAMESPACE/NAME` pattern, in which `*` stands for any characters.
 enum WorkloadPattern {
     static func matching(_ pattern: String) -> @Sendable (WorkloadID) -> Bool {
         let pattern = GlobPattern(pattern)

@@ -5,7 +5,7 @@ import Config
 import Foundation
 import Reporting
 
-/// Which time a report speaks of.
+/// Command-line options that select the period of a report.
 struct ReportPeriodOptions: ParsableArguments {
     @Option(help: "A calendar month: 2026-10.")
     var month: String?
@@ -43,7 +43,7 @@ struct ReportPeriodOptions: ParsableArguments {
         return zone
     }
 
-    /// Nil where none is given.
+    /// Returns the selected period, or nil if no period option is set.
     func period(_ zone: TimeZone, now: Instant) throws -> ReportPeriod? {
         if let month {
             guard let period = ReportPeriod(month: month, zone: zone) else {
@@ -64,7 +64,7 @@ struct ReportPeriodOptions: ParsableArguments {
         return ReportPeriod(Interval(from: start, to: end), name: "\(from) to \(to ?? "now")", zone: zone)
     }
 
-    /// Days, or what is shorter: `30d`, `12h`, `90m`.
+    /// Parses a duration such as `30d`, `12h` or `90m`.
     static func parseDuration(_ text: String) throws -> Duration {
         if text.last == "d", let days = Int(text.dropLast()), (1...100_000).contains(days) {
             return .seconds(days * 86_400)

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// Where what was written down lies, and what was promised.
+/// Command-line options that locate the recorded runs, and the settings file with the availability objectives.
 struct ReportSourceOptions: ParsableArguments {
     @Option(
         help:

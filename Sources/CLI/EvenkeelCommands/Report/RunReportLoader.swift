@@ -6,9 +6,10 @@ import Reporting
 import Rollout
 import Storage
 
-/// A run's report, from its record.
+/// Builds the report of a run from its journal.
 enum RunReportLoader {
-    /// - Parameter file: the journal, beside which lies what watchers and probes saw; nil to leave that out.
+    /// - Parameter file: the path of the journal. The data of `evenkeel watch` and of probes is stored next to the
+    ///   journal. If nil, the report omits that data.
     static func report(
         on record: RunRecord,
         _ plan: Plan,
@@ -33,7 +34,7 @@ enum RunReportLoader {
         return RunReportBuilder(entry, watch: watch, probes: probes, now: now)
     }
 
-    /// The plan that the run is about.
+    /// Decodes the plan of the run.
     static func plan(of record: RunRecord) throws -> Plan {
         try JSONDecoder().decode(PlanFile.self, from: Data(record.plan.utf8)).plan()
     }

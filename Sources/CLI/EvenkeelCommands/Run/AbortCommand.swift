@@ -19,7 +19,8 @@ struct AbortCommand: RunResumeOrAbortCommand {
     @Flag(help: "Abort a run whose machine or pod is gone, using the copy of the run in the cluster.")
     var fromCluster = false
 
-    /// `evenkeel maintain` and the agent give up a waiting run whose entry has changed.
+    /// The name of an entry under `maintenance` in the settings. `evenkeel maintain` and `evenkeel agent` pass it when
+    /// they abort a waiting run, because the entry that started the run has changed.
     @Option(help: .hidden)
     var maintenance: String?
 

@@ -1,4 +1,4 @@
-/// What an abort came to.
+/// The result of aborting a run.
 struct AbortResult: Encodable {
     private enum CodingKeys: String, CodingKey {
         case run
@@ -11,10 +11,10 @@ struct AbortResult: Encodable {
     }
 
     var run: String
-    /// Nodes that stay cordoned.
+    /// The nodes that stay cordoned.
     var cordonedNodes: [CordonedNode]
 
-    /// What gives the first of them back.
+    /// The command with which the user can uncordon the first node in `cordonedNodes`.
     private let command: String
 
     init(_ run: String, cordonedNodes: [(node: String, reason: String)], commands: SuggestedCommands) {

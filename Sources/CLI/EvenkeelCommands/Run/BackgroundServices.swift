@@ -4,15 +4,16 @@ import Monitoring
 import Storage
 import Support
 
-/// What goes on beside a run: the probes look, and pages are served. None of it can harm the run.
+/// The services that run in the background during a run: probes, the metrics endpoint and the web page. Their failures
+/// do not affect the run.
 struct BackgroundServices {
     private let probes: ActiveProbes
     private let listener: ReadOnlyHTTPServer.Listener?
     private let page: CachedAvailabilityMetrics
     private let board: DashboardServer?
 
-    /// - Parameter run: the run's id.
-    /// - Throws: what is wrong with the settings or the address, before anything is begun.
+    /// - Parameter run: the ID of the run.
+    /// - Throws: if the settings or the listen address are wrong. Nothing has started in that case.
     init(_ launch: RunLauncher, run: String, at site: RunContext) async throws {
         let (settings, cluster, journal) = (launch.settings, site.cluster, site.journal.file)
         let path = ObservationDatabase.path(beside: journal)
@@ -38,7 +39,8 @@ struct BackgroundServices {
             try await file.note(labels: cluster.labelsOfWorkloads)
             try file.close()
         }
-        // Last, as one that listens has to serve.
+        // Open the socket of the metrics endpoint only after the settings were checked. Once the socket is open, a
+        // server must accept its connections.
         listener = try await server?.listen()
         board = launch.showsWebPage ? try await Self.board(run, journal, launch.state) : nil
         if let board { Console.printNote("evenkeel: see the run in a browser: \(board.link)") }

@@ -4,8 +4,8 @@ import Execution
 import NodeAccess
 import Support
 
-/// A command that takes a run up. Its groups of options stand side by side, as a debug build checks a group again for each
-/// around it.
+/// A command that starts, resumes or aborts a run. Its option groups are deliberately not nested. In a debug build,
+/// ArgumentParser validates a nested group once more for each enclosing group.
 protocol RunResumeOrAbortCommand: AsyncParsableCommand, Sendable {
     var site: ClusterOptions { get }
     var options: CommonRunOptions { get }
@@ -14,7 +14,7 @@ protocol RunResumeOrAbortCommand: AsyncParsableCommand, Sendable {
     var verbosity: VerbosityOptions { get }
 }
 
-/// What `run`, `resume` and `abort` take alike, besides what other commands take too.
+/// The command-line options that `run`, `resume` and `abort` share: the state folder and the output format.
 struct CommonRunOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
@@ -31,10 +31,10 @@ struct CommonRunOptions: ParsableArguments {
 }
 
 extension RunResumeOrAbortCommand {
-    /// Takes a run up and drives it to its end.
+    /// Starts, resumes or aborts a run, and executes it until it ends.
     ///
     /// - Parameters:
-    ///   - off: nil where the run is given up, as `serving`.
+    ///   - off: the options for a powered-off node. For an abort, both `off` and `serving` are nil.
     func launch(
         _ aim: RunLaunchAction,
         _ rules: RunExecutionOptions,
@@ -49,7 +49,7 @@ extension RunResumeOrAbortCommand {
         let systemOptions = site.systemOptions + rules.flags.systemOptions + (off?.systemOptions ?? [])
         try site.requireEffect(of: systemOptions, settings)
         let providedInputs = inputs.providedInputs(at: settings)
-        // Wrong options and inputs are told before anything is asked for.
+        // Report invalid options and inputs before prompting for any secret.
         let runRules = try rules.rules(over: settings, from: MonotonicWallClock().now)
         if case .execute(let source) = aim { _ = try PlaybookWithInputs(source.plan, providedInputs, ask: { _ in "" }) }
         let access = try SSHAccessResolver(settings, site)

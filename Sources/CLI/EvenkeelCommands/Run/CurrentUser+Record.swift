@@ -5,7 +5,8 @@ import LibCrypto
 import Rollout
 
 extension CurrentUser {
-    /// Who holds the lease: this machine with this journal.
+    /// Returns the holder name for Evenkeel's Lease: the user's name, plus a short hash of this computer's host name
+    /// and the journal path.
     static func holder(journal file: String) -> String {
         let path = URL(fileURLWithPath: file).standardizedFileURL.path
         let tail = SHA256.digest(of: "\(ProcessInfo.processInfo.hostName) \(path)".utf8).prefix(4).hexadecimal
@@ -14,9 +15,9 @@ extension CurrentUser {
 }
 
 extension RunRecord {
-    /// A new run of a plan.
+    /// Creates the record of a new run.
     ///
-    /// - Parameter cluster: the name that it is recorded under.
+    /// - Parameter cluster: the name of the cluster in the record.
     init(of source: LoadedPlan, cluster: String, at now: Instant) {
         let tail = SHA256.digest(of: "\(now)\(source.text)\(CurrentUser.processID)".utf8).prefix(3).hexadecimal
         let moment = "\(now)".prefix(19).filter { $0.isNumber }
@@ -31,9 +32,9 @@ extension RunRecord {
 }
 
 extension RunSession {
-    /// What the journal says of this process.
+    /// Creates the journal entry that describes the Evenkeel process which executes the run.
     ///
-    /// - Parameter release: of this program.
+    /// - Parameter release: the version of Evenkeel.
     init(
         on run: RunRecord,
         steps: [String: [String]],

@@ -7,14 +7,14 @@ import Rollout
 import Storage
 import Support
 
-/// Looks at how fast the error budgets of the settings' objectives burn, by what runs and watchers have written down so
-/// far.
+/// Checks how fast the error budgets of SLOs are being spent, for gates (conditions that a run waits for). Uses the
+/// data that runs and `evenkeel watch` have recorded so far.
 struct ErrorBudgetGates: BurnRateChecker {
     private let objectives: [ObjectiveSettings]
     private let file: String
     private let time: any WallClock
 
-    /// - Parameter file: the cluster's journal.
+    /// - Parameter file: the path of the cluster's journal.
     init(objectives: [ObjectiveSettings], file: String, time: some WallClock) {
         (self.objectives, self.file, self.time) = (objectives, file, time)
     }
@@ -35,7 +35,8 @@ struct ErrorBudgetGates: BurnRateChecker {
         return burn.excess(over: limit)
     }
 
-    /// Of runs only those that may reach into the time: what lies further back has no say in it.
+    /// Loads the availability history of the period that ends now and lasts `length`. Reads only the runs that may
+    /// overlap this period.
     private func loadHistory(over length: Duration) async throws -> AvailabilityHistory {
         let now = time.now
         let window = Interval(from: now + (.zero - length), to: now)

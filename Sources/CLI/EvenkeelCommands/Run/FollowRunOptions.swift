@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// What a run shows others while it goes on.
+/// Command-line options for following a run: the metrics endpoint, the dashboard, and running in the background.
 struct FollowRunOptions: ParsableArguments {
     @Option(
         name: .customLong("metrics-listen"),

@@ -4,16 +4,16 @@ import Rollout
 import Storage
 import Support
 
-/// Lets the run that is at work on this machine do without a node.
+/// Asks the run that is executing on this computer to skip a node.
 struct NodeSkipRequester {
     private let location: JournalLocation
-    /// A run looks for requests every second.
+    /// How long to wait until the run has read the request to skip a node. A run checks for requests every second.
     private static let timeout: Duration = .seconds(15)
 
     init(_ location: JournalLocation) { self.location = location }
 
-    /// - Returns: what becomes of the node, for a person.
-    /// - Throws: `CommandFailure` where no run is at work, or the node is done or none of its own.
+    /// - Returns: a message that says what happens to the node.
+    /// - Throws: `CommandError` if no run is active, or if the node is already done or not in the plan.
     func skip(_ node: String) async throws -> String {
         let journal = try location.journal()
         guard let record = try await journal.runs().first else {

@@ -33,7 +33,8 @@ struct PauseCommand: AsyncParsableCommand {
     @Flag(help: "Return once the run has halted.")
     var wait = false
 
-    /// The agent names the order that pauses the run.
+    /// Who has asked for the pause. If a signed remote order asked for it, `evenkeel agent` passes the name of that
+    /// order.
     @Option(help: .hidden)
     var by: String?
 
@@ -61,7 +62,8 @@ struct PauseCommand: AsyncParsableCommand {
         }
     }
 
-    /// A run that its service would continue can be paused without a process.
+    /// Pauses a run that has already stopped and that no process is executing. Without the pause, `evenkeel maintain`
+    /// or `evenkeel agent` would resume the run.
     private func pauseWaitingRun(in file: String, _ files: ScheduledMaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
         guard let last, case .stopped = last.state, try files.readRecord() != nil else {

@@ -7,20 +7,21 @@ import Planning
 import SSH
 import Support
 
-/// The machines of a plan, with what is done on each, as they are reached over SSH.
+/// The nodes of a plan, with the playbook steps for each node and the SSH options to reach them.
 struct PlannedNodeSSHAccess: Sendable {
     let jobs: NodePlaybookJobs
     let requires: PlaybookRequirements
-    /// Where nothing is done on any machine, it needs neither keys nor known hosts.
+    /// The SSH options. If the playbook runs nothing on any machine, no keys or known hosts are needed.
     var options: SSHNodeShell.Options
 
-    /// How many machines are logged in to at once.
+    /// The maximum number of concurrent logins.
     private static let maxConcurrentLogins = 32
 
     /// - Parameters:
-    ///   - offNode: its machine is off, so nothing is done there.
-    ///   - skipsMissing: nodes that are no longer there have no job; else they are an error.
-    ///   - sudoPassword: nil where sudo asks for none.
+    ///   - offNode: a node whose machine is powered off. No playbook steps run on this node.
+    ///   - skipsMissing: if true, nodes that are no longer in the cluster are left out. Otherwise such a node is an
+    ///     error.
+    ///   - sudoPassword: nil if sudo needs no password.
     init(
         _ plan: Plan,
         _ work: PlaybookWithInputs,
@@ -53,11 +54,11 @@ struct PlannedNodeSSHAccess: Sendable {
         SSHNodeShell(options, time: MonotonicWallClock(), on: MultiThreadedEventLoopGroup.singleton)
     }
 
-    /// Logs in to every node, and becomes root where steps want that, so that a wrong key or password is known before
-    /// the first cordon.
+    /// Logs in to every machine and tries sudo where needed, so that a wrong key or password is detected before the
+    /// first cordon.
     ///
-    /// - Returns: why nothing can be done on some of the nodes.
-    /// - Throws: ``Ports/Objection`` where that is so for all of them.
+    /// - Returns: the reason for each node whose machine cannot be used.
+    /// - Throws: ``UserError`` if no machine can be used.
     func checkAllLogins(through shell: SSHNodeShell) async throws -> [String: String] {
         let failures = try await loginFailures(through: shell)
         if failures.count == jobs.jobsWithWork.count, let first = failures.min(by: { $0.key < $1.key }) {
@@ -66,7 +67,7 @@ struct PlannedNodeSSHAccess: Sendable {
         return failures
     }
 
-    /// Why the login or sudo fails, for each such node.
+    /// Returns the reason for each node on which the login or sudo fails.
     func loginFailures(through shell: SSHNodeShell) async throws -> [String: String] {
         // A busy machine may refuse a login for a moment, so each failed login is retried once.
         let first = try await Self.tryLogins(jobs.jobsWithWork, through: shell)
@@ -93,7 +94,7 @@ struct PlannedNodeSSHAccess: Sendable {
         }
     }
 
-    /// - Returns: nil where everything can be done there.
+    /// - Returns: nil if the login and sudo work.
     private static func loginFailure(of job: NodePlaybookJob, through shell: SSHNodeShell) async throws -> String? {
         do {
             try await shell.checkConnection(job.target)

@@ -2,24 +2,26 @@ import Planning
 import Rollout
 import Synchronization
 
-/// Which waves of the plan have started and ended. A run at the eager pace has one wave that all others join, and people who
-/// wait for a wave mean the plan's.
+/// Tracks which waves of the plan have started and ended. With `policy.pace: eager`, each node starts as soon as that
+/// is safe, so the run internally has one long wave. Users still expect start and end events for the waves that the
+/// plan shows.
 final class PlannedWaveTracker: Sendable {
     fileprivate struct State {
         var open: [(number: Int, nodes: Set<String>, hasStarted: Bool)]
-        /// Nodes whose maintenance is over, and whose workloads may still recover.
+        /// The nodes whose maintenance is complete, and whose workloads may still be recovering.
         var verified: Set<String> = []
     }
 
     private let state: Mutex<State>
 
-    /// - Parameter past: what has happened in the run before.
+    /// - Parameter past: the earlier events of the run.
     init(_ waves: [Wave], after past: [RecordedEvent] = []) {
         state = Mutex(State(open: waves.map { ($0.number, Set($0.nodes), false) }))
         for entry in past { _ = translate(entry.event) }
     }
 
-    /// - Returns: in place of the run's own waves, those of the plan that the event starts or ends; any other event as it is.
+    /// - Returns: the events to show to users in place of this one. The run's internal wave events are dropped. An
+    ///   event is added for each wave of the plan that starts or ends now.
     func translate(_ event: RunEvent) -> [RunEvent] {
         state.withLock { state in
             switch event {

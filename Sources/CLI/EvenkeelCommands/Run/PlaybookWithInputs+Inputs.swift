@@ -4,13 +4,13 @@ import Foundation
 import Planning
 import Support
 
-/// Values for a playbook's inputs, as somebody gives them to a run.
+/// The values for a playbook's inputs that the user passes to a run.
 struct PlaybookInputOptions: Hashable, Sendable {
-    /// Each as `NAME=VALUE`.
+    /// The values from the command line, each as `NAME=VALUE`.
     var pairs: [String]
-    /// A file with such lines, for secrets too.
+    /// A file with lines of `NAME=VALUE`, which may include secrets.
     var file: String?
-    /// The site's own file of such lines, for secrets that nobody gives.
+    /// The `secrets` file from the settings, used for secrets that the user does not pass.
     var secrets: String?
 
     init(pairs: [String] = [], file: String? = nil, secrets: String? = nil) {
@@ -19,12 +19,12 @@ struct PlaybookInputOptions: Hashable, Sendable {
 }
 
 extension PlaybookWithInputs {
-    /// Asks for secrets on the terminal, if there is one.
+    /// Determines the value of each playbook input. Asks the user for missing secrets if a terminal is available.
     init(_ plan: Plan, _ given: PlaybookInputOptions, abortsRun: Bool = false) throws {
         try self.init(plan, given, abortsRun: abortsRun, ask: Self.askOnTerminal)
     }
 
-    /// Nil without a terminal.
+    /// Asks for a secret on the terminal. Nil if there is no terminal.
     static var askOnTerminal: SecretProvider? {
         SecretPrompt.canAsk ? { input in try SecretPrompt.ask(for: input) } : nil
     }
@@ -32,8 +32,8 @@ extension PlaybookWithInputs {
     typealias SecretProvider = (PlaybookInput) throws -> String
 
     /// - Parameters:
-    ///   - abortsRun: the only scripts that may run are those that undo a step.
-    ///   - ask: asks the person for a secret; nil where nobody can be asked.
+    ///   - abortsRun: true if the run is being aborted, so that only the playbook's undo scripts may run.
+    ///   - ask: asks the user for a secret; nil if the user cannot be asked.
     init(_ plan: Plan, _ inputs: PlaybookInputOptions, abortsRun: Bool = false, ask: SecretProvider?) throws {
         let playbook = try Self.playbook(of: plan)
         let folder = plan.playbook?.uploadFolder
@@ -45,7 +45,8 @@ extension PlaybookWithInputs {
         }
         let missing = playbook.inputs.filter { $0.secret && values[$0.name] == nil }
         if abortsRun, !playbook.distinctSteps.contains(where: { $0.undo != nil }) {
-            // No script runs, so a person without the secrets can still end the run.
+            // The playbook has no undo scripts, so an abort runs no script. Use empty values, so that a user without
+            // the secrets can still abort the run.
             for input in missing { values[input.name] = "" }
         } else {
             values.merge(try Self.values(of: missing, keptIn: inputs.secrets, ask: ask)) { $1 }
@@ -53,7 +54,7 @@ extension PlaybookWithInputs {
         self.init(playbook: playbook, inputs: try playbook.resolveInputs(given: values))
     }
 
-    /// The values of secrets that were not given: from the site's own file, else from the person.
+    /// Returns the values of missing secrets, from the `secrets` file or else from the user.
     static func values(
         of missing: [PlaybookInput],
         keptIn file: String?,
@@ -76,7 +77,7 @@ extension PlaybookWithInputs {
         return values
     }
 
-    /// Only a node that leaves for good needs nothing done on it.
+    /// Loads the plan's playbook. Every plan needs a playbook, except a plan that removes a node.
     private static func playbook(of plan: Plan) throws -> Playbook {
         if let attached = plan.playbook { return try Playbook.load(file: attached.file, text: attached.text) }
         guard !plan.request.returnsNodes else {

@@ -3,18 +3,21 @@ import NodeAccess
 import Planning
 import Rollout
 
-/// The node of a replacement whose machine is off, and how it is emptied.
+/// A node that is being replaced and whose machine is powered off. Also holds the object that removes the node's pods.
 struct PoweredOffNode {
     let name: String
-    /// What this process was told; nil where the journal holds it already.
+    /// A description of the evidence that the node's machine is powered off. Nil if the journal already records such
+    /// evidence.
     let proof: String?
     let control: PoweredOffNodeCleaner
 
     /// - Parameters:
-    ///   - events: what the run has recorded; the word once given holds until the machine reports again.
-    ///   - claim: nil where nothing more is to be emptied.
-    /// - Returns: nil where no machine is said to be off.
-    /// - Throws: `CommandFailure` where it is not proven off, or the node could not be emptied; nothing has changed then.
+    ///   - events: the run's events. If they record that the machine is off, no new evidence is needed, unless the node
+    ///     has reported to the cluster since.
+    ///   - claim: the user's evidence that the machine is off; nil if the run is being aborted.
+    /// - Returns: nil if no machine is declared powered off.
+    /// - Throws: `CommandError` if the machine is not proven off, or the node cannot be drained. Nothing has changed in
+    ///   that case.
     init?(
         of plan: Plan,
         after events: [RecordedEvent],

@@ -9,29 +9,30 @@ import Rollout
 import Storage
 import Support
 
-/// A run with all that it needs to know, before anything is changed.
+/// A run with all its inputs resolved, before anything is changed.
 struct PreparedRun {
     let choice: SelectedRun
     let playbook: Playbook
     let machines: PlannedNodeSSHAccess
     let spec: RunSpec
-    /// A replaced node whose machine is off.
+    /// The replaced node, if its machine is powered off.
     let poweredOffNode: PoweredOffNode?
     private let inputs: [String: String]
     private let conditions: RunStartConditions
     private let gates: [GateSettings]
-    /// Nodes whose service is over, or has begun.
+    /// The nodes whose maintenance has started or is complete.
     let startedNodes: Set<String>
-    /// Nodes that have passed their checks and preparations, or need nothing.
+    /// The nodes that have passed their checks and preparations, or need no maintenance.
     let prepared: Set<String>
-    /// The files that the run has brought to nodes until now.
+    /// The files that the run has uploaded to nodes so far.
     let uploads: UploadedFileTracker
 
     var run: RunRecord { choice.record }
 
     init(_ choice: SelectedRun, at context: RunContext, _ launch: RunLauncher) async throws {
         let plan = choice.plan
-        // What keeps a gate closed may be the very thing that is taken back.
+        // A rollback ignores the gates (health checks from the settings that must pass before a run continues). The
+        // faulty new version may be the reason why such a check fails.
         let hasGates = plan.request.trialPhase?.kind != .back
         gates = hasGates ? launch.settings.gates : []
         let work = try PlaybookWithInputs(plan, launch.inputs, abortsRun: launch.action.abortsRuns)
@@ -77,7 +78,9 @@ struct PreparedRun {
         playbook = work.playbook
     }
 
-    /// A run that goes on keeps its terms. Older releases recorded none, and kept their options beside the journal.
+    /// Returns the rules for the run. A resumed run keeps the conditions that it was started with, such as its
+    /// maintenance windows. They are read from the journal. Older Evenkeel releases saved the windows in a file next to
+    /// the journal instead.
     private static func rules(
         of launch: RunLauncher,
         for choice: SelectedRun,
@@ -94,9 +97,10 @@ struct PreparedRun {
         return try launch.rules.continuing(earlier, takesOver: launch.action.takesOver, at: MonotonicWallClock().now)
     }
 
-    /// Logs in to all machines, checks them and brings them their files, so that what is wrong is known before the first cordon.
+    /// Logs in to all nodes, checks them and uploads the playbook's files, so that problems are detected before the
+    /// first cordon.
     ///
-    /// - Returns: the files that were brought, each with its digest, and nodes that nothing can be done on, each with the reason.
+    /// - Returns: the uploaded files with their digests, and the nodes that must be skipped, each with the reason.
     func prepareMachines(
         through shell: SSHNodeShell,
         in cluster: Cluster,

@@ -72,7 +72,8 @@ struct RunCommand: RunResumeOrAbortCommand {
         }
     }
 
-    /// No run is begun, so none can be said to have finished.
+    /// Handles a plan without waves, for which no run is started. Throws if findings have blocked all nodes. Otherwise
+    /// prints a note.
     private func reportEmptyPlan(_ empty: Plan) throws {
         let plan = plan ?? "the plan"
         if empty.obstacles.isEmpty {
@@ -86,7 +87,8 @@ struct RunCommand: RunResumeOrAbortCommand {
         )
     }
 
-    /// The servers of a control plane behave alike.
+    /// Throws if the plan of a trial upgrade (`--trial`) omits a control-plane node. All API servers must take part, so
+    /// that they behave alike.
     private func requireWholeControlPlane(_ trial: Plan) throws {
         guard let missing = trial.missingServer else { return }
         throw CommandError(

@@ -6,17 +6,17 @@ import Rollout
 import Storage
 import Support
 
-/// Where a run takes place: the cluster as it is, and the record that the run is written into.
+/// The environment of a run: the backend, a snapshot of the cluster, and the journal.
 struct RunContext {
     let backend: any ClusterBackend
     let cluster: Cluster
     /// The cluster's name in records and reports.
     let name: String
     let journal: SQLiteJournal
-    /// Where the record is, as it was named.
+    /// Where the run's journal is stored, as the user specified it.
     private let location: JournalLocation
 
-    /// This machine with this journal, as the lease knows it.
+    /// The holder name for Evenkeel's Lease. It identifies the user, this computer and the journal.
     var holder: String { CurrentUser.holder(journal: journal.file) }
 
     var maintenanceFiles: ScheduledMaintenanceStateFiles {
@@ -40,7 +40,8 @@ struct RunContext {
         (self.backend, self.name, location) = (backend, name.name, JournalLocation(state: launch.state))
     }
 
-    /// A run that has begun goes on: its playbook may install the nodes again, which gives them other UIDs.
+    /// Checks by the node UIDs that the plan was made for this cluster. A mismatch is accepted if a run of the plan has
+    /// already started: its playbook may have reinstalled nodes, which changes their UIDs.
     private static func requireOwnNodes(_ source: LoadedPlan, in cluster: Cluster, record file: String) async throws {
         do { try source.plan.requireOwnNodes(in: cluster) } catch {
             let last = await tryOrLog { try await SQLiteJournal.openForReading(path: file).lastRun() }
@@ -48,7 +49,7 @@ struct RunContext {
         }
     }
 
-    /// The run that the command is about. Only under the record's lock.
+    /// Selects the run that the command acts on. Call this only while holding the journal's lock.
     func choose(_ action: RunLaunchAction) async throws -> SelectedRun {
         let note: (String) -> Void = { Console.printNote("evenkeel: \($0)") }
         try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)

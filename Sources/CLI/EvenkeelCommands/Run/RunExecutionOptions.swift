@@ -4,7 +4,7 @@ import Config
 import Execution
 import Rollout
 
-/// How a run carries out its plan. Where the settings have a key for the same, the option wins.
+/// Command-line options that control how a run executes its plan. An option overrides the matching setting.
 struct RunExecutionOptions: ParsableArguments {
     @Option(
         name: .customLong("window"),
@@ -23,21 +23,23 @@ struct RunExecutionOptions: ParsableArguments {
     @Flag(help: "Exit with 6 if the run has finished but the plan or the run skipped nodes, and list them.")
     var requireAll = false
 
-    /// `evenkeel maintain` and the agent name the entry that the run is for.
+    /// The name of the entry under `maintenance` in the settings that starts this run. Passed by `evenkeel maintain`
+    /// and `evenkeel agent`.
     @Option(help: .hidden)
     var maintenance: String?
 
-    /// The serial number of the standing order that has the entry.
+    /// The serial number of the signed order that defines this scheduled maintenance for `evenkeel agent`.
     @Option(help: .hidden)
     var order: Int?
 
-    /// They give this for a run that may only finish the nodes that are out of service.
+    /// If set, the run starts no new wave, and only finishes the nodes that are already out of service. Passed by
+    /// `evenkeel maintain` and `evenkeel agent`.
     @Flag(help: .hidden)
     var startNoWave = false
 }
 
 extension RunExecutionOptions {
-    /// What the settings say, where no option says otherwise.
+    /// Returns the run's rules from the settings, overridden by the options.
     func rules(over settings: Settings, from now: Instant) throws -> RunExecutionSettings {
         let policy = try policy(over: settings.policy)
         let optionWindows = try windows.map { text in

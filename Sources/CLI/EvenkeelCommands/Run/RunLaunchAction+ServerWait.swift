@@ -5,12 +5,15 @@ import Storage
 import Support
 
 extension RunLaunchAction {
-    /// The wait for the API, if this command continues a run that is recorded here. This reads only local files, because the
-    /// cluster may be down. Nil if there is no such run: then a wrong address is the likelier cause of an error.
+    /// Returns an object that lets the command wait for an unreachable API server, if the command continues a run from
+    /// a local journal. Reads only local files, because the cluster may be down.
+    ///
+    /// Nil if there is no such run. The command then should not wait, because a connection error more likely means a
+    /// wrong address.
     ///
     /// - Parameters:
-    ///   - state: the folder that was named with `--state-dir`.
-    ///   - cluster: the cluster's name; nil if only the cluster can tell it.
+    ///   - state: the folder from `--state-dir`.
+    ///   - cluster: the cluster's name; nil if it can only be read from the cluster.
     func serverWait(state: String?, cluster: String?) async -> APIServerWait? {
         for file in StateFolder.journals(state: state) {
             // A journal that cannot be read is reported later, when the run opens it.

@@ -1,19 +1,21 @@
 import Execution
 
-/// Which run is carried out, and to which end.
+/// Selects which run a command acts on, and whether it executes or aborts that run.
 enum RunLaunchAction: Sendable {
-    /// The plan of this file: a new run, or the one that it began before.
+    /// Execute this plan, as a new run or by resuming its earlier run.
     case execute(LoadedPlan)
-    /// The last run, from where it stopped.
+    /// Resume the last run.
     case resume
-    /// The campaign that another machine has begun, as it lies in the cluster.
+    /// Take over a run that was started on another computer, using the copy of the run's state that is stored in the
+    /// cluster.
     case takeOver(TakeoverApproval)
-    /// The last run, to give it up.
+    /// Abort the last run.
     case abort
-    /// The run that lies in the cluster, to give it up.
+    /// Abort a run using the copy of its state that is stored in the cluster, instead of a local journal.
     case abortFromCluster(TakeoverApproval)
 
-    /// Who says that the playbook of the cluster's copy may run; nil where the run is this machine's own.
+    /// The user's approval of the playbook of a run that is loaded from the cluster. Nil if the run is not loaded from
+    /// the cluster.
     var approval: TakeoverApproval? {
         switch self {
         case .takeOver(let approval), .abortFromCluster(let approval): approval
@@ -29,7 +31,7 @@ enum RunLaunchAction: Sendable {
         }
     }
 
-    /// A run must have been recorded here before.
+    /// True if the action needs a run that is already recorded on this computer.
     var needsRecord: Bool {
         switch self {
         case .execute, .takeOver, .abortFromCluster: false

@@ -10,7 +10,7 @@ import Rollout
 import Storage
 import Support
 
-/// Takes a run up and drives it to its end: what `run`, `resume` and `abort` have in common.
+/// Starts or resumes a run, and executes it until it ends or halts. Shared by `run`, `resume` and `abort`.
 struct RunLauncher: Sendable {
     let action: RunLaunchAction
     let settings: Settings
@@ -18,31 +18,32 @@ struct RunLauncher: Sendable {
     let sudoPassword: String?
     let rules: RunExecutionSettings
     let origin: SavedRunOptions
-    /// Of this program.
+    /// The version of Evenkeel.
     let release: String
-    /// The folder that runs are recorded in; nil for the cluster's own.
+    /// The folder in which runs are recorded. Nil for the cluster's default folder.
     var state: String?
-    /// The settings' file, as it was named.
+    /// The path of the settings file, as the user gave it.
     var config: String?
     var inputs = PlaybookInputOptions()
-    /// A replaced machine that is off; nil where the run is given up.
+    /// The user's evidence that the machine of a node to replace is powered off. Nil if the run is being aborted.
     var powerOffProof: PowerOffProof?
-    /// Where the run is served as OpenMetrics.
+    /// The address on which the run's metrics are served as OpenMetrics.
     var metrics: String?
-    /// Shows the run in a browser.
+    /// True to show the run in a browser.
     var showsWebPage = false
-    /// A run that leaves nodes out has failed.
+    /// True if the command fails when the run skips any node.
     var requiresAll = false
-    /// Nil unless a run that is recorded here is continued.
+    /// Lets the command wait for an unreachable API server. Only set when the command continues a run that is recorded
+    /// on this computer.
     var serverWait: APIServerWait?
     var verbosity = Verbosity.normal
     var output = OutputFormat.text
 
     /// - Parameters:
-    ///   - sudoPassword: nil where sudo asks for none.
-    ///   - rules: how the run goes about its plan.
-    ///   - origin: how it is started, for those who go on with it.
-    ///   - release: of this program.
+    ///   - sudoPassword: nil if sudo needs no password.
+    ///   - rules: the settings for how the run executes its plan.
+    ///   - origin: the options of this command, saved for a later `resume` or `abort`.
+    ///   - release: the version of Evenkeel.
     init(
         _ action: RunLaunchAction,
         _ settings: Settings,
@@ -56,9 +57,9 @@ struct RunLauncher: Sendable {
         (self.rules, self.origin, self.release) = (rules, origin, release)
     }
 
-    /// Prints how the run ended.
+    /// Executes the run, and prints how it ended.
     ///
-    /// - Throws: ``Terminal/CommandFailure`` with the exit code of a run that did not finish.
+    /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
     func run(on backend: any ClusterBackend) async throws {
         let context = try await RunContext(self, backend)
         let lock = try lock(context.journal.file)
@@ -75,13 +76,15 @@ struct RunLauncher: Sendable {
         try await RunResultPrinter(choice, context, self).printResult(conclusion, of: executor)
     }
 
-    /// A person who starts or resumes a run ends an earlier pause. A service must not start against it.
+    /// Handles a request left by `evenkeel pause`. If a user starts or resumes the run, the request is cleared. If
+    /// unattended maintenance starts the run, this throws while the request exists.
     private func takePauseRequest(at context: RunContext) throws {
         guard rules.conditions.maintenance != nil else { return try context.maintenanceFiles.clearPauseRequest() }
         if let who = context.maintenanceFiles.pauseRequest { throw UserError("the maintenance was paused by \(who)") }
     }
 
-    /// - Throws: where a run is at work, what it is busy with, and how to end that.
+    /// - Throws: if another process holds the journal's lock. Before throwing, prints what the run in that process is
+    ///   doing, and how to stop it.
     private func lock(_ journal: String) throws -> RunLock {
         do { return try RunLock(journal: journal) } catch let error as UserError {
             let status = RunLock.process(journal: journal).flatMap { RunStatusFile.read(beside: journal, of: $0) }
@@ -147,7 +150,8 @@ struct RunLauncher: Sendable {
         return (executor, conclusion)
     }
 
-    /// What other commands on this machine see of the run, and what they ask of it, while `body` runs.
+    /// While `body` runs, makes the run's status available to other Evenkeel commands on this computer, and handles
+    /// requests from `evenkeel skip`.
     private func serveLocalCommands<Value: Sendable>(
         for executor: RunExecutor,
         statuses: AsyncStream<RunStatus>,
@@ -167,7 +171,7 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// What a notice says of a run that has ended or halted.
+    /// Returns the result of an ended or halted run, for the hooks.
     private func ending(of run: PreparedRun, at context: RunContext, isOver: Bool) async -> HookRunner.RunResult? {
         let report = await tryOrLog {
             try await RunReportLoader.report(
@@ -200,7 +204,8 @@ struct RunLauncher: Sendable {
         )
     }
 
-    /// Only once the run has begun or goes on: a command that is refused must not change how the last run goes on.
+    /// Saves the command's options for a later `resume`, but only once the run has really started or resumed. Otherwise
+    /// a command that fails early would overwrite the saved options of the last run.
     private func saveOptions(at update: RunUpdate, beside journal: String) {
         guard !action.abortsRuns, case .event(.takenUp, _) = update else { return }
         origin.save(beside: journal)
@@ -212,7 +217,8 @@ struct RunLauncher: Sendable {
         BackgroundProcess.detach(logTo: log)
     }
 
-    /// With connections of its own, so that no step waits for an image. Nil where nothing is to be fetched.
+    /// Creates the image pre-puller. It has its own SSH connections, so that a slow pull delays no playbook step. Nil
+    /// if there is nothing to pull.
     private func imagePulls(
         for run: PreparedRun,
         at context: RunContext,
@@ -272,7 +278,8 @@ struct RunLauncher: Sendable {
         )
     }
 
-    /// Nil where the cluster keeps its state in something else, which its backend sees to.
+    /// Creates the etcd quorum check. Nil if the cluster does not use etcd; the backend then checks the quorum of the
+    /// cluster's datastore itself.
     private func quorum(
         for run: PreparedRun,
         at context: RunContext,
@@ -294,7 +301,7 @@ struct RunLauncher: Sendable {
         ) { progress.note("evenkeel: \($0)") }
     }
 
-    /// A run that breaks off says which nodes it leaves cordoned.
+    /// Executes the run. If it throws, the error names the nodes that stay cordoned.
     private func conclude(
         _ executor: RunExecutor,
         _ run: PreparedRun,
@@ -327,26 +334,27 @@ struct RunLauncher: Sendable {
         }
     }
 
-    /// Who has taken the run over, so that nothing is left to do here.
+    /// Returns the user who has taken this run over, to continue it on another computer. Nil if there was no takeover.
     private func newHolder(in run: PreparedRun, at context: RunContext, after error: any Error) async -> String? {
-        // It would be waited for in vain.
+        // Do not send more requests to an unreachable API.
         if case ClusterAPIError.unreachable = error { return nil }
         let lock = await tryOrLog { try await context.backend.lock() }
         var stored = await tryOrLog { try await context.backend.store?.loadRunState() }
         if let kept = stored.flatMap({ stored in tryOrLog { try SharedRunState(text: stored.text) } }),
             await tryOrLog({ try await kept.isLatest(in: context.journal) }) == true
         {
-            // It may name the holder that this machine was before the folder moved.
+            // The run state in the cluster was written from this journal, so it is no sign of a takeover. It may still
+            // name a different holder, because the holder name changes when the state folder is moved.
             stored = nil
         }
         let holder = "\(run.run.id) \(context.holder)"
         return RunTakeover.newHolder(in: run.run.id, after: holder, lock: lock, stored: stored)
     }
 
-    /// What somebody may type next.
+    /// The commands to suggest to the user.
     var commands: SuggestedCommands { SuggestedCommands(origin: origin, folder: origin.folder) }
 
-    /// What is left behind, and how to continue.
+    /// Returns a message that names the cordoned nodes, and how to resume or abort the run.
     func nextStepsMessage(cordoned: [String]) -> String {
         let names = cordoned.joined(separator: ", ")
         let left = cordoned.isEmpty ? "this run leaves no node cordoned" : "still cordoned by this run: \(names)"

@@ -9,7 +9,7 @@ import Rollout
 import Storage
 import Support
 
-/// What a person is told once a run has come to its end or its halt.
+/// Prints the result of a run that has ended or halted.
 struct RunResultPrinter {
     private let choice: SelectedRun
     private let context: RunContext
@@ -31,7 +31,7 @@ struct RunResultPrinter {
         try report.show(as: launch.output)
     }
 
-    /// - Throws: ``CommandFailure`` with the exit code of a run that did not finish.
+    /// - Throws: ``CommandError`` with the exit code of a run that did not finish.
     func printResult(_ conclusion: InterruptibleRunResult, of run: RunExecutor) async throws {
         if case .aborted = conclusion.conclusion {
             let result = AbortResult(
@@ -63,7 +63,8 @@ struct RunResultPrinter {
         )
     }
 
-    /// A halted run keeps `maintain` from starting another one. After the abort nothing does, also if the patch is bad.
+    /// After an abort, warns that `evenkeel maintain` will use the same playbook again in its next maintenance window.
+    /// A halted run blocks new runs, but an aborted run does not, even if the playbook caused harm.
     private func warnOfNextWindow() {
         func name(_ file: String) -> String { URL(filePath: file).deletingPathExtension().lastPathComponent }
         guard launch.rules.conditions.maintenance == nil, let playbook = choice.plan.playbook.map({ name($0.file) })
@@ -79,7 +80,8 @@ struct RunResultPrinter {
         }
     }
 
-    /// Somebody may have given nodes back by hand. What was wrong with those is told all the same.
+    /// Returns those of the given nodes that are still cordoned in the cluster. If a user has uncordoned a node
+    /// manually, prints why the run had left that node cordoned.
     private func stillCordoned(_ left: [(node: String, reason: String)]) async -> [(node: String, reason: String)] {
         var cordoned: [(node: String, reason: String)] = []
         for (node, reason) in left {

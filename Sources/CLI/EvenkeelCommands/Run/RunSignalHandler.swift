@@ -6,14 +6,18 @@ import Rollout
 import Support
 import UnixSignals
 
-/// A run that the first Ctrl-C, SIGTERM or the loss of its terminal brings to a safe halt, and a second Ctrl-C to an
-/// earlier one. `evenkeel maintain` and the agent stop their run with SIGUSR1, so that its record tells them from a person.
+/// Handles signals during a run. The first Ctrl-C, SIGTERM or loss of the terminal halts the run safely, and a second
+/// Ctrl-C halts it sooner.
+///
+/// `evenkeel maintain` and `evenkeel agent` stop their run with SIGUSR1. So the journal can show whether one of them or
+/// a user stopped the run.
 enum RunSignalHandler {
     /// - Parameters:
-    ///   - commands: what the person may type next.
-    ///   - serverWait: a signal ends it, because the run cannot stop while it waits for the API.
-    ///   - files: `evenkeel pause` leaves its sender's name there.
-    ///   - note: tells the person that the signal has arrived.
+    ///   - commands: the commands to suggest to the user.
+    ///   - serverWait: waits for an unreachable API server. A signal interrupts the waiting, because the run could not
+    ///     stop otherwise.
+    ///   - files: the files in which `evenkeel pause` records who has paused the run.
+    ///   - note: prints that the signal has arrived.
     static func run(
         _ executor: RunExecutor,
         _ commands: SuggestedCommands,
@@ -21,9 +25,10 @@ enum RunSignalHandler {
         files: ScheduledMaintenanceStateFiles? = nil,
         note: @escaping @Sendable (String) -> Void
     ) async throws -> InterruptibleRunResult {
-        // Writing to a terminal or a pipe that is gone must not end the run.
+        // A write to a closed terminal or pipe must not end the run.
         signal(SIGPIPE, SIG_IGN)
-        // A file that may not grow is an error of the journal, with its own message.
+        // Do not let an exceeded file size limit kill the process. The write then fails, and the journal reports a
+        // clear error.
         signal(SIGXFSZ, SIG_IGN)
         return try await withThrowingTaskGroup(of: RunConclusion?.self) { group in
             let signals = await UnixSignalsSequence(trapping: terminationSignals + [.sigusr1])
@@ -52,7 +57,8 @@ enum RunSignalHandler {
         }
     }
 
-    /// Says after two seconds what is waited for, and returns when a signal ends the wait.
+    /// Waits for a termination signal. If none arrives within two seconds, prints `what` to show what the process is
+    /// waiting for.
     static func wait(for what: String, note: @Sendable (String) -> Void) async {
         let signals = await UnixSignalsSequence(trapping: terminationSignals)
         let time = MonotonicWallClock()
@@ -73,7 +79,8 @@ enum RunSignalHandler {
         for await signal in signals {
             defer { stage += 1 }
             let who = files?.pauseRequest
-            // A service sends SIGINT too, when its first request takes too long.
+            // Record who asked the run to stop, but not for a SIGINT that follows an earlier signal. Unattended
+            // maintenance also sends such a SIGINT when the run takes too long to stop.
             if who != nil || signal != .sigint || stage == 0 {
                 executor.recordStopRequest(by: who != nil ? .person : signal == .sigusr1 ? .service : .signal, who: who)
             }
@@ -97,7 +104,7 @@ enum RunSignalHandler {
     }
 }
 
-/// How a run ended, and whether a signal had asked for it.
+/// How a run ended, and whether a signal had asked the run to stop.
 struct InterruptibleRunResult: Sendable {
     var conclusion: RunConclusion
     var isInterrupted: Bool

@@ -2,36 +2,37 @@ import Foundation
 import Storage
 import Support
 
-/// How a run was started last, kept beside its record: what goes on with it needs the same options.
+/// The command-line options with which a run was last started. They are saved next to its journal, because `resume` and
+/// `abort` need the same options.
 struct SavedRunOptions: Codable, Hashable, Sendable {
-    /// The working folder, which relative paths are seen from.
+    /// The working folder, against which relative paths are resolved.
     var folder: String
     /// The options that `resume` and `abort` take.
     var options: [String]
-    /// Those that only `resume` takes.
+    /// The options that only `resume` takes.
     var rules: [String]
-    /// Those that tell the cluster, the settings and the record; nil in what an earlier release has kept.
+    /// The options that select the cluster, the settings and the state folder. Nil if an older release wrote the file.
     var clusterOptions: [String]?
 
     private static let name = "origin.json"
 
-    /// Of a run that is started here and now.
+    /// Describes a run that is started now, in the current working folder.
     init(options: [String], rules: [String], clusterOptions: [String]) {
         folder = FileManager.default.currentDirectoryPath
         (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
     }
 
-    /// - Parameter journal: the file of the run's record.
-    /// - Returns: nil if the run is from a release that did not keep it.
+    /// - Parameter journal: the path of the run's journal.
+    /// - Returns: nil if the run is from a release that did not save its options.
     static func read(beside journal: String) -> SavedRunOptions? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         return data.flatMap { data in tryOrLog { try JSONDecoder().decode(SavedRunOptions.self, from: data) } }
     }
 
-    /// The values of `--window`.
+    /// The maintenance windows that the user has passed with `--window`.
     var windows: [String] { zip(rules, rules.dropFirst()).filter { $0.0 == "--window" }.map(\.1) }
 
-    /// A run is as good without it, so a failure is none of the run's.
+    /// Saves the options. Errors are ignored, because the run does not depend on this file.
     func save(beside journal: String) {
         tryOrLog { try StateFolder.write(Data(Console.json(self).utf8), as: Self.name, beside: journal) }
     }
@@ -42,20 +43,21 @@ struct SavedRunOptions: Codable, Hashable, Sendable {
     }
 }
 
-/// The commands that somebody may need next, each as it must be typed.
+/// Builds the exact commands that a user may need next, such as `resume` or `abort`.
 struct SuggestedCommands: Hashable, Sendable {
     private let locationOptions: [String]
     private let origin: SavedRunOptions?
     private let folder: String
 
     /// - Parameters:
-    ///   - place: options of the command that looked the run up.
+    ///   - locationOptions: the options with which the current command found the run.
     ///   - folder: the working folder.
     init(locationOptions: [String] = [], origin: SavedRunOptions? = nil, folder: String = "") {
         (self.locationOptions, self.origin, self.folder) = (locationOptions, origin, folder)
     }
 
-    /// As somebody must type them who looks at a record now.
+    /// Creates the commands to suggest to a user who reads this journal. The commands are valid in the current working
+    /// folder.
     init(location locationOptions: JournalLocation, journal: String) {
         self.init(
             locationOptions: locationOptions.arguments,
@@ -65,24 +67,27 @@ struct SuggestedCommands: Hashable, Sendable {
     }
 
     var pause: String { ShellCommandText.command(["pause"] + locationOptions) }
-    /// Lets the run that is at work do without a node.
+    /// Returns the command that makes the active run skip a node.
     func skip(_ node: String) -> String { ShellCommandText.command(["skip", node] + locationOptions) }
     var report: String { ShellCommandText.command(["report"] + locationOptions) }
     var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
-    /// - Parameter part: of an upgrade with a way back: `--finish-upgrade` or `--rollback`.
+    /// Returns the `evenkeel run` command that follows a trial upgrade (a control-plane upgrade that can still be
+    /// rolled back).
+    ///
+    /// - Parameter part: `--finish-upgrade` or `--rollback`.
     func run(_ part: String) -> String {
         launch("run", [part] + (origin?.options ?? locationOptions) + (origin?.rules ?? []))
     }
 
     var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
-    /// Takes all marks of a run off a node that it has left cordoned.
+    /// Returns the command that uncordons a node that a run has left cordoned, and removes the run's annotations.
     func uncordon(_ node: String, of run: String) -> String {
         launch("uncordon", [node, "--owner", run] + (origin?.clusterOptions ?? []))
     }
 
-    /// After a drain without a plan.
+    /// Returns the command that uncordons a node after a manual drain.
     func uncordon(_ node: String) -> String { launch("uncordon", [node] + (origin?.clusterOptions ?? [])) }
 
     func history(of node: String) -> String { ShellCommandText.command(["history", "show", node] + locationOptions) }

@@ -3,10 +3,11 @@ import Foundation
 import Storage
 import Support
 
-/// A person's wish that the run which is at work does without a node, as a file in the state folder until the run takes it.
+/// A user's request that the active run skips a node. The request is stored as a file in the state folder until the run
+/// reads it.
 struct SkipRequest: Codable, Hashable, Sendable {
     var node: String
-    /// USER@HOST.
+    /// The user, as `USER@HOST`.
     var user: String
 
     private static let prefix = "skip."
@@ -14,16 +15,17 @@ struct SkipRequest: Codable, Hashable, Sendable {
 
     init(node: String, user: String) { (self.node, self.user) = (node, user) }
 
-    /// Leaves the request beside the run's record.
+    /// Writes the request next to the run's journal.
     ///
-    /// - Returns: the file, which is gone once the run has taken it.
+    /// - Returns: the path of the file, which the run deletes when it picks the request up.
     func write(beside journal: String) throws -> String {
         let name = Self.prefix + UUID().uuidString
         try StateFolder.write(try JSONEncoder().encode(self), as: name, beside: journal)
         return "\(StateFolder.folder(of: journal))/\(name)"
     }
 
-    /// Takes requests as they come, until the task is cancelled. Those for an earlier process are dropped.
+    /// Passes new skip requests to `take` until the task is cancelled. Requests that were meant for an earlier process
+    /// of the run are dropped.
     static func follow(
         beside journal: String,
         time: any WallClock,

@@ -2,14 +2,16 @@ import Config
 import Planning
 import Support
 
-/// Who says that the playbook of a campaign that lies in the cluster may run: everybody who may write there chooses it.
+/// The user's approval of a playbook that is loaded from the run state stored in the cluster, during a takeover.
+/// Without an approval, any user who can write that state could run scripts on the nodes.
 struct TakeoverApproval: Sendable {
     private let digest: String?
 
-    /// - Parameter digest: which the playbook must have; nil where a person decides, if there is one to ask.
+    /// - Parameter digest: the digest that the playbook must have. If nil, the user is asked, provided there is a
+    ///   terminal.
     init(digest: String?) { self.digest = digest }
 
-    /// - Throws: where the playbook is another one, or the person says no.
+    /// - Throws: if the playbook has a different digest, or the user declines.
     func require(_ playbook: AttachedPlaybook) throws {
         if let digest {
             if digest.lowercased() == playbook.digest { return }

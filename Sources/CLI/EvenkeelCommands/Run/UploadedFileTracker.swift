@@ -1,20 +1,21 @@
 import Rollout
 
-/// The files that a run has brought to nodes. They lie beside the playbook and not in the plan, so somebody may change
-/// one between two nodes.
+/// Tracks the files that a run has uploaded to nodes. The plan does not contain the files, so a user may edit one
+/// mid-run, and nodes would get different versions.
 struct UploadedFileTracker: Sendable {
-    /// The record of a run is also kept in the cluster, where there is little room.
+    /// The maximum number of recorded files. The run's record is also stored in the cluster, where space is limited.
     private static let maxFiles = 100
 
-    /// By path: the digest that was brought last.
+    /// The digest of the last uploaded version of each file, by path.
     private var digests: [String: String] = [:]
 
-    /// Steps with files that are done on nodes that are still out. A run does not repeat them.
+    /// The indices of the completed upload steps, for each node that is still cordoned. A resumed run does not repeat
+    /// these steps, so such a node keeps the old file.
     private var done: [String: Set<Int>] = [:]
 
     /// - Parameters:
-    ///   - events: of the run until now.
-    ///   - steps: those that bring files, by node.
+    ///   - events: the events of the run so far.
+    ///   - steps: the indices of the steps that upload files, by node.
     init(_ events: [RunEvent], steps: [String: Set<Int>] = [:]) {
         for event in events {
             switch event {
@@ -28,9 +29,9 @@ struct UploadedFileTracker: Sendable {
         }
     }
 
-    /// A line for each file that is not what other nodes have got.
+    /// Returns a warning for each file that has changed since it was uploaded to other nodes.
     ///
-    /// - Parameter abort: the command that ends the run.
+    /// - Parameter abort: the command that aborts the run.
     func changes(in files: [String: String], abort: String) -> [String] {
         let late = done.filter { !$0.value.isEmpty }.keys.sorted().joined(separator: ", ")
         let rest =
@@ -43,7 +44,8 @@ struct UploadedFileTracker: Sendable {
         }
     }
 
-    /// What the run's record says of the files from now on.
+    /// Returns the digests of the uploaded files, to store in the run's record. Nil if there are no files, or more than
+    /// `maxFiles`.
     func record(of files: [String: String]) -> [String: String]? {
         let all = digests.merging(files) { $1 }
         return all.isEmpty || all.count > Self.maxFiles ? nil : all

@@ -4,7 +4,8 @@ import Storage
 import Support
 
 extension ClusterName {
-    /// Of a live cluster. kubeadm calls the context of every cluster the same.
+    /// Reads the name and the identity of a live cluster. The name alone is not enough: kubeadm gives every cluster the
+    /// same context name.
     init(of backend: any ClusterBackend, _ settings: Settings) async {
         self.init(settings.cluster ?? backend.clusterName, identity: await tryOrLog { try await backend.identity() })
     }

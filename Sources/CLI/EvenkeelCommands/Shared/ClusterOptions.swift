@@ -5,10 +5,11 @@ import Support
 
 extension OutputFormat: ExpressibleByArgument {}
 
-/// Which settings file, which cluster's API, and how its machines are reached. What is not given of the latter stands in the
-/// settings, else in the user's ssh configuration.
+/// Command-line options for the settings file, the cluster's API and SSH access to the nodes. Missing SSH options come
+/// from the settings, then from the user's SSH configuration.
 ///
-/// One group, not several in each other: a debug build checks a group again for each one around it.
+/// The options are deliberately not split into nested groups. In a debug build, ArgumentParser validates a nested group
+/// once more for each enclosing group.
 struct ClusterOptions: ParsableArguments {
     @Option(
         help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
@@ -65,7 +66,7 @@ struct ClusterOptions: ParsableArguments {
         }
     }
 
-    /// The settings, their paths made absolute.
+    /// Loads the settings, and makes their paths absolute.
     func settings() throws -> Settings {
         let path = config ?? Self.defaultSettingsFile
         let home = HomeFolder.path

@@ -2,9 +2,9 @@ import ArgumentParser
 import Foundation
 import Support
 
-/// What becomes of a command's errors.
+/// Converts the errors of a command to a message and an exit code.
 enum CommandErrorHandler {
-    /// Turns every error into its one line and its exit code.
+    /// Runs `body`. If it throws, prints the error in one line and throws the matching exit code.
     static func reporting(_ body: () async throws -> Void) async throws {
         do {
             try await body()

@@ -1,12 +1,12 @@
-/// Commands and options that have a better name by now. The former ones stand in people's scripts, so they work as before; help
-/// and completion have only the present ones.
+/// Maps the old names of commands and options to the current ones, so that existing scripts keep working. Help and
+/// completion show only the current names.
 enum DeprecatedCLINames {
     private static let commands = [
         (former: ["plan", "service"], present: ["plan", "maintenance"]),
         (former: ["inherit"], present: ["copy-node-metadata"]),
     ]
 
-    /// By the first word of their commands; those of all commands stand under the empty one.
+    /// The renamed options, keyed by the first word of their command. The empty key applies to all commands.
     private static let options = [
         "": [
             "--way-back": "--trial", "--back": "--rollback", "--confirm": "--finish-upgrade", "--via": "--through",
@@ -19,7 +19,7 @@ enum DeprecatedCLINames {
         "order": ["--output": "--file", "--site": "--reports", "--valid": "--valid-for"],
     ]
 
-    /// The arguments with the present names. What comes after `--` belongs to another program.
+    /// Returns the arguments with the current names. Arguments after `--` belong to another program and stay unchanged.
     static func modernized(_ arguments: [String]) -> [String] {
         var own = Array(arguments.prefix { $0 != "--" })
         let rest = arguments.dropFirst(own.count)

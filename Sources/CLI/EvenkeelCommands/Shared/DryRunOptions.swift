@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// What commands share that change something at once.
+/// The options `--dry-run` and `--output`, for commands that change nodes directly, without a plan.
 struct DryRunOptions: ParsableArguments {
     @Flag(help: "Say what would happen; nothing is changed.")
     var dryRun = false

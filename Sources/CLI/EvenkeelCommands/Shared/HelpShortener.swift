@@ -1,12 +1,13 @@
 import Foundation
 
-/// A command's help. More than twenty commands reach a cluster by the same options, which `evenkeel init --help` explains.
+/// Shortens a command's help. More than twenty commands share the cluster options, so only `evenkeel init --help`
+/// explains them in full.
 enum HelpShortener {
     private static let reference = "evenkeel init"
-    /// Where explanations begin, and how long their lines are on a terminal of 80 columns.
+    /// The column at which descriptions begin, and their line width on an 80-column terminal.
     private static let (column, width) = (26, 54)
 
-    /// - Parameter help: as the parser writes it.
+    /// - Parameter help: the help text that ArgumentParser generated.
     static func shortened(_ help: String) -> String {
         guard help.contains("\nUSAGE: "), !help.contains("USAGE: \(reference) "),
             let start = help.firstRange(of: "\n  --kubeconfig ")?.lowerBound

@@ -6,15 +6,16 @@ import Reporting
 import Storage
 import Support
 
-/// What was promised to those who use the workloads.
+/// Loads the availability objectives (SLOs) of the workloads.
 extension JournalLocation {
-    /// Every objective, with the workloads that it is for.
+    /// Returns every objective, with the workloads that it applies to.
     func objectives(of settings: Settings) async throws -> [NamedObjective] {
         let labels = try await observations()?.labels() ?? [:]
         return settings.objectives.map { NamedObjective($0, labels: labels) }
     }
 
-    /// Those of the file; where it promises nothing, what runs and watchers noted of the site's own.
+    /// Loads the settings file. If the user named no file and `evenkeel.yaml` has no availability objectives, uses the
+    /// objectives that runs and `evenkeel watch` have recorded.
     func settings() async throws -> Settings {
         let path = config ?? "evenkeel.yaml"
         let data = try UserInputFile.contents(of: path)
@@ -37,7 +38,7 @@ extension JournalLocation {
 }
 
 extension NamedObjective {
-    /// - Parameter labels: what the pods of each workload have in common.
+    /// - Parameter labels: the labels that the pods of each workload have in common.
     init(_ settings: ObjectiveSettings, labels: [WorkloadID: Labels]) {
         self.init(
             name: settings.name,

@@ -3,44 +3,45 @@ import Rollout
 import Storage
 import Support
 
-/// Where runs are recorded on this machine, and which settings tell what was promised.
+/// The location of the recorded runs on this computer, and of the settings file with the availability objectives
+/// (SLOs).
 struct JournalLocation: Hashable, Sendable {
-    /// The folder that was named.
+    /// The state folder that the user has named, if any.
     var state: String?
-    /// The cluster's name, where runs on several are recorded.
+    /// The name of the cluster whose runs are read. Needed if the state folder has runs of several clusters.
     var clusterName: String?
-    /// The settings' file; nil for the one in the working folder, if it is there.
+    /// The path of the settings file. Nil for the one in the working folder, if it exists.
     var config: String?
 
     init(state: String? = nil, clusterName: String? = nil, config: String? = nil) {
         (self.state, self.clusterName, self.config) = (state, clusterName, config)
     }
 
-    /// The options that lead another command there.
+    /// The command-line options that select the same location in another command.
     var arguments: [String] {
         [("--state-dir", state), ("--cluster-name", clusterName)].flatMap { option, value in
             value.map { [option, $0] } ?? []
         }
     }
 
-    /// The journal's file.
+    /// Returns the path of the journal.
     ///
-    /// - Throws: ``Ports/Objection`` where nothing was ever recorded there.
+    /// - Throws: ``UserError`` if nothing was ever recorded in the state folder.
     func file() throws -> String { try StateFolder.existing(state: state, cluster: clusterName) }
 
-    /// The record of runs, to be read only.
+    /// Opens the journal of runs read-only.
     func journal() throws -> SQLiteJournal { try SQLiteJournal.openForReading(path: try file()) }
 
-    /// That of the runs, and that of drains by hand beside it, as far as they are there.
+    /// Opens the journal of runs and the journal of manual drains, if they exist.
     func journals() throws -> [SQLiteJournal] {
         let runs = try file()
         let files = [runs, StateFolder.drains(beside: runs)].filter { FileManager.default.fileExists(atPath: $0) }
         return try (files.isEmpty ? [runs] : files).map { try SQLiteJournal.openForReading(path: $0) }
     }
 
-    /// The run of this id, or the last one.
+    /// Returns the run with this ID, or the last run if `id` is nil.
     ///
-    /// - Parameter file: where they were read from, for the message.
+    /// - Parameter file: the journal that the runs were read from, for the error message.
     static func pick(_ id: String?, of runs: [RunRecord], in file: String) throws -> RunRecord {
         if let run = runs.first(where: { id == nil || $0.id == id }) { return run }
         let known = runs.map(\.id).joined(separator: ", ")

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// Where runs are recorded on this machine, for commands that only read.
+/// Command-line options that locate the run journal on this machine, for read-only commands.
 struct JournalLocationOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),

@@ -1,4 +1,4 @@
-// Options as they were typed, for another command that needs them too.
+// Converts parsed options back to command-line arguments, to pass them on to another command.
 
 extension ClusterOptions {
     var arguments: [String] {

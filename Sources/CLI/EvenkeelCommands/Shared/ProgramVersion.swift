@@ -1,4 +1,4 @@
-/// This program's own.
+/// The version of this program.
 enum ProgramVersion {
     static let version = "0.1.0"
 }

@@ -2,15 +2,15 @@ import NIOCore
 import NIOPosix
 import Support
 
-/// A small HTTP server for pages that people and programs only read: one request to a connection.
+/// A small read-only HTTP server. Each connection carries one GET request.
 struct ReadOnlyHTTPServer: Sendable {
     let host: String
     let port: Int
 
     private static let maxRequestBytes = 8192
 
-    /// Reads `HOST:PORT`, or a port alone for one that only this machine reaches; the host of an IPv6 address stands in
-    /// brackets. Nil where it is no address. Port 0 takes any free one.
+    /// Parses `HOST:PORT`, or a port alone for localhost. An IPv6 host is written in brackets, and port 0 chooses a
+    /// free port. Nil if the address is invalid.
     init?(address addressText: String) {
         let address = addressText.contains(":") ? addressText : "127.0.0.1:\(addressText)"
         guard let colon = address.lastIndex(of: ":"), let port = Int(address[address.index(after: colon)...]),
@@ -23,7 +23,7 @@ struct ReadOnlyHTTPServer: Sendable {
 
     typealias Listener = NIOAsyncChannel<any Channel, Never>
 
-    /// Takes the address, so that one that cannot be had is known before anything begins.
+    /// Binds the address, so that a failure is reported before any work begins.
     func listen() async throws -> Listener {
         try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -34,7 +34,7 @@ struct ReadOnlyHTTPServer: Sendable {
             }
     }
 
-    /// Serves until it is cancelled.
+    /// Serves requests until the task is cancelled.
     static func serve(
         _ server: Listener,
         _ answer: @escaping @Sendable (PageRequest) async -> PageResponse
@@ -42,14 +42,15 @@ struct ReadOnlyHTTPServer: Sendable {
         try await server.executeThenClose { connections in
             try await withThrowingDiscardingTaskGroup { group in
                 for try await channel in connections {
-                    // A client that goes away harms nobody.
+                    // Ignore errors: a client that disconnects must not stop the server.
                     group.addTask { await tryOrLog { try await Self.answer(try await open(channel), answer) } }
                 }
             }
         }
     }
 
-    /// Creates the streams only when the connection is served: one that arrives while the server stops never needs closing.
+    /// Wraps the channel in async streams. This is done only when the connection is served. So a connection that
+    /// arrives during shutdown, and is never served, leaves no streams that must be closed.
     private static func open(_ channel: any Channel) async throws -> NIOAsyncChannel<ByteBuffer, ByteBuffer> {
         try await channel.eventLoop.submit {
             try channel.syncOptions?.setOption(.autoRead, value: true)
@@ -77,17 +78,17 @@ struct ReadOnlyHTTPServer: Sendable {
 
 /// A request for a page.
 struct PageRequest: Sendable {
-    /// Begins with `/`; without what follows a question mark.
+    /// The URL path. Begins with `/`, and has no query string.
     var path: String
 
-    /// Nil where the text is no whole request.
+    /// Returns nil if the text is not a complete HTTP request.
     private init?(_ text: String) {
         let words = text.prefix { !$0.isNewline }.split(separator: " ")
         guard words.count == 3, text.contains("\r\n\r\n") else { return nil }
         path = String(words[1].prefix { $0 != "?" })
     }
 
-    /// The answer to what a client has sent.
+    /// Parses the request text, and returns the handler's response or an error response.
     static func answer(
         to text: String,
         _ answer: (PageRequest) async -> PageResponse
@@ -98,23 +99,23 @@ struct PageRequest: Sendable {
     }
 }
 
-/// What a client gets.
+/// An HTTP response of the `ReadOnlyHTTPServer`.
 struct PageResponse: Sendable {
     typealias Write = @Sendable (String) async throws -> Void
 
-    /// The status line and the fields, with the empty line after them.
+    /// The status line and the header fields, followed by an empty line.
     var head: String
-    /// Writes what follows, piece by piece.
+    /// Writes the response body, piece by piece.
     var body: @Sendable (Write) async throws -> Void
 
-    /// A whole page.
+    /// Creates a response with a complete body.
     init(_ text: String, type: String, status: String = "200 OK", fields: [String] = []) {
         let all = ["Content-Type: \(type)"] + fields + ["Content-Length: \(text.utf8.count)"]
         head = Self.head(status, all)
         body = { try await $0(text) }
     }
 
-    /// One that goes on for as long as `body` writes.
+    /// Creates a streaming response, which lasts as long as `body` writes.
     init(type: String, fields: [String] = [], _ body: @escaping @Sendable (Write) async throws -> Void) {
         head = Self.head("200 OK", ["Content-Type: \(type)"] + fields)
         self.body = body

@@ -2,7 +2,7 @@ import Config
 import NodeAccess
 
 extension SSHAccessResolver {
-    /// The ways that the options and then the settings name; passphrases are asked for on the terminal.
+    /// Creates the SSH access from the options, then from the settings. Key passphrases are requested on the terminal.
     init(_ settings: Settings, _ site: ClusterOptions) throws {
         var flags = SSHAccessFlags()
         (flags.user, flags.port, flags.identity) = (site.user, site.port, site.identity)

@@ -4,7 +4,7 @@ import ClusterModel
 import Config
 import Storage
 
-/// Where the picture of the cluster comes from: files, or the API.
+/// Command-line options that read the cluster from snapshot files instead of the live API.
 struct SnapshotOptions: ParsableArguments {
     @Option(
         name: .customLong("snapshot"),
@@ -21,9 +21,10 @@ struct SnapshotOptions: ParsableArguments {
     )
     var serverVersion: String?
 
-    /// The cluster, and the name that its runs are recorded under; nil where files do not tell it.
+    /// Returns the cluster, and the name under which its runs are recorded. If the cluster is read from snapshot files,
+    /// the name comes from the settings, and may be nil.
     ///
-    /// - Parameter forUpgrade: whether the API is also asked for what only an upgrade meets.
+    /// - Parameter forUpgrade: whether to also fetch the data that only the upgrade checks need.
     func read(
         _ settings: Settings,
         at site: ClusterOptions,
@@ -58,6 +59,6 @@ struct SnapshotOptions: ParsableArguments {
 }
 
 extension ClusterOptions {
-    /// The settings' file, for messages.
+    /// The name of the settings file, for messages.
     var file: String { config ?? "evenkeel.yaml" }
 }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Support
 
-/// How scripts become root where sudo asks for a password.
+/// Command-line options that supply the sudo password for the nodes.
 struct SudoOptions: ParsableArguments {
     @Flag(help: "Prompt for the sudo password on the terminal, without echo.")
     var askSudoPassword = false
@@ -20,7 +20,7 @@ struct SudoOptions: ParsableArguments {
         }
     }
 
-    /// - Parameter file: the one of the settings.
+    /// - Parameter file: the password file from the settings, used if no option is given.
     func password(orFrom file: String?) throws -> String? {
         if askSudoPassword {
             guard SecretPrompt.canAsk else {

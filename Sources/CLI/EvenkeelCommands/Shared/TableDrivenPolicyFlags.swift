@@ -2,7 +2,7 @@ import ArgumentParser
 import Config
 import Support
 
-/// Names the commands whose flags a ``TableOptions`` has.
+/// Selects which policy flags a `TableDrivenPolicyFlags` contains. Different commands accept different flags.
 protocol PolicyFlagScope: Sendable {
     static var commands: PolicyOption.CommandAcceptingFlag { get }
 }
@@ -11,10 +11,10 @@ enum PlanFlagScope: PolicyFlagScope { static let commands = PolicyOption.Command
 enum DrainFlagScope: PolicyFlagScope { static let commands = PolicyOption.CommandAcceptingFlag.drain }
 enum RunFlagScope: PolicyFlagScope { static let commands = PolicyOption.CommandAcceptingFlag.run }
 
-/// The flags that `PolicyOption.table` has for a command, and what was typed for them.
+/// The flags that `PolicyOption.table` defines for a command, and the values that the user typed.
 ///
-/// The parser finds the options of a type in its mirror and hands their values to its decoder. So this type makes both from
-/// the rows, where others have a property for each option.
+/// ArgumentParser normally finds options by reflection (`Mirror`), and sets their values through `Decodable`. This type
+/// implements the mirror and the decoding from the table, so it needs no property for each option.
 struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, CustomReflectable {
     private struct Key: CodingKey {
         var stringValue: String
@@ -57,7 +57,7 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
     private static func declaration(of row: Row) -> Any {
         let name = NameSpecification.customLong(row.flag.name)
         var help = ArgumentHelp(row.flag.help, valueName: row.flag.valueName)
-        // A bad value is told by the parser, as that of any other option.
+        // Validate during parsing, so that ArgumentParser reports a bad value like that of any other option.
         let checked: @Sendable (String) throws -> String = { text in
             var policy = PolicySettings()
             try row.option.applyFlag([text], &policy)
@@ -73,12 +73,12 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
         }
     }
 
-    /// What the settings say, where no flag says otherwise.
+    /// Returns the policy settings, overridden by the flags.
     func policy(over settings: PolicySettings) throws -> PolicySettings {
         try given.reduce(into: settings) { try $1.row.option.applyFlag($1.typed, &$0) }
     }
 
-    /// The flags as they were typed, for another command that needs them too.
+    /// The flags as the user typed them, to pass on to another command.
     var arguments: [String] {
         given.flatMap { row, typed in
             if row.option.form == .toggle { return [(typed == ["true"] ? "--" : "--no-") + row.flag.name] }
@@ -86,7 +86,7 @@ struct TableDrivenPolicyFlags<Scope: PolicyFlagScope>: ParsableArguments, Custom
         }
     }
 
-    /// Those that were given and that only some systems can follow.
+    /// The flags that the user has passed, and that only some orchestrators support.
     var systemOptions: [OrchestratorSpecificOption] {
         let policy = tryOrLog { try self.policy(over: PolicySettings()) } ?? PolicySettings()
         return given.compactMap { row, _ in

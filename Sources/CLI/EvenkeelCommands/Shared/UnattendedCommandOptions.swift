@@ -2,7 +2,8 @@ import ArgumentParser
 import RemoteAgent
 import Storage
 
-/// What the commands that work without a person share: where they record, and how they start this program.
+/// Options and helpers for the unattended commands `maintain` and `agent`. They cover the state folder, and how these
+/// commands start Evenkeel as a subprocess.
 struct UnattendedCommandOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
@@ -18,12 +19,12 @@ struct UnattendedCommandOptions: ParsableArguments {
         SelfUpdate(in: StateFolder.programs(state: state, settings: site.file), release: ProgramVersion.version)
     }
 
-    /// The folder with the records of a cluster.
+    /// Returns the folder in which the cluster's runs are recorded.
     func stateFolder(on cluster: ClusterName) throws -> String {
         StateFolder.folder(of: try StateFolder.file(state: state, cluster: cluster))
     }
 
-    /// - Parameter arguments: what a renewed program is started with.
+    /// - Parameter arguments: the arguments with which the program restarts after a self-update.
     func program(
         on cluster: ClusterName,
         at site: ClusterOptions,

@@ -1,6 +1,6 @@
 import ArgumentParser
 
-/// How much a command says while it is at work.
+/// The options `--quiet` and `--verbose`, which control the progress output.
 struct VerbosityOptions: ParsableArguments {
     @Flag(help: "Show no progress; results, warnings and failures only.")
     var quiet = false

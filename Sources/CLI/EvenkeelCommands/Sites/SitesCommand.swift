@@ -56,7 +56,7 @@ struct SitesCommand: AsyncParsableCommand {
     }
 }
 
-/// The forms of the list of sites.
+/// The output formats of `evenkeel sites`.
 enum SitesOutputFormat: String, ExpressibleByArgument, CaseIterable {
     case text, json, html
 }

@@ -85,7 +85,7 @@ struct SnapshotCommand: AsyncParsableCommand {
 }
 
 extension SnapshotOptions {
-    /// What these options name, ready to be saved.
+    /// Takes a snapshot from the files or the live cluster that these options name, ready to be saved.
     func take(_ settings: Settings, at site: ClusterOptions) async throws -> any PortableSnapshot {
         if !cluster.isEmpty { return try portableSnapshot(of: cluster) }
         return try await site.withBackend(settings) { backend in

@@ -1,6 +1,6 @@
 import NodeAccess
 
-/// What is on one node now.
+/// The result of uploading files to one node.
 struct NodeUploadResult: Encodable, Sendable {
     var node: String
     var files: [PreUploadedFile] = []

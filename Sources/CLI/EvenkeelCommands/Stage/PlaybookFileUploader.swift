@@ -6,24 +6,25 @@ import Planning
 import SSH
 import Support
 
-/// The files of a plan's playbook, to be brought to the nodes before the plan is run.
+/// Uploads the files of a plan's playbook to the nodes, before the plan is run.
 struct PlaybookFileUploader: Sendable {
     private let plan: Plan
     private let work: PlaybookWithInputs
 
-    /// - Throws: ``Ports/Objection`` for a file that only a run can bring.
+    /// - Throws: ``UserError`` if a file cannot be uploaded ahead of the run, for example because its path contains the
+    ///   run's ID.
     init(of plan: Plan, _ inputs: PlaybookInputOptions) throws {
         self.plan = plan
         work = try PlaybookWithInputs(plan, inputs)
         try Self.refuseRunID(in: work.playbook)
     }
 
-    /// Brings every node its files; what came of each, by the nodes' names.
+    /// Uploads the files to every node, and returns the results sorted by node name.
     ///
     /// - Parameters:
-    ///   - parallel: how many nodes at once.
-    ///   - bytesPerSecond: the most, over all nodes; nil for as fast as it goes.
-    ///   - note: tells a person how far the files are; nil where nobody wants to know.
+    ///   - parallel: the maximum number of nodes at the same time.
+    ///   - bytesPerSecond: the bandwidth limit over all nodes; nil for no limit.
+    ///   - note: prints the progress; nil for no progress output.
     func stage(
         in cluster: Cluster,
         _ access: SSHAccessResolver,
@@ -54,7 +55,7 @@ struct PlaybookFileUploader: Sendable {
         return lines
     }
 
-    /// A run has an identifier of its own, which is not known before.
+    /// Rejects upload paths that contain `RUN_ID`, which is not known before the run starts.
     private static func refuseRunID(in playbook: Playbook) throws {
         for step in playbook.distinctSteps {
             for text in step.uploads.flatMap({ [$0.file, $0.target] })

@@ -6,7 +6,7 @@ import SSH
 import Support
 import Synchronization
 
-/// Says how far the files are, a line for each node and tenth of its way.
+/// Prints the progress of uploads: one line for every 10 % of each file on each node.
 final class UploadProgressPrinter: Sendable {
     private let printedTenths = Mutex([String: UInt64]())
     private let write: @Sendable (String) -> Void
@@ -28,10 +28,10 @@ final class UploadProgressPrinter: Sendable {
 }
 
 extension PlannedNodeSSHAccess {
-    /// Brings every node its files, so many nodes at a time; what came of each, by the nodes' names.
+    /// Uploads the files to the nodes, `parallel` nodes at a time. Returns the results sorted by node name.
     ///
-    /// - Parameter withPreparations: also those that are put in their places before any node leaves service. A run brings
-    ///   them itself, and only where their step finds that they are needed.
+    /// - Parameter withPreparations: if true, also uploads the files of the playbook's preparation steps, which run
+    ///   before the cordon. A run does not need this option: it uploads such a file when the step needs the file.
     func stage(
         through shell: SSHNodeShell,
         parallel: Int,
@@ -76,9 +76,10 @@ extension PlannedNodeSSHAccess {
         return line
     }
 
-    /// Brings every node its files before the first one leaves service.
+    /// Uploads the playbook's files to all nodes before the first node is cordoned.
     ///
-    /// - Parameter done: nodes whose service is over, or has begun: they need none, or bring their own.
+    /// - Parameter done: the nodes to skip, because their maintenance has started or is complete. If such a node still
+    ///   needs a file, the playbook step uploads it.
     /// - Returns: the files, each with its digest.
     func stageEverything(
         through shell: SSHNodeShell,
@@ -98,7 +99,7 @@ extension PlannedNodeSSHAccess {
 }
 
 extension RunEvent {
-    /// The node whose service this shows to have begun.
+    /// The node whose maintenance has started, according to this event. Nil for other events.
     var maintainedNode: String? {
         switch self {
         case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
@@ -108,7 +109,8 @@ extension RunEvent {
         }
     }
 
-    /// The node that this shows to be ready for its service, or to need none.
+    /// The node that has completed the playbook's preparation steps or needs no maintenance, according to this event.
+    /// Nil for other events.
     var preparedNode: String? {
         switch self {
         case .prepared(let node, _): node

@@ -1,6 +1,6 @@
 import BackendAPI
 
-/// Who has the cluster, if anybody.
+/// The holder of the cluster's lock, if any, as `evenkeel lock` prints it.
 struct ClusterLockStatus: Encodable {
     var apiVersion = "evenkeel/v1"
     var kind = "Lock"
@@ -18,7 +18,7 @@ struct ClusterLockStatus: Encodable {
         isExpired = lock?.isExpired
     }
 
-    /// For people.
+    /// The state of the lock as a sentence.
     var text: String {
         guard let holder else { return "no run is active on this cluster" }
         let since = acquired.map { " since \($0)" } ?? ""

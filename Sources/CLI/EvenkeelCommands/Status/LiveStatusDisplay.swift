@@ -1,4 +1,4 @@
-/// A status that is drawn again and again: in its place on a terminal, else a line for each change.
+/// Redraws the status of a run repeatedly: in place on a terminal, otherwise as one line for each change.
 struct LiveStatusDisplay {
     private var terminal = LiveTableScreen()
     private var last = ""
@@ -13,14 +13,14 @@ struct LiveStatusDisplay {
             return
         }
         var screen = screen
-        // Escape sequences would count as columns.
+        // Disable colors, because escape sequences would be counted as columns.
         screen.style.usesColor = false
         screen.style.height = size.rows
         let lines = screen.lines.prefix(max(1, size.rows - 1))
         Console.writeError(terminal.frame(history: [], table: Array(lines), in: size))
     }
 
-    /// Leaves nothing on a terminal.
+    /// Erases the status from the terminal.
     mutating func erase() {
         guard let size = Console.liveTerminal() else { return }
         Console.writeError(terminal.frame(history: [], table: [], in: size))

@@ -6,21 +6,23 @@ import Rollout
 import Storage
 import Support
 
-/// A run as its journal tells it, read while the run may be at work in another process.
+/// A run as read from its journal. Another process may be executing the run at the same time.
 struct RunHistory: Sendable {
-    /// What a run is doing, or why it does nothing.
+    /// The state of a run: active, stopped for some reason, or ended.
     enum State: String, Codable, Sendable {
-        /// A process is at work.
+        /// A process is executing the run.
         case running
-        /// A process is at work and comes to its halt.
+        /// A process is executing the run, and is bringing it to a halt.
         case stopping
-        /// Somebody stopped it; `resume` goes on.
+        /// A user has stopped the run, or the run's process has exited as planned before the end of the run. `resume`
+        /// continues the run.
         case paused
-        /// It stopped by itself; `resume` goes on once the cause is gone.
+        /// The run stopped by itself because of a problem. `resume` continues the run once the problem is solved.
         case halted
-        /// Its process ended without a word: killed, a crash, a power failure; `resume` goes on.
+        /// The process ended without recording a halt, for example after a kill or a power failure. `resume` continues
+        /// the run.
         case crashed = "brokenOff"
-        /// A process is giving it up.
+        /// A process is aborting the run.
         case aborting
         case aborted
         case finished
@@ -30,12 +32,12 @@ struct RunHistory: Sendable {
     var plan: Plan
     var events: [RecordedEvent]
     var stateMachine: RunStateMachine
-    /// The process on this machine that is at work; nil where none is.
+    /// The ID of the local process that is executing the run. Nil if there is none.
     private(set) var process: Int?
-    /// How the run stands, by the word of that process; nil where it has not said anything yet.
+    /// The live status that the process executing the run has written. Nil if that process has not written one yet.
     private(set) var status: RunStatus?
 
-    /// - Parameter isLast: only the last run can be at work.
+    /// - Parameter isLast: true for the last run of the journal. Only that run can be active.
     static func read(_ record: RunRecord, from journal: SQLiteJournal, isLast: Bool) async throws -> RunHistory {
         var history = RunHistory(record, try LoadedPlan(of: record).plan)
         history.add(try await journal.events(of: record.id))
@@ -43,7 +45,7 @@ struct RunHistory: Sendable {
         return history
     }
 
-    /// The last run of a journal; nil where none was ever begun.
+    /// Reads the last run of a journal. Nil if no run was ever started.
     static func last(in file: String) async throws -> RunHistory? {
         guard FileManager.default.fileExists(atPath: file) else { return nil }
         do {
@@ -56,19 +58,21 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// - Parameter process: the one that is at work; nil where none is.
+    /// Loads the live status that the process executing the run has written.
+    ///
+    /// - Parameter process: the ID of that process; nil if there is none.
     mutating func loadStatus(for process: Int?, beside journal: String) {
         self.process = process
         status = process.flatMap { RunStatusFile.read(beside: journal, of: $0) }
     }
 
-    /// Goes on with what has been recorded since.
+    /// Applies events that were recorded since the last read.
     mutating func add(_ entries: [RecordedEvent]) {
         events += entries
         for entry in entries { stateMachine.apply(entry.event, at: entry.at) }
     }
 
-    /// The newest first.
+    /// Reads all runs of the journal, the newest first.
     static func all(in journal: SQLiteJournal) async throws -> [RunHistory] {
         let runs = try await journal.runs()
         var histories: [RunHistory] = []
@@ -78,13 +82,14 @@ struct RunHistory: Sendable {
         return histories
     }
 
-    /// Whether it has stopped before its end, and somebody has to go on with it.
+    /// True if the run has stopped before its end, and a user has to resume it.
     var isStopped: Bool { [.paused, .halted, .crashed].contains(state) && !awaitsWindow }
 
-    /// What decides whether `evenkeel maintain` continues it.
+    /// The facts that decide whether `evenkeel maintain` resumes the run.
     var summary: RunSummary { RunSummary(id: record.id, events, stateMachine, isRunning: process != nil) }
 
-    /// It has ended its process until the next maintenance window, in which its service continues it.
+    /// True if the run is paused until the next maintenance window. The run's process has exited, and `evenkeel
+    /// maintain` resumes the run when the window opens.
     var awaitsWindow: Bool { state == .paused && summary.state == .stopped(.window) }
 
     var state: State {
@@ -99,7 +104,7 @@ struct RunHistory: Sendable {
         return stateMachine.stopReason == nil ? .running : .stopping
     }
 
-    /// Why it stopped, stops or waits; nil where it goes on as planned.
+    /// The reason why the run has stopped, is stopping or is waiting. Nil if the run continues as planned.
     var reason: String? {
         switch stateMachine.conclusion {
         case .halted(let reason): return reason
@@ -110,18 +115,18 @@ struct RunHistory: Sendable {
             ?? (stateMachine.isAdmitted ? nil : stateMachine.pauseReason)
     }
 
-    /// Says of each node what its state means.
+    /// Describes the state of each node.
     var nodeStatusText: NodeStatusText { NodeStatusText(stateMachine, reason: reason, isRunning: process != nil) }
 
     /// SHA-256 of the plan.
     var planDigest: String { LoadedPlan.digest(of: record.plan) }
 
-    /// The processes that took it up, in their order.
+    /// One entry for each process that started or resumed the run, with the time, in chronological order.
     var sessions: [(hand: RunSession, at: Instant)] {
         events.compactMap { if case .takenUp(let hand) = $0.event { (hand, $0.at) } else { nil } }
     }
 
-    /// What to type next; nil where nothing is to be done.
+    /// Returns the command that the user should run next. Nil if there is none.
     func next(_ commands: SuggestedCommands) -> String? {
         switch state {
         case .running: commands.pause
@@ -132,7 +137,7 @@ struct RunHistory: Sendable {
         }
     }
 
-    /// Whether a person's wish came before anything that failed, since the run was taken up last.
+    /// True if the run was interrupted after its last resume, and no node has failed since.
     private var wasInterrupted: Bool {
         for entry in events.reversed() {
             switch entry.event {
@@ -146,7 +151,7 @@ struct RunHistory: Sendable {
 }
 
 extension RunHistory {
-    /// Before anything has happened.
+    /// Creates the history of a run without any events.
     init(_ record: RunRecord, _ plan: Plan) {
         let spec = RunSpec(
             waves: plan.waves,
@@ -160,13 +165,13 @@ extension RunHistory {
 }
 
 extension RunHistory {
-    /// In words, with their dates.
+    /// The descriptions of the plan's waivers (findings that the user has accepted), with their expiry dates.
     var waivers: [String] {
         plan.policy.waivers.map(\.text)
     }
 }
 
 extension RunHistory.State {
-    /// For texts; the raw value is for programs.
+    /// The name of the run's state as shown to users. Machine-readable output uses the raw value instead.
     var text: String { self == .crashed ? "crashed" : rawValue }
 }

@@ -4,7 +4,8 @@ import Foundation
 import Storage
 import Support
 
-/// How a run stands at this moment, which its process leaves in the state folder: what is waited for is in no journal.
+/// The current status of a run, which the run's process writes to the state folder. This file is needed because the
+/// journal does not record what the run is waiting for.
 struct RunStatusFile: Codable {
     private static let name = "standing.json"
     private static let writeInterval: Duration = .seconds(1)
@@ -13,16 +14,16 @@ struct RunStatusFile: Codable {
     private var status: RunStatus
 
     /// - Parameters:
-    ///   - journal: the file of the run's record.
-    ///   - process: the one that is at work. What an earlier one has left is passed over.
+    ///   - journal: the path of the run's journal.
+    ///   - process: the ID of the active process. A status from an earlier process is ignored.
     static func read(beside journal: String, of process: Int) -> RunStatus? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         let live = data.flatMap { data in tryOrLog { try JSONDecoder().decode(RunStatusFile.self, from: data) } }
         return live?.process == process ? live?.status : nil
     }
 
-    /// Writes down the latest of the standings, once a second at most. The run is as good without it, so a failure is none of
-    /// the run's.
+    /// Writes the latest status, at most once a second. Errors are ignored, because the run does not depend on this
+    /// file.
     static func publish(_ statuses: AsyncStream<RunStatus>, beside journal: String, time: any WallClock) async {
         let process = Int(ProcessInfo.processInfo.processIdentifier)
         for await status in statuses {

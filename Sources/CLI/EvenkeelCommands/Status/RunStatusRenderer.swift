@@ -4,19 +4,20 @@ import Planning
 import Reporting
 import Rollout
 
-/// How a run stands, as a person reads it: the verdict first, and last what somebody has to do.
+/// Renders the status of a run for the terminal: the overall state first, and the actions for the user last.
 struct RunStatusRenderer {
     private let report: RunStatusReport
     private let plan: Plan
     private let commands: SuggestedCommands
     private let now: Instant
     var style: TextLayoutOptions
-    /// Where the run stood when its process took it up.
+    /// The run's progress when the current process began to execute it.
     var start: RunStatus.SessionStart?
 
     /// - Parameters:
-    ///   - commands: what somebody may need next.
-    ///   - start: where the run stood when its process took it up; nil where none is at work.
+    ///   - commands: the commands that the user may need next.
+    ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
+    ///     the run.
     init(
         report: RunStatusReport,
         plan: Plan,
@@ -31,7 +32,7 @@ struct RunStatusRenderer {
 
     var lines: [String] {
         let (head, end) = (verdict + startedByLines, nextCommands)
-        // Empty lines, and those above and below the rows of the table.
+        // Reserve seven lines for the empty lines and for the table's header and footer.
         let maxLines = max(8, style.height - head.count - end.count - 7)
         let needs = folded(actionItems, into: maxLines * 2 / 3)
         let parts = [head, table(rows: max(3, maxLines - needs.count)), needs + end]
@@ -56,7 +57,8 @@ struct RunStatusRenderer {
         return lines
     }
 
-    /// Why a node has failed stands below, once.
+    /// The reason why the run has stopped, without the failure messages of nodes. Those messages are shown further
+    /// below.
     private var shortReason: String? {
         report.nodes.reduce(report.reason) { reason, node in
             guard let failure = node.failure else { return reason }
@@ -82,7 +84,7 @@ struct RunStatusRenderer {
 
     // MARK: The nodes
 
-    /// - Parameter mostRows: a longer table is folded to the nodes that are worth a look.
+    /// - Parameter maxRows: a longer table is reduced to the nodes that are neither done nor waiting.
     private func table(rows maxRows: Int) -> [String] {
         var table = TextTable([
             .left("NODE"), .right("WAVE"), .left("STATE"), .right("FOR"), .left("WHAT HAPPENS", mayShrink: true),
@@ -136,13 +138,13 @@ struct RunStatusRenderer {
         return needs + slowSteps
     }
 
-    /// Failed nodes, those together that failed in the same way.
+    /// The failed nodes, grouped by identical reason and output.
     private var failures: [(nodes: [String], why: String, output: [String])] {
         if report.state == .finished { return [] }
         var all: [(nodes: [String], why: String, output: [String])] = []
         for node in report.nodes where node.phase == .failed {
             let output = node.output ?? []
-            // The reason ends with the last of the lines below.
+            // Remove the last output line from the reason, because the output is quoted below.
             let last = output.last.map { ": \($0)" } ?? ""
             let why = last.isEmpty ? node.explanation : node.explanation.replacing(last, with: "")
             if let index = all.firstIndex(where: { $0.why == why && $0.output == output }) {
@@ -154,7 +156,7 @@ struct RunStatusRenderer {
         return all
     }
 
-    /// As much as there is room for.
+    /// Joins as many items as fit in `maxLines`, and counts the rest.
     private func folded(_ needs: [[String]], into maxLines: Int) -> [String] {
         var lines: [String] = []
         for (index, need) in needs.enumerated() {
@@ -170,7 +172,7 @@ struct RunStatusRenderer {
         output.map { "    | \(TerminalText.truncated(TerminalText.sanitized($0), to: style.textWidth - 6))" }
     }
 
-    /// Steps that take far longer than elsewhere, with what they say and the way out.
+    /// The steps that take far longer than on other nodes, with their output and the command to skip the node.
     private var slowSteps: [[String]] {
         report.nodes.compactMap { node -> [String]? in
             guard let work = node.runningStep, work.isSlow || report.state == .stopping else { return nil }
@@ -194,7 +196,8 @@ struct RunStatusRenderer {
         }
     }
 
-    /// The way back is open until somebody closes it.
+    /// After a trial upgrade (`--trial`), which can still be rolled back, shows the commands to finish the upgrade or
+    /// to roll back.
     private var afterTrial: [String] {
         guard let step = plan.request.trialPhase else { return [] }
         switch step.kind {
@@ -210,7 +213,8 @@ struct RunStatusRenderer {
         }
     }
 
-    /// A confirmation that was given up before any server was changed leaves the trial as it was.
+    /// The next commands to suggest after a run with `--finish-upgrade` was aborted. A rollback is suggested only if
+    /// that run has not changed any node yet.
     private var afterAbortedFinish: [String] {
         guard plan.request.trialPhase?.kind == .confirm else { return [] }
         let confirm = "Upgrade everything:  \(commands.run("--finish-upgrade"))"
@@ -218,7 +222,7 @@ struct RunStatusRenderer {
         return isUntouched ? [confirm, "Or go back:          \(commands.run("--rollback"))"] : [confirm]
     }
 
-    /// Nodes that an abort has left.
+    /// The hints for nodes that an abort has left cordoned.
     private var cordoned: [String] {
         folded(
             report.nodes.filter(\.cordoned).map {
@@ -229,7 +233,7 @@ struct RunStatusRenderer {
     }
 }
 
-/// How nodes are counted that a table has no room for.
+/// The groups of node phases. If the table has no room for all nodes, only the number of nodes in each group is shown.
 private enum NodePhaseCategory: String, CaseIterable {
     case failed, skipped
     case inMaintenance = "in maintenance"
@@ -250,12 +254,12 @@ extension NodePhase {
 }
 
 extension RunStatusReport.NodeEntry {
-    /// It is neither done nor waiting for its turn.
+    /// True if the node is neither done nor waiting for its turn.
     fileprivate var needsAttention: Bool { ![.waiting, .done].contains(phase.group) }
 }
 
 extension RunHistory.State {
-    /// In one word, and how that looks.
+    /// The state's label and its text style.
     var label: (word: String, style: TextStyle) {
         switch self {
         case .running: ("RUNNING", .good)

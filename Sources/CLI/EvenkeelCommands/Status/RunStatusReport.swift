@@ -4,7 +4,7 @@ import Planning
 import Reporting
 import Rollout
 
-/// How a run stands, for programs; the text is made of the same values.
+/// The status of a run, as `evenkeel status` prints it in JSON. The text output uses the same values.
 struct RunStatusReport: Encodable {
     struct NodeEntry: Encodable {
         var node: String
@@ -15,15 +15,16 @@ struct RunStatusReport: Encodable {
         var cordoned: Bool
         var since: String?
         var explanation: String
-        /// Why it is cordoned although the run is done with it; nil where it is not.
+        /// The reason why the node is still cordoned although the run has finished with it. Otherwise nil.
         var leftCordoned: String?
-        /// What its next phase waits for; nil where it waits for nothing, and where no process is at work.
+        /// The condition that the node's next phase waits for. Nil if there is none, or if no process is executing the
+        /// run.
         var wait: WaitEntry?
-        /// The step that is at work on its machine.
+        /// The playbook step that is running on the node.
         var runningStep: RunningStepEntry?
-        /// Why it has failed.
+        /// The reason why the node failed.
         var failure: String?
-        /// The last lines that its failed step has written.
+        /// The last output lines of the node's failed step.
         var output: [String]?
 
         private enum CodingKeys: String, CodingKey {
@@ -36,7 +37,7 @@ struct RunStatusReport: Encodable {
     struct WaitEntry: Encodable {
         var reason: String
         var since: String
-        /// When the run gives up on it.
+        /// The time at which the run stops waiting.
         var until: String?
 
         init(_ wait: WaitDescription) {
@@ -47,13 +48,13 @@ struct RunStatusReport: Encodable {
     struct RunningStepEntry: Encodable {
         var step: String
         var since: String
-        /// When its present script or reboot has failed.
+        /// The time at which the current script or reboot times out.
         var until: String?
-        /// How long the step took on the other nodes, as a median.
+        /// The median duration of this step on the other nodes.
         var usualSeconds: Double?
-        /// It takes far longer than there.
+        /// True if the step takes far longer than on the other nodes.
         var isSlow: Bool
-        /// The last lines that it has written.
+        /// The step's latest output lines.
         var output: [String]
 
         init(_ work: RunningStepStatus, at now: Instant) {
@@ -62,12 +63,12 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// A node that a person has drained without a plan, and that Evenkeel has not uncordoned since.
+    /// A node that a user has drained without a plan, and that Evenkeel has not uncordoned since.
     struct ManuallyDrainedNode: Encodable {
         var node: String
         var who: String
         var at: String
-        /// False where the node was only cordoned.
+        /// False if the node was only cordoned.
         var wasDrained: Bool
     }
 
@@ -83,9 +84,9 @@ struct RunStatusReport: Encodable {
     var cluster: String
     var state: RunHistory.State
     var reason: String?
-    /// What the run as a whole waits for; nil where its nodes are at work, and where no process is.
+    /// The condition that the whole run waits for. Nil if nodes are in progress, or if no process is executing the run.
     var wait: WaitEntry?
-    /// The process on this machine that is at work.
+    /// The ID of the local process that is executing the run.
     var process: Int?
     var startedAt: String
     var startedBy: String
@@ -96,19 +97,20 @@ struct RunStatusReport: Encodable {
     var nodesDone: Int
     var nodesTotal: Int
     var nodes: [NodeEntry]
-    /// Nodes that the campaign was about and that it does not serve.
+    /// The nodes that the user has requested, but that the plan or the run leaves out.
     var skippedNodes: [SkippedNodeEntry]
     var sessions: [SessionEntry]
     var waivers: [String]
-    /// Nodes that people may have forgotten.
+    /// Manually drained nodes that are still cordoned and may have been forgotten.
     var manuallyDrained: [ManuallyDrainedNode]
-    /// What to type next.
+    /// The command that the user should run next.
     var next: String?
-    /// Why a run that is not over has no process.
+    /// The reason why no process is executing the run, although the run is not finished.
     var stoppedBy: RunSummary.StopCause?
-    /// Its windows, and the entry and order that started it.
+    /// The run's maintenance windows. For an unattended run, also the `maintenance` entry of the settings that started
+    /// it, or the signed order with that entry.
     var terms: RunStartConditions?
-    /// Nil where no unattended maintenance has ever run here.
+    /// The status of unattended maintenance. Nil if unattended maintenance has never run on the local computer.
     var maintenance: UnattendedMaintenanceStatus?
 
     init(
@@ -153,7 +155,7 @@ struct RunStatusReport: Encodable {
         terms = summary.conditions.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
     }
 
-    /// In the order of the waves.
+    /// Returns an entry for each node, in the order of the waves.
     private static func entries(_ history: RunHistory) -> [NodeEntry] {
         let explanation = history.nodeStatusText
         let left = leftCordoned(history.events)
@@ -167,7 +169,8 @@ struct RunStatusReport: Encodable {
         return history.stateMachine.spec.waves.flatMap { wave in
             wave.nodes.filter { seen.insert($0).inserted }.compactMap { node in
                 guard let progress = history.stateMachine.nodes[node] else { return nil }
-                // The journal may be further by now.
+                // Use the node's status from the executing process only if it has the same phase as the journal.
+                // Otherwise the journal may be newer.
                 let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
                 return NodeEntry(
                     node: node,
@@ -189,7 +192,7 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// By node, the last three lines of the step that failed last: the very last one often says the least.
+    /// Returns the last three output lines of each node's failed step. The very last line alone is often not helpful.
     private static func failedStepOutput(_ events: [RecordedEvent]) -> [String: [String]] {
         events.reduce(into: [:]) { outputByNode, entry in
             guard case .stepFinished(let node, _, let report) = entry.event else { return }
@@ -198,7 +201,8 @@ struct RunStatusReport: Encodable {
         }
     }
 
-    /// Nodes that a run served by a waiver keep the cordon that somebody else had given them.
+    /// Returns the reason for each node that stays cordoned. This includes a node that was already cordoned before the
+    /// run, and that the user allowed to be maintained anyway. Such a node keeps its earlier cordon.
     private static func leftCordoned(_ events: [RecordedEvent]) -> [String: String] {
         events.reduce(into: [:]) { left, entry in
             switch entry.event {

@@ -76,7 +76,7 @@ struct StatusCommand: AsyncParsableCommand {
         }
     }
 
-    /// The journal of the folder that was named, or of the only cluster. It need not exist.
+    /// Returns the journal path of the named folder or cluster, or of the only known cluster. The file need not exist.
     private func journalFile() throws -> String? {
         if records.state != nil || records.clusterName != nil {
             return try StateFolder.file(state: records.state, cluster: ClusterName(records.clusterName ?? ""))
@@ -98,7 +98,8 @@ struct StatusCommand: AsyncParsableCommand {
         return try await RunHistory.last(in: file) == nil
     }
 
-    /// A service that has never come as far as a run is the one that people must hear of most.
+    /// Shows the status of unattended maintenance when no run is recorded. The status matters most in this case,
+    /// because `evenkeel maintain` may never have managed to start a run.
     private func show(only maintenance: UnattendedMaintenanceStatus) throws {
         switch output {
         case .json: Console.printResult(try Console.json(["maintenance": maintenance]))

@@ -2,7 +2,7 @@ import ClusterModel
 import Execution
 import Reporting
 
-/// How unattended maintenance stands, for `evenkeel status`.
+/// The status of unattended maintenance, for `evenkeel status`.
 struct UnattendedMaintenanceStatus: Encodable {
     struct Entry: Encodable {
         var name: String
@@ -15,22 +15,25 @@ struct UnattendedMaintenanceStatus: Encodable {
         var lastSuccess: String?
     }
 
-    /// When `maintain` or the agent has last looked whether something is due.
+    /// When `evenkeel maintain` or Evenkeel's agent last checked whether maintenance is due.
     let lastCheck: String?
-    /// No look for so long that the service is probably not running.
+    /// True if the last check for due maintenance is so old that `evenkeel maintain` or the agent is probably not
+    /// running.
     let isStale: Bool
-    /// The last window of each entry.
+    /// For each entry under `maintenance` in the settings: the outcome of its last maintenance window.
     let entries: [Entry]
-    /// Why nothing could be done in a window that is still open, by entry.
+    /// For each `maintenance` entry of the settings, by name: why no work could be done in its currently open
+    /// maintenance window.
     let problems: [String: String]
     let undeliveredNotices: Int
-    /// Who has paused a run that was waiting.
+    /// The user who has paused the unattended run. Nothing starts until `evenkeel resume` or `evenkeel abort`.
     let pausedBy: String?
 
-    /// The service looks every minute, and an agent as often as `orders.every` says.
+    /// The age at which the last check for due maintenance counts as stale. `evenkeel maintain` checks every minute.
+    /// Evenkeel's agent checks at the interval in the setting `orders.every`.
     private static let staleAfter: Duration = .seconds(3600)
 
-    /// Nil where no unattended maintenance has ever run here.
+    /// Returns nil if unattended maintenance has never run on the local computer.
     init?(_ files: ScheduledMaintenanceStateFiles, now: Instant) throws {
         guard let record = try files.readRecord() else { return nil }
         lastCheck = files.lastCheck.map { "\($0)" }

@@ -1,28 +1,29 @@
 import Foundation
 
-/// A command that asks at the terminal what it has to ask, and then continues without it.
+/// Lets a command ask its questions at the terminal, and then continue in the background.
 ///
-/// The program starts itself once more. The first process ends when the second has left the terminal.
+/// The program starts itself again as a child process. The parent exits when the child has detached from the terminal.
 enum BackgroundProcess {
-    /// Names the second process's descriptor of the pipe by which it says that it has left.
+    /// The environment variable with the pipe descriptor on which the child signals that it has detached.
     private static let pipeVariable = "EVENKEEL_BACKGROUND"
 
-    /// This is the second process.
+    /// True in the child process.
     static var isChild: Bool { descriptor != nil }
 
     private static let descriptor: Int32? = {
         guard let text = ProcessInfo.processInfo.environment[pipeVariable], let descriptor = Int32(text) else {
             return nil
         }
-        // None of this process's own children may have either.
+        // Remove the variable, so that programs that this process starts do not inherit it. They must not inherit the
+        // pipe descriptor either.
         unsetenv(pipeVariable)
         return fcntl(descriptor, F_SETFD, FD_CLOEXEC) == 0 ? descriptor : nil
     }()
 
-    /// Starts the program again, with the same arguments, and waits until it has left the terminal.
+    /// Starts the program again with the same arguments, and waits until the child has detached.
     ///
-    /// - Throws: ``CommandFailure`` where it cannot be started.
-    /// - Returns: its exit code where it has ended before; nil where it is at work.
+    /// - Throws: ``CommandError`` if the child cannot be started.
+    /// - Returns: the child's exit code if it exited before detaching. Nil if it runs in the background.
     static func start() throws -> Int32? {
         var pipeEnds: [Int32] = [0, 0]
         guard pipe(&pipeEnds) == 0 else { throw failure(errno) }
@@ -43,13 +44,13 @@ enum BackgroundProcess {
         }
         var status: Int32 = 0
         while waitpid(process, &status, 0) < 0, errno == EINTR {}
-        // See waitpid(2): the low seven bits are the signal that has ended it.
+        // The low seven bits are the signal that ended the process. See waitpid(2).
         return status & 0x7F == 0 ? status >> 8 & 0xFF : 128 + status & 0x7F
     }
 
-    /// Leaves the terminal: from here on, all output goes to the end of this file, and no signal comes from there.
+    /// Detaches from the terminal and its signals. All further output is appended to the log file.
     ///
-    /// Nothing happens in a process that ``start()`` has not started.
+    /// Does nothing in a process that ``start()`` did not start.
     static func detach(logTo log: String) {
         guard let descriptor else { return }
         let file = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)

@@ -1,10 +1,10 @@
-/// Numbers of bytes as people write them.
+/// Parses and formats byte counts with decimal units, such as `50M`.
 enum ByteCount {
     private static let units: [(letter: Character, bytes: Int)] = [
         ("k", 1_000), ("M", 1_000_000), ("G", 1_000_000_000),
     ]
 
-    /// `800k`, `50M`; nil for what is no number of bytes.
+    /// Parses a text such as `800k` or `50M`. Nil if it is not a valid byte count.
     static func parse(_ text: String) -> Int? {
         guard let last = text.last else { return nil }
         guard let unit = units.first(where: { $0.letter.lowercased() == last.lowercased() }) else {

@@ -1,4 +1,4 @@
-/// What a command failed with: one line for the person, one number for the script.
+/// The error of a command: a one-line message for the user, and an exit code for scripts.
 struct CommandError: Error, CustomStringConvertible {
     var description: String
     var code: ExitStatus

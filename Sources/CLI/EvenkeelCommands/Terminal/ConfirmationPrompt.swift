@@ -1,8 +1,8 @@
-/// Asks for a decision on the terminal.
+/// Asks the user a yes-or-no question on the terminal.
 enum ConfirmationPrompt {
-    /// False unless the answer is yes.
+    /// Returns true only if the answer is yes.
     ///
-    /// - Parameter question: asks for yes or no; where nobody can be asked, do not ask.
+    /// - Parameter question: a yes-or-no question. Call this only if the user can answer.
     static func confirm(_ question: String) -> Bool {
         Console.writeError("\(question) [y/N] ")
         return ["y", "yes"].contains(readLine()?.lowercased())

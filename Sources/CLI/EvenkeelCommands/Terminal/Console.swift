@@ -4,13 +4,13 @@ import SystemPackage
 
 /// Results go to standard output, everything else to standard error.
 enum Console {
-    /// A result in whole lines; a terminal does not obey what stands in them.
+    /// Prints a result with a newline. Control characters are made visible, so the terminal does not interpret them.
     static func printResult(_ text: String) { writeOutput(TerminalSafeText.of(text) + "\n") }
 
-    /// A result with colours of its own, in which the texts of others are clean already.
+    /// Prints a result that contains its own colour codes. Any untrusted text in it must already be sanitized.
     static func printStyled(_ text: String) { writeOutput(text + "\n") }
 
-    /// A result for people or for programs.
+    /// Prints a result as text or as JSON.
     static func printResult(
         _ value: some Encodable,
         as format: OutputFormat,
@@ -22,7 +22,7 @@ enum Console {
         }
     }
 
-    /// A result that brings its own line ends. Where it cannot be written the program has failed, and ends.
+    /// Writes to standard output without adding a newline. Exits the program if the write fails.
     static func writeOutput(_ text: String) {
         do { _ = try FileDescriptor.standardOutput.writeAll(text.utf8) } catch {
             printNote("evenkeel: the result cannot be written: \(error): make room there, or write it elsewhere")
@@ -30,19 +30,18 @@ enum Console {
         }
     }
 
-    /// What a person may want to know, in whole lines; a terminal does not obey what stands in them.
+    /// Prints a line to standard error. Control characters are made visible, so the terminal does not interpret them.
     static func printNote(_ text: String) { writeError(TerminalSafeText.of(text) + "\n") }
 
-    /// Characters for standard error as they are.
-    /// A terminal that is gone must not end a run.
+    /// Writes raw text to standard error. Ignores errors, because a closed terminal must not end a run.
     @Sendable static func writeError(_ text: String) {
         tryOrLog { try FileHandle.standardError.write(contentsOf: Data(text.utf8)) }
     }
 
-    /// Whether results may carry colour: a terminal, and nobody asked for none (no-color.org).
+    /// True if standard output is a terminal and colour is not disabled (no-color.org).
     static var usesColor: Bool { isatty(1) == 1 && !isPlainOutputRequested }
 
-    /// The size of the terminal behind standard error; nil where there is none, or none that may be drawn on.
+    /// The size of the terminal on standard error. Nil if there is none, or if control sequences are disabled.
     @Sendable static func liveTerminal() -> TerminalSize? {
         // The lines of the debug log would break a table that is drawn in place.
         LogDestination.current?.isTerminal == true ? nil : errorTerminalSize
@@ -53,16 +52,16 @@ enum Console {
         return terminalSize(of: 2) ?? TerminalSize(columns: 80, rows: 24)
     }
 
-    /// How wide a result's tables may be: as the terminal that shows them, or as a file is read well.
+    /// The maximum width of result tables: the terminal's width, or 120 columns otherwise.
     static var resultWidth: Int { isatty(1) == 1 ? errorTerminalSize?.columns ?? 120 : 120 }
 
-    /// How wide a screen of text and tables is.
+    /// The width for text and tables: the terminal's width but at least 60 columns, or 100 without a terminal.
     static var screenWidth: Int { isatty(1) == 1 ? max(60, terminalSize(of: 1)?.columns ?? 100) : 100 }
 
-    /// How many rows the terminal behind standard output has; nil where it is none.
+    /// The number of rows of the terminal on standard output. Nil if it is not a terminal.
     static var screenHeight: Int? { isatty(1) == 1 ? terminalSize(of: 1)?.rows : nil }
 
-    /// Nil where it is no terminal, or one that does not know its size.
+    /// Nil if the descriptor is not a terminal, or the terminal does not report its size.
     private static func terminalSize(of descriptor: Int32) -> TerminalSize? {
         var size = winsize()
         guard ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0, size.ws_row > 0 else { return nil }
@@ -74,12 +73,12 @@ enum Console {
         return environment["NO_COLOR"] != nil || environment["TERM"] == "dumb"
     }
 
-    /// As every command prints it: indented, with sorted keys.
+    /// Encodes JSON in the form that all commands print: indented, with sorted keys.
     static func json(_ value: some Encodable) throws -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let text = String(decoding: try encoder.encode(value), as: UTF8.self)
-        // Only texts in it can have such characters, and there JSON has another form for them.
+        // Control characters can occur only inside JSON strings, where they can safely be written as `\u` escapes.
         let isPlain = text.unicodeScalars.allSatisfy { $0 == "\n" || !TerminalSafeText.isControl($0) }
         return isPlain ? text : text.unicodeScalars.map(escaped).joined()
     }

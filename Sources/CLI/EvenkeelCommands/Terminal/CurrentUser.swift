@@ -1,13 +1,13 @@
 import Foundation
 
-/// Who types the command: cordons by hand carry this name.
+/// The user who runs the command. When a user cordons a node with Evenkeel, outside a run, this name is recorded as the
+/// owner of the cordon.
 enum CurrentUser {
-    /// `USER@HOST`.
+    /// The name in the form `USER@HOST`.
     static var name: String {
         let user = ProcessInfo.processInfo.environment["USER"] ?? NSUserName()
         return "\(user)@\(ProcessInfo.processInfo.hostName)"
     }
 
-    /// The number of this process.
     static var processID: Int { Int(ProcessInfo.processInfo.processIdentifier) }
 }

@@ -1,4 +1,4 @@
-/// Whom a result is for: people, or programs.
+/// The format of a result: text for people, or JSON for programs.
 enum OutputFormat: String, CaseIterable, Sendable {
     case text, json
 }

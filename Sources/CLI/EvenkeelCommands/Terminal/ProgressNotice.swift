@@ -2,22 +2,22 @@ import ClusterModel
 import Foundation
 import Support
 
-/// Says what takes so long, where somebody watches.
+/// Prints progress messages during slow work, if the output is a terminal.
 struct ProgressNotice: Sendable {
     static let initialDelay: Duration = .seconds(2)
     static let interval: Duration = .seconds(10)
 
     var time: any WallClock
-    /// nil where nobody watches.
+    /// Prints one message. Nil if no messages are to be printed.
     var printer: (@Sendable (String) -> Void)?
 
-    /// Speaks on standard error where that is a terminal.
+    /// Prints to standard error if that is a terminal.
     static func forTerminal(_ time: some WallClock) -> ProgressNotice {
         guard isatty(2) == 1 else { return ProgressNotice(time: time, printer: nil) }
         return ProgressNotice(time: time) { message in Console.printNote("evenkeel: \(message)") }
     }
 
-    /// Runs `work`; after two seconds says that it goes on, and then every ten.
+    /// Runs `work`. Prints a progress message after two seconds, and then every ten seconds.
     func during<Value: Sendable>(
         _ message: @autoclosure @escaping @Sendable () -> String,
         _ work: @escaping @concurrent @Sendable () async throws -> Value

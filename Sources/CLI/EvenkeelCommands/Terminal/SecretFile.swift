@@ -1,11 +1,12 @@
 import Foundation
 import Support
 
-/// A file that nobody else may read.
+/// Reads a file with secrets, and rejects it if other users can access it.
 enum SecretFile {
-    /// - Parameter what: what it holds, for messages; never the content.
+    /// - Parameter what: a description of the content, for error messages.
     static func text(of file: String, what: String) throws -> String {
-        // Of what the path leads to: a pipe that a shell has made belongs to its user alone.
+        // `stat` follows symbolic links. So a path such as `/dev/fd/63` from the shell's `<(command)` passes the
+        // permission check too: it points to a pipe that only this user can access.
         var status = stat()
         guard stat(file, &status) == 0 else {
             throw UserError("\(file): there is no such file: write the \(what) there, and chmod 600 \(file)")

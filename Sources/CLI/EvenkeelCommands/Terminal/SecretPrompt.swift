@@ -1,21 +1,22 @@
 import Config
 import Foundation
 
-/// Asks for secrets on a terminal that does not show them.
+/// Prompts for a secret on the terminal, without echoing it.
 enum SecretPrompt {
-    /// Whether somebody sits there who can be asked.
+    /// True if standard input and standard error are terminals.
     static var canAsk: Bool { isatty(0) == 1 && isatty(2) == 1 }
 
-    /// - Throws: `CommandFailure` with the code of an interruption at Ctrl-C.
+    /// - Throws: `CommandError` with the code `interrupted` if the user presses Ctrl-C.
     static func ask(for input: PlaybookInput) throws -> String {
         let about = input.description.isEmpty ? "" : " (\(input.description))"
         return try ask("\(input.name)\(about)")
     }
 
-    /// - Parameter what: what is asked for.
+    /// - Parameter what: the name of the secret in the prompt.
     static func ask(_ what: String) throws -> String {
         try withEchoDisabled {
-            // Asked once nothing shows any more, and nothing that is typed from now on is thrown away.
+            // Print the prompt only after echo is off and old input is discarded. So nothing that the user types after
+            // the prompt is shown or lost.
             Console.writeError("\(what), not shown: ")
             defer { Console.writeError("\n") }
             var line = SecretLineEditor()
@@ -28,7 +29,8 @@ enum SecretPrompt {
         }
     }
 
-    /// Ctrl-C comes as a character too: a signal would end the program before the terminal is as it was.
+    /// Runs `body` with the terminal's echo off. Also disables the terminal's signal keys, so Ctrl-C arrives as a
+    /// character. A signal would end the program before the terminal is restored.
     private static func withEchoDisabled<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
         guard tcgetattr(0, &before) == 0 else { throw CommandError("the terminal cannot be set: use --input-file") }
@@ -42,7 +44,7 @@ enum SecretPrompt {
     }
 }
 
-/// A line as it is typed, byte by byte.
+/// Collects a line of hidden input byte by byte, with basic line editing.
 struct SecretLineEditor: Hashable, Sendable {
     enum EndReason: Hashable, Sendable { case complete, interrupted }
 
@@ -56,13 +58,13 @@ struct SecretLineEditor: Hashable, Sendable {
         case 0x0A, 0x0D, 0x04: end = .complete
         case 0x03: end = .interrupted
         case 0x7F, 0x08: eraseCharacter()
-        // Ctrl-U.
+        // Ctrl-U erases the whole line.
         case 0x15: bytes = []
         default: bytes.append(byte)
         }
     }
 
-    /// The bytes of one character of UTF-8: those that continue it, and the one that begins it.
+    /// Removes one whole UTF-8 character: its continuation bytes and its first byte.
     private mutating func eraseCharacter() {
         while let last = bytes.popLast(), last & 0xC0 == 0x80 {}
     }

@@ -1,11 +1,12 @@
 import Foundation
 import Support
 
-/// A file that names commands which run on this machine: whoever may write it can do there what its reader can.
+/// Reads a settings file after checking its permissions. The file can name commands that Evenkeel runs. So another user
+/// who can write to the file could run code as the current user.
 enum SettingsFile {
-    /// The text of a settings file; nil where there is none.
+    /// The text of a settings file. Nil if the file does not exist.
     ///
-    /// - Throws: ``Ports/Objection`` where others may write it, or where it belongs to somebody else, as ssh does with its own.
+    /// - Throws: `UserError` if another user owns the file or can write to it, as `ssh` does for its configuration.
     static func trustedText(of path: String) throws -> String? {
         guard let data = try UserInputFile.contents(of: path) else { return nil }
         var status = stat()
@@ -30,13 +31,14 @@ enum SettingsFile {
             ? "run chmod go-w \(ShellCommandText.quoted(path))" : "use a copy of your own, once you have read it"
     }
 
-    /// Root, this user, and who has become root by sudo.
+    /// Root, the current user and, under sudo, the user who ran sudo.
     private static var trustedOwners: Set<uid_t> {
         let caller = geteuid() == 0 ? ProcessInfo.processInfo.environment["SUDO_UID"].flatMap(uid_t.init) : nil
         return Set([0, geteuid()] + (caller.map { [$0] } ?? []))
     }
 
-    /// Many systems give each user a group of the same name, and let it write new files.
+    /// True if the group is the file owner's private group. Many systems give each user such a group, and make new
+    /// files writable for that group.
     private static func isPrivateGroup(_ group: gid_t, _ owner: uid_t) -> Bool {
         guard let entry = getgrgid(group)?.pointee else { return group == owner }
         let name = name(of: owner)

@@ -1,12 +1,12 @@
 import ClusterModel
 
-/// Command lines that can be copied into a shell.
+/// Formats command lines that the user can copy into a shell.
 enum ShellCommandText {
-    /// `evenkeel` with these arguments.
+    /// An `evenkeel` command line with these arguments.
     static func command(_ arguments: [String]) -> String {
         (["evenkeel"] + arguments.map(quoted)).joined(separator: " ")
     }
 
-    /// As it is where a shell reads it so; else in single quotes.
+    /// Puts a word in single quotes if a shell would otherwise interpret it.
     static func quoted(_ word: String) -> String { ShellQuoting.quoted(word) }
 }

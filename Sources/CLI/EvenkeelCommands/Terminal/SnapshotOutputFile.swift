@@ -2,17 +2,16 @@ import Foundation
 import Support
 import SystemPackage
 
-/// A file that a snapshot, or what belongs to it, is written to.
+/// The output file for a cluster snapshot, or for another file that is written together with the snapshot.
 struct SnapshotOutputFile: Sendable {
     let path: String
 
     /// - Parameter path: `-` stands for standard output.
     init(path: String) { self.path = path }
 
-    /// Whether it goes to whoever reads this program's output.
     var isStandardOutput: Bool { path == "-" }
 
-    /// Says what is wrong before the cluster is read.
+    /// Throws if the file cannot be written. Call this before the cluster is read, to fail early.
     func checkWritable() throws {
         if isStandardOutput {
             guard isatty(1) == 1 else { return }
@@ -28,7 +27,7 @@ struct SnapshotOutputFile: Sendable {
         }
     }
 
-    /// - Parameter isSecret: nobody else may read it.
+    /// - Parameter isSecret: if true, only the owner may read the file.
     func write(_ data: Data, isSecret: Bool = false) throws {
         do {
             if isStandardOutput {

@@ -1,10 +1,10 @@
 import Foundation
 import UnixSignals
 
-/// The signals that ask a command to come to its end: Ctrl-C, SIGTERM, and the loss of the terminal.
+/// The signals that ask a command to stop: SIGINT (Ctrl-C), SIGTERM and SIGHUP.
 ///
-/// `nohup` has the system ignore the loss of the terminal; the command then goes on without one. This is looked up before
-/// the first signal is listened to, as listening changes it.
+/// SIGHUP is left out if the process ignores it, as under `nohup`. Read this constant before any signal handler is
+/// installed, because a handler hides that SIGHUP was ignored.
 let terminationSignals: [UnixSignal] = isIgnored(SIGHUP) ? [.sigint, .sigterm] : [.sigint, .sigterm, .sighup]
 
 private func isIgnored(_ number: Int32) -> Bool {

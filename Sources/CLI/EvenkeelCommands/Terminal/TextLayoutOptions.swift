@@ -2,27 +2,27 @@ import ClusterModel
 import Reporting
 import Support
 
-/// How a screen is laid out.
+/// Layout options for terminal output.
 struct TextLayoutOptions: Hashable, Sendable {
-    /// Columns of the terminal.
+    /// The terminal's width in columns.
     var width = 100
-    /// Rows of the terminal; of a file those of a common one.
+    /// The terminal's height in rows. Output to a file uses the default.
     var height = 24
     var usesColor = false
-    /// Everything, with nothing folded.
+    /// True if everything is shown, and no list or table is shortened.
     var isVerbose = false
     var clock = ZonedTimeFormatter()
-    /// That of a page; a terminal is written to in English.
+    /// The language of documents. Terminal output is always in English.
     var language = ReportLanguage.en
 
-    /// Running text is hard to read in longer lines.
+    /// The width for paragraphs, limited because longer lines are hard to read.
     var textWidth: Int { min(width, 100) }
 
     func localize(_ message: LocalizableMessage) -> String { language.text(message) }
 
-    /// As the terminal behind standard output has it; a file is read well at 100 columns.
+    /// Returns the options for the terminal on standard output. Output to a file gets 100 columns.
     ///
-    /// - Parameter start: no earlier moment is shown.
+    /// - Parameter start: the earliest instant that will be shown.
     static func forTerminal(
         isVerbose: Bool = false,
         since start: Instant = MonotonicWallClock().now

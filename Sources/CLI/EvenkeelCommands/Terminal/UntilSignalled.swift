@@ -1,8 +1,9 @@
 import UnixSignals
 
-/// Does work that goes on until a person or the system ends it; the first signal ends it without an error.
+/// Runs the tasks until one ends or a termination signal arrives. The signal ends the work without an error.
 ///
-/// - Parameter begun: called when a signal is heard, so that it can tell people how to end the command.
+/// - Parameter onListening: called when the signal handlers are installed, for example to print how to stop the
+///   command.
 func untilSignalled(
     _ work: [@Sendable () async throws -> Void],
     onListening: () -> Void = {}

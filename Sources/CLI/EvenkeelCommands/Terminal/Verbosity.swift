@@ -1,8 +1,8 @@
-/// How much is told of what goes on.
+/// How much progress information a command prints.
 enum Verbosity: Hashable, Sendable {
     /// Results, warnings and failures only.
     case quiet
     case normal
-    /// Also what is of interest where something goes wrong.
+    /// Also prints details that help to find the cause of a problem.
     case verbose
 }

@@ -3,30 +3,30 @@ import Execution
 import Foundation
 import Rollout
 
-/// Times as the clocks of one zone show them. Who shows some of them names the zone once.
+/// Formats times in one time zone, without the zone's name. The caller prints that name once.
 struct ZonedTimeFormatter: Hashable, Sendable {
     var zone: TimeZoneTable = .utc
 
-    /// The clocks of this machine.
+    /// Returns a formatter for the local time zone.
     ///
-    /// - Parameter start: no earlier moment is to be shown.
+    /// - Parameter start: the earliest instant that will be formatted.
     static func system(from start: Instant) -> ZonedTimeFormatter {
         ZonedTimeFormatter(zone: TimeZoneTable(systemZone: TimeZone.current.identifier, from: start) ?? .utc)
     }
 
-    /// `UTC` or `Asia/Seoul`.
+    /// The zone's name, such as `UTC` or `Asia/Seoul`.
     var name: String { zone.name == "GMT" ? "UTC" : zone.name }
 
-    /// `Sat 2026-12-19 01:00`.
+    /// Formats the instant as `Sat 2026-12-19 01:00`.
     func dateAndTime(_ instant: Instant) -> String { String(zone.text(instant).dropLast(zone.name.count + 1)) }
 
-    /// `01:00:07`.
+    /// Formats the instant as `01:00:07`.
     func time(_ instant: Instant) -> String {
-        // A zone is ahead by whole minutes.
+        // Take the seconds from the UTC text, because zone offsets are whole minutes.
         "\(dateAndTime(instant).suffix(5)):\("\(instant)".dropFirst(17).prefix(2))"
     }
 
-    /// `01:00`, with its day where that is not the present one.
+    /// Formats the instant as `01:00`, and adds the date if it is not today.
     func shortTime(_ instant: Instant, now: Instant) -> String {
         let (text, today) = (dateAndTime(instant), dateAndTime(now))
         return text.prefix(14) == today.prefix(14) ? String(text.suffix(5)) : text

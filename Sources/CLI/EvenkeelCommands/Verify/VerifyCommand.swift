@@ -52,7 +52,7 @@ struct VerifyCommand: AsyncParsableCommand {
         }
     }
 
-    /// With the names that the cluster has, which may be those of an anonymous snapshot.
+    /// Reads the plan. With `--names`, restores the real names in a plan that was made from an anonymous snapshot.
     private func source() throws -> LoadedPlan {
         guard let names else {
             return snapshot.cluster.isEmpty ? try LoadedPlan.readForRun(plan) : try LoadedPlan.read(plan)

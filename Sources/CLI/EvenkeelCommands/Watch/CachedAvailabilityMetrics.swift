@@ -4,7 +4,8 @@ import Foundation
 import Reporting
 import Support
 
-/// The last thirty days as OpenMetrics, drawn up anew so seldom that it takes a twentieth of the time at most.
+/// Renders the availability of the last thirty days as OpenMetrics. The result is cached long enough that the process
+/// spends at most 5 % of its time on rendering.
 actor CachedAvailabilityMetrics {
     private static let period = Duration.seconds(30 * 86_400)
     private static let minCacheTime = Duration.seconds(5)
@@ -14,15 +15,15 @@ actor CachedAvailabilityMetrics {
     private var latest: (text: String, until: Instant)?
 
     /// - Parameters:
-    ///   - journal: The record of runs that the observations lie beside.
-    ///   - config: The settings file, for its objectives.
+    ///   - journal: the path of the run journal. The recorded health observations are in the same folder.
+    ///   - config: the settings file, from which the service level objectives are read.
     init(journal: String, cluster: String, config: String?, time: some WallClock) {
         let folder = URL(fileURLWithPath: journal).deletingLastPathComponent().path
         location = JournalLocation(state: folder, clusterName: cluster, config: config)
         self.time = time
     }
 
-    /// The page as it is now, or was a short time ago.
+    /// Returns the metrics, from the cache if it is still fresh.
     func text() async throws -> String {
         let now = time.now
         if let latest, now < latest.until { return latest.text }

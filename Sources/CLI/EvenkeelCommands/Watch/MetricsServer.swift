@@ -1,8 +1,8 @@
-/// Answers `GET /metrics` for a Prometheus.
+/// Serves `GET /metrics` for Prometheus.
 struct MetricsServer: Sendable {
     let server: ReadOnlyHTTPServer
 
-    /// - Throws: ``Terminal/CommandFailure`` for what is no address.
+    /// - Throws: `CommandError` if the address is invalid.
     init(address text: String) throws {
         guard let server = ReadOnlyHTTPServer(address: text), server.port > 0 else {
             throw CommandError("--metrics-listen \(text): is no address: write it as 127.0.0.1:9464", code: .usage)
@@ -10,19 +10,19 @@ struct MetricsServer: Sendable {
         self.server = server
     }
 
-    /// Serves until it is cancelled.
+    /// Serves requests until the task is cancelled.
     func run(_ page: @escaping @Sendable () async throws -> String) async throws {
         try await Self.serve(try await listen(), page)
     }
 
-    /// Takes the address, so that one that cannot be had is known before anything begins.
+    /// Binds the address, so that a failure is reported before any work begins.
     func listen() async throws -> ReadOnlyHTTPServer.Listener {
         do { return try await server.listen() } catch {
             throw CommandError("--metrics-listen \(server.host):\(server.port): cannot listen there: \(error)")
         }
     }
 
-    /// Serves the page until it is cancelled.
+    /// Serves the metrics page until the task is cancelled.
     static func serve(
         _ listener: ReadOnlyHTTPServer.Listener,
         _ page: @escaping @Sendable () async throws -> String

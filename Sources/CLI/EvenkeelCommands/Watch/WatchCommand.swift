@@ -79,7 +79,8 @@ struct WatchCommand: AsyncParsableCommand {
         }
     }
 
-    /// The cluster is asked where the nodes are that probes go through.
+    /// Creates the availability probes from the settings. Some probes are tunneled through a node, so the cluster is
+    /// read to find those nodes.
     private func probes(
         _ settings: Settings,
         _ backend: any ClusterBackend,
@@ -150,7 +151,7 @@ struct WatchCommand: AsyncParsableCommand {
     }
 }
 
-/// One watcher to a file; the kernel gives the lock back when its holder ends.
+/// Ensures that only one `evenkeel watch` writes to a file. The kernel releases the lock when its process ends.
 private struct ObservationFileLock: ~Copyable {
     private let lock: RunLock
 

@@ -3,12 +3,12 @@ import Config
 import NodeAccess
 import Planning
 
-/// The results of a preflight, as a plan shows them.
+/// The results of the preflight checks that ran on the nodes over SSH, as findings for a plan.
 struct MachinePreflightFindings: Sendable {
     private(set) var findings: [Finding] = []
     private(set) var requiredFiles: [RequiredFile] = []
 
-    /// - Parameter results: by the nodes' names.
+    /// - Parameter results: the preflight results, by node name.
     init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
         var required: [RequiredFile: RequiredFile] = [:]
         for (node, result) in results.sorted(by: { $0.key < $1.key }) {
@@ -29,7 +29,8 @@ struct MachinePreflightFindings: Sendable {
         requiredFiles = required.values.sorted()
     }
 
-    /// One obstacle for all files that the node lacks, and one for all images.
+    /// Returns one blocking finding that lists all required files missing on the node, and another that lists all
+    /// missing images.
     private static func missing(
         _ items: [PlaybookPreflightResult.RequiredArtifact],
         on node: String,
@@ -61,7 +62,8 @@ struct MachinePreflightFindings: Sendable {
 }
 
 extension Finding {
-    /// The words of a script are not translated.
+    /// Converts a problem that a preflight script has reported into a finding of the plan. The script's text is not
+    /// translated.
     init(_ found: PlaybookPreflightResult.Finding, on node: String) {
         self.init(
             rule: found.kind == .unknown ? .machineUnknown : .machineCheck,

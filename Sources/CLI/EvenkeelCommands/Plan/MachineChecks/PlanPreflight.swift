@@ -4,23 +4,25 @@ import Execution
 import NodeAccess
 import Planning
 
-/// The checks of `plan --ssh`: the login to every machine, and the playbook's preflight there.
+/// The checks of `plan --ssh`: logs in to every node, and runs the playbook's preflight checks on it.
 struct PlanPreflight: Sendable {
     private let access: SSHAccessResolver
     private let become: SSHSettings.Become
     private let sudoPassword: String?
     private let asksNeeded: Bool
 
-    /// - Parameter asksNeeded: false where the nodes have answered the playbook's `needed` already.
+    /// - Parameter asksNeeded: true to first run the playbook's `needed` script, which finds nodes that need no
+    ///   maintenance. False if that script has already run.
     init(_ access: SSHAccessResolver, become: SSHSettings.Become, sudoPassword: String?, asksNeeded: Bool) {
         (self.access, self.become, self.sudoPassword, self.asksNeeded) = (access, become, sudoPassword, asksNeeded)
     }
 
-    /// Nodes that other obstacles keep out of the draft are checked too, so that people see all defects at once.
+    /// Runs the preflight checks on the selected nodes. Nodes that other problems keep out of the plan are checked too,
+    /// so that the user sees all problems at once.
     ///
     /// - Parameters:
-    ///   - draft: the plan without these checks. It says which control-plane node is the first.
-    ///   - playbook: without one, only the login and sudo are tried.
+    ///   - draft: the plan as made without these checks. It determines which control plane node goes first.
+    ///   - playbook: if nil, only the login and sudo are checked.
     func check(_ draft: Plan, _ playbook: ChosenPlaybook?, in cluster: Cluster) async throws -> MachinePreflightFindings
     {
         var everything = draft
@@ -57,7 +59,8 @@ struct PlanPreflight: Sendable {
         return MachinePreflightFindings(results, of: work.playbook, in: cluster)
     }
 
-    /// One wave for each version, with every node that the plan is meant for and that may answer.
+    /// Returns the nodes to check, as one wave for each version of the upgrade. Includes every selected node that may
+    /// be reachable, even if the draft plan leaves it out.
     private static func waves(of draft: Plan, in cluster: Cluster) -> [Wave] {
         let planned = draft.nodes
         let rank = Dictionary(uniqueKeysWithValues: zip(planned, 0...))
@@ -65,7 +68,8 @@ struct PlanPreflight: Sendable {
             UpgradePath(of: draft.request, in: cluster)?.hops.map { (Optional($0.version), $0.nodes) }
             ?? [(nil, cluster.nodes.filter(draft.request.includes).map(\.name))]
         return hops.enumerated().map { index, hop in
-            // A node that is not Ready is an obstacle already, or it is replaced because its machine is dead.
+            // Skip a NotReady node, unless the plan maintains it and returns it to service. Any other NotReady node is
+            // already blocked by a finding, or is being replaced because its machine is dead.
             let nodes = hop.1.filter {
                 cluster.node($0)?.ready == true || rank[$0] != nil && draft.request.returnsNodes
             }

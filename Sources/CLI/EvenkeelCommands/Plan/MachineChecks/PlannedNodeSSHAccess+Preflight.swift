@@ -5,16 +5,17 @@ import Planning
 import Support
 
 extension PlannedNodeSSHAccess {
-    /// This many machines are checked at the same time. Each needs one connection.
+    /// The maximum number of nodes that are checked at the same time. Each node needs one SSH connection.
     private static let maxConcurrentChecks = 128
 
-    /// Runs the playbook's preflight on the machines, side by side.
+    /// Runs the playbook's preflight checks on the nodes in parallel.
     ///
     /// - Parameters:
-    ///   - waves: they give the versions on each node's way.
-    ///   - asksNeeded: a machine on which nothing is to be done is not checked further.
-    ///   - keepsUploads: see ``NodeAccess/PreflightJob/keepsUploads``.
-    /// - Returns: the result of each machine, by its node's name.
+    ///   - waves: the plan's waves, which show the versions that each node is upgraded through.
+    ///   - asksNeeded: if true, first runs the playbook's `needed` script, and skips the checks on a node that needs no
+    ///     maintenance.
+    ///   - keepsUploads: see ``NodePreflightJob/keepsUploads``.
+    /// - Returns: the results by node name.
     func preflight(
         of nodes: Set<String>,
         in waves: [Wave],
@@ -44,7 +45,8 @@ extension PlannedNodeSSHAccess {
         }
     }
 
-    /// Each version is checked as an upgrade from the one before it.
+    /// Returns one set of script variables for each version that the node is upgraded through. The preflight checks run
+    /// once with each set, as an upgrade from the previous version.
     private static func rounds(of job: NodePlaybookJob, through versions: [Version]) -> [[String: String]] {
         if versions.isEmpty { return [job.variables] }
         return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }

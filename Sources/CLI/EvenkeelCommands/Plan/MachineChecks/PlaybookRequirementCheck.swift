@@ -2,12 +2,12 @@ import ClusterModel
 import Config
 import Planning
 
-/// Holds the `requires` of playbooks against what the cluster shows. It needs no SSH.
+/// Checks the `requires` section of a playbook against what the cluster's API shows. Needs no SSH.
 struct PlaybookRequirementCheck {
     private let request: PlanRequest
     private let nodes: [Node]
     private let distributionName: String
-    /// Nil for plain Kubernetes that shows no sign of its installer.
+    /// The cluster's distribution. Nil for plain Kubernetes without any sign of its installer.
     private let distribution: PlaybookRequirements.KubernetesDistributionName?
 
     init(_ request: PlanRequest, in cluster: Cluster) {
@@ -17,7 +17,7 @@ struct PlaybookRequirementCheck {
         distribution = PlaybookRequirements.KubernetesDistributionName(rawValue: distributionName.lowercased())
     }
 
-    /// An obstacle for each node and each requirement that it does not meet.
+    /// Returns a blocking finding for each requirement of the playbook that a node does not meet.
     func findings(of playbook: Playbook) throws -> [Finding] {
         let unmet = nodes.flatMap { node in unmetRequirements(of: playbook, on: node).map { (node.name, $0) } }
         if unmet.isEmpty { return [] }
@@ -36,7 +36,7 @@ struct PlaybookRequirementCheck {
         }
     }
 
-    /// The name of the built-in playbook that fits this plan and all of its nodes, if there is one.
+    /// Returns the name of the built-in playbook that fits this plan and all its nodes. Nil if there is none.
     func suggestion() throws -> String? {
         let names: [String] =
             switch purpose {
@@ -77,13 +77,15 @@ struct PlaybookRequirementCheck {
         return unmet
     }
 
-    /// A maintenance may also be done on a node that leaves for good.
+    /// True if the playbook may be used for this kind of plan, such as an upgrade. A playbook for maintenance is also
+    /// allowed in a plan that replaces a node.
     private func allowsPurpose(_ purposes: [PlaybookRequirements.SupportedPlanKind]) -> Bool {
         purposes.isEmpty || purposes.contains(purpose) || purpose == .replace && purposes.contains(.maintenance)
     }
 
-    /// Every distribution but kubeadm shows in its Node objects. So a cluster without any sign may be kubeadm's, and the
-    /// preflight on its machines decides.
+    /// True if the playbook supports the cluster's distribution. kubeadm is the only supported distribution that the
+    /// Node objects may not reveal, so an unknown distribution counts as kubeadm. The preflight checks on the nodes
+    /// detect a wrong guess later.
     private func allowsDistribution(_ distributions: [PlaybookRequirements.KubernetesDistributionName]) -> Bool {
         distributions.isEmpty || distributions.contains(distribution ?? .kubeadm)
     }

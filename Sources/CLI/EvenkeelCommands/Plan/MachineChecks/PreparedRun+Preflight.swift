@@ -5,12 +5,13 @@ import Planning
 import Support
 
 extension PreparedRun {
-    /// Runs the playbook's preflight on the machines that are still to come, and prints all findings by cause.
+    /// Runs the playbook's preflight checks on the nodes that still await maintenance, and prints the findings grouped
+    /// by cause.
     ///
-    /// - Parameter unreached: nodes where the SSH login or sudo failed.
-    /// - Returns: the nodes that stay in service, each with the reason.
-    /// - Throws: ``Terminal/CommandFailure`` where a new run must not begin: no node can be done, or an upgrade would stop
-    ///   half-way.
+    /// - Parameter unreached: the nodes on which the SSH login or sudo failed.
+    /// - Returns: the nodes that the run must skip, each with the reason.
+    /// - Throws: ``CommandError`` if a new run must not start: no node can be maintained, or an upgrade would stop
+    ///   halfway.
     func preflight(
         through shell: SSHNodeShell,
         in cluster: Cluster,
@@ -42,7 +43,8 @@ extension PreparedRun {
         return obstacles.mapValues { $0.map(\.message).joined(separator: "; ") }
     }
 
-    /// Its one line has the first cause, because a hook or a log may get only this line.
+    /// Returns the error for a run that must not start because its preflight checks failed. The message names the first
+    /// cause, because a webhook or a log may receive only this one line.
     private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
         return CommandError(

@@ -2,21 +2,22 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// What keeps nodes in service, each cause once: what it is, whom it concerns, how to mend it, and how many nodes it blocks.
+/// Renders the obstacles: the findings that block the maintenance of nodes. Each cause appears once, with the affected
+/// objects, the advice on how to solve it, and the number of blocked nodes.
 struct BlockedNodeCausesRenderer {
     private let causes: [BlockingCause]
     private let terms: OrchestratorWording
-    /// The control-plane nodes that other nodes wait for.
+    /// The control-plane nodes that cannot be upgraded, and that therefore block the upgrade of other nodes.
     private let awaited: Set<String>
 
-    /// More causes than these are folded.
+    /// The maximum number of causes to show without `--verbose`.
     private static let maxCauses = 12
-    /// Lines for the names of one cause.
+    /// The maximum number of lines that list the affected objects of one cause.
     private static let maxNameLines = 4
-    /// So many reasons are told of one cause.
+    /// The maximum number of detailed reasons, one for each affected object, to show under one group of findings.
     private static let maxReasons = 3
 
-    /// - Parameter terms: what the readers call things.
+    /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ findings: [Finding], _ terms: OrchestratorWording = OrchestratorWording()) {
         self.terms = terms
         let groups = FindingGroup.all(findings.filter { $0.severity == .obstacle }) { finding in
@@ -37,7 +38,8 @@ struct BlockedNodeCausesRenderer {
         causes = all.sorted { $0.rank.lexicographicallyPrecedes($1.rank) }
     }
 
-    /// Maps each node to the indices of the groups that block it. A node that waits for another node gets that node's groups.
+    /// Maps each node to the indices of the finding groups that block it. If a node must wait for a blocked
+    /// control-plane node, the groups of that control-plane node count for it too.
     private static func reasons(in groups: [FindingGroup]) -> [String: Set<Int>] {
         var own: [String: Set<Int>] = [:]
         for (index, group) in groups.enumerated() {
@@ -53,21 +55,22 @@ struct BlockedNodeCausesRenderer {
         return all
     }
 
-    /// What keeps nodes in service, and the nodes that nothing else keeps there: they are free once it is mended.
+    /// A group of blocking findings, with the nodes that it blocks. `freed` lists the nodes that no other group blocks.
     private struct BlockingCause {
         var group: FindingGroup
-        /// Its own nodes, and those that wait for them.
+        /// The nodes that this cause blocks directly, and the nodes that cannot be upgraded before those nodes.
         var blocked: Set<String>
         var freed: [String]
         var index: Int
 
-        /// What frees most nodes comes first. Nodes that only wait for others need no work of their own.
+        /// The sort key: the cause whose removal unblocks the most nodes comes first. The cause "the control plane must
+        /// be upgraded first" comes last.
         var rank: [Int] {
             [group.first.rule == .controlPlaneFirst ? 1 : 0, -freed.count, -blocked.count, index]
         }
     }
 
-    /// The one fix that gains most, and the nodes that it frees; nothing where nothing is to be mended.
+    /// Renders the advice that unblocks the most nodes, and lists those nodes. Empty if no finding blocks the plan.
     func bestFixLines(_ style: TextLayoutOptions) -> [String] {
         guard let cause = causes.first else { return [] }
         let group = cause.group
@@ -83,15 +86,16 @@ struct BlockedNodeCausesRenderer {
         return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
-    /// How many nodes a budget blocks is worth knowing of each. What is wrong with nodes themselves is one cause where it is
-    /// the same in words, and findings about no node stand for themselves.
+    /// Returns the text by which blocking findings are grouped. Each PDB forms its own group, to show how many nodes it
+    /// blocks. Findings about a node itself, or about no node, are grouped by their message.
     private static func subject(of finding: Finding) -> LocalizableMessage {
         if Finding.Rule.machineRules.contains(finding.rule) { return finding.problem }
         if finding.budget != nil || Self.budgetRules.contains(finding.rule) { return "\(finding.name)" }
         return finding.node == nil || finding.name == finding.node ? finding.genericMessage : ""
     }
 
-    /// A default budget stands in no object.
+    /// The rules about PDBs. Their findings may name no PDB object, because Evenkeel also applies a disruption limit to
+    /// workloads without a PDB.
     private static let budgetRules: Set<Finding.Rule> = [.impossibleBudget, .exhaustedBudget, .unhealthyPods]
 
     func lines(_ style: TextLayoutOptions) -> [String] {
@@ -99,7 +103,8 @@ struct BlockedNodeCausesRenderer {
         let blocked = causes.reduce(into: Set<String>()) { $0.formUnion($1.group.nodes) }
         let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  FREES NODES" : ""
         let width = style.textWidth - columns.count
-        // No defect of a machine is folded, so that people can correct all of them in one go.
+        // Always show all problems that were found on the nodes' machines, even beyond `maxCauses`, so that the user
+        // can solve them all at once.
         let shown = causes.enumerated().filter { style.isVerbose || $0 < Self.maxCauses || $1.group.isAboutMachines }
             .map(
                 \.element
@@ -133,7 +138,7 @@ struct BlockedNodeCausesRenderer {
         }
         let isOne = cause.subjects.count == 1
         let nodes = blocked.sorted()
-        // The headline names a single one already.
+        // Do not list a single node that the headline already names.
         let isMentioned = nodes.count == 1 && cause.first.problem.mentions(nodes[0])
         let names = isOne ? (isMentioned ? [] : nodes) : cause.subjectsWithNodes(namingEachNode: style.isVerbose)
         let maxLines = style.isVerbose ? nil : isOne ? 1 : Self.maxNameLines
@@ -148,7 +153,8 @@ struct BlockedNodeCausesRenderer {
         return (names.isEmpty ? [] : list) + FindingFixRenderer(cause.fix, style).lines(style, indent: indent)
     }
 
-    /// What is wrong with each, as the fix may speak of its numbers and names.
+    /// Renders a separate reason for each affected object, because the advice may refer to numbers and names in those
+    /// reasons.
     private func reasons(of cause: FindingGroup, _ style: TextLayoutOptions) -> [String] {
         let groups = cause.byReason
         let shownCount = style.isVerbose ? groups.count : Self.maxReasons
@@ -168,8 +174,8 @@ struct BlockedNodeCausesRenderer {
         return rest.isEmpty ? lines : lines + ["    others (--verbose says why):"] + list(rest, "        ")
     }
 
-    /// How to go on in spite of one of them. The control plane gets all of its waivers at once, because one alone would lead to an
-    /// upgrade of a part of it.
+    /// Renders an example of the `--waive` option, with which the user accepts a finding. If findings block the control
+    /// plane, an option is listed for each of them. Accepting only one would upgrade only a part of the control plane.
     private func waiverHint(_ style: TextLayoutOptions) -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter { $0.rule.isWaivable && $0.subject != nil }
         guard let first = waivable.first else { return [] }

@@ -2,7 +2,8 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// A plan as a paper for a change request: what is done, to which nodes, who notices, and how it is stopped or taken back.
+/// Renders a plan as Markdown or HTML for a change request: the work, the nodes, the impact, and how to stop or abort
+/// the run.
 struct ChangeRequestDocument {
     private enum ContentBlock {
         case heading(String)
@@ -17,7 +18,7 @@ struct ChangeRequestDocument {
     private let file: String
     private let language: ReportLanguage
 
-    /// - Parameter file: the plan's file; nil where it is not saved.
+    /// - Parameter file: the path of the plan file. Nil if the plan is not saved.
     init(_ document: PlanDocument, file: String?, language: ReportLanguage = .en) {
         (plan, notes, self.file) = (document.plan, document.notes, file ?? "plan.json")
         self.language = language
@@ -92,7 +93,7 @@ struct ChangeRequestDocument {
         ]
     }
 
-    /// For a ticket or a repository.
+    /// The document as Markdown, for a ticket or a repository.
     var markdown: String {
         func cell(_ text: String) -> String { text.replacing("|", with: "\\|").replacing("\n", with: " ") }
         let blocks = parts.map { part -> String in
@@ -101,7 +102,7 @@ struct ChangeRequestDocument {
             case .text(let text): return text
             case .list(let items): return items.map { "- \($0)" }.joined(separator: "\n")
             case .code(let lines):
-                // A fence is longer than any in the text.
+                // Make the code fence longer than any sequence of backticks in the text.
                 let longest = lines.joined(separator: "\n").matches(of: /`+/).map(\.0.count).max() ?? 0
                 let fence = String(repeating: "`", count: max(3, longest + 1))
                 return ([fence] + lines + [fence]).joined(separator: "\n")
@@ -113,7 +114,7 @@ struct ChangeRequestDocument {
         return (["# \(title)"] + blocks).joined(separator: "\n\n")
     }
 
-    /// One file that needs nothing else, for a browser or a printer.
+    /// The document as a self-contained HTML page, for a browser or a printer.
     var html: String {
         let page = HTMLPageContext(language)
         let blocks = parts.map { part -> HTMLMarkup in
@@ -143,7 +144,7 @@ struct ChangeRequestDocument {
 }
 
 extension [String] {
-    /// Lines of a screen as one sentence.
+    /// The wrapped lines joined into one line, with single spaces.
     fileprivate var unwrapped: String {
         joined(separator: " ").split(separator: " ").joined(separator: " ")
     }

@@ -1,7 +1,8 @@
 import ClusterModel
 import Reporting
 
-/// What to do about a finding. A command at its end stands on a line of its own, unbroken, so that it can be copied.
+/// Renders the advice on how to resolve a finding. If the advice ends with a shell command, that command is never
+/// wrapped, so that it can be copied.
 struct FindingFixRenderer {
     private let fullText: String
     let command: String?
@@ -12,9 +13,11 @@ struct FindingFixRenderer {
         command = fix.command.flatMap { text.hasSuffix($0) ? $0 : nil }
     }
 
-    /// One line behind the first beginning that leaves room for it. A longer fix is wrapped, and never cut.
+    /// Returns the advice on one line, behind the first of `prefixes` with which the line fits the terminal. Longer
+    /// advice is wrapped, never truncated.
     ///
-    /// - Parameter mayOmitWords: the command is safe to type without the words before it.
+    /// - Parameter mayOmitWords: true if the advice may be shortened to its shell command, because the command is safe
+    ///   without the explanation.
     func summary(_ prefixes: [String], _ style: TextLayoutOptions, mayOmitWords: Bool) -> [String] {
         if let line = prefixes.map({ $0 + fullText }).first(where: { TerminalText.width($0) <= style.width }) {
             return [line]

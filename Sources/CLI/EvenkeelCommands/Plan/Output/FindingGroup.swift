@@ -1,13 +1,13 @@
 import ClusterModel
 import Planning
 
-/// Findings that are one story for a person: the same is wrong, and the same mends it.
+/// Findings that are shown together, because they have the same problem and the same advice on how to solve it.
 struct FindingGroup {
     private(set) var findings: [Finding]
 
     var first: Finding { findings[0] }
 
-    /// In the order in which they are told.
+    /// Groups the findings by `cause`. The groups keep the order of their first findings.
     static func all(_ findings: [Finding], by cause: (Finding) -> GroupingKey) -> [FindingGroup] {
         var indexByKey: [GroupingKey: Int] = [:]
         var groups: [FindingGroup] = []
@@ -32,13 +32,14 @@ struct FindingGroup {
 
     var nodes: Set<String> { Set(findings.compactMap(\.node)) }
 
-    /// What it is about, each once.
+    /// The names of the objects that the findings are about, without duplicates.
     var subjects: [String] {
         var seen: Set<String> = []
         return names.filter { seen.insert($0).inserted }
     }
 
-    /// The same with how long each is down, if that is known: `shop/db for 2 min to 13 min`.
+    /// Returns the names of the affected objects, each with its downtime if that is known: `shop/db for 2 min to 13
+    /// min`.
     func timedSubjects(_ style: TextLayoutOptions) -> [String] {
         var seen: Set<String> = []
         return zip(findings, names).filter { seen.insert($1).inserted }.map { finding, name in
@@ -46,7 +47,8 @@ struct FindingGroup {
         }
     }
 
-    /// What each finding is about. Where all name the same workload, its pods are told apart.
+    /// The name of the object that each finding is about. If all findings name the same workload, the pod names are
+    /// used instead.
     private var names: [String] {
         let own = findings.map(\.name)
         guard let name = own.first, commonHeadline.countsPods, own.allSatisfy({ $0 == name }) else { return own }
@@ -59,7 +61,7 @@ struct FindingGroup {
         return first.leavesData ? .dataLeftBehind : FindingHeadline.of(first.rule, first.severity)
     }
 
-    /// Every subject with the nodes that it concerns: `shop/debug-ben on w-2`, `shop/web on 190 nodes`.
+    /// Returns each affected object with its nodes: `shop/debug-ben on w-2`, `shop/web on 190 nodes`.
     func subjectsWithNodes(namingEachNode: Bool) -> [String] {
         var nodes: [String: Set<String>] = [:]
         for (finding, name) in zip(findings, names) {
@@ -73,7 +75,8 @@ struct FindingGroup {
         }
     }
 
-    /// One of them in its own words; several in those of their rule.
+    /// Returns the group's headline. If the group is about one object, this is the finding's own message. For several
+    /// objects, it is the summary line of the findings' rule.
     func headline(in terms: OrchestratorWording) -> LocalizableMessage {
         let count = subjects.count
         let others = count - 1
@@ -81,11 +84,13 @@ struct FindingGroup {
         if usesFirstMessage {
             return "\(first.problem); the same is true for \(others, "other node")"
         }
-        // A name may be that of a workload, which a waiver would name.
+        // If the headline counts pods, the number of subjects can be too low. One subject may be a whole workload with
+        // several pods, because waivers name workloads.
         return commonHeadline.text(commonHeadline.countsPods ? max(count, podCount) : count, in: terms)
     }
 
-    /// Versions can be wrong in many ways, which one headline cannot tell.
+    /// True for version findings, which are too varied for a common headline. The first finding's message is used
+    /// instead.
     var usesFirstMessage: Bool {
         first.rule == .versionSkew || first.rule == .versionNote && first.severity == .warning
     }
@@ -98,12 +103,14 @@ struct FindingGroup {
         return counts.values.reduce(0, +)
     }
 
-    /// Those for which the same is true, with the same numbers, in the order in which they are told.
+    /// The findings, split into subgroups whose messages are identical apart from the node and pod names. The original
+    /// order is kept.
     var byReason: [FindingGroup] {
         Self.all(findings) { GroupingKey(rule: $0.rule, severity: $0.severity, subject: $0.reason) }
     }
 
-    /// Whether the headline leaves open what is wrong with each of them, and what a fix is about.
+    /// True if a separate reason must be listed for each affected object, because the shared headline does not explain
+    /// the problem and its solution.
     var hasReasons: Bool {
         subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
     }
@@ -111,35 +118,38 @@ struct FindingGroup {
     /// The findings after the first.
     var others: FindingGroup { FindingGroup(findings: Array(findings.dropFirst())) }
 
-    /// What mends all of them.
+    /// The advice on how to solve the problem, worded so that it applies to all findings of the group.
     var fix: LocalizableMessage { subjects.count == 1 ? first.advice : first.genericFix }
 }
 
 extension Finding {
-    /// What people would call it by: what they would waive, scale, or look at.
+    /// The name of the object that the finding is about: the object that the user would scale, inspect, or name in a
+    /// waiver.
     var name: String {
-        // A waiver may name a fact of a release, but the finding is about its node.
+        // For a finding about a change in a Kubernetes release (`fact`), `subject` may name that change, for use in a
+        // waiver. Show the affected node instead.
         if fact != nil, let node { return node }
         return subject ?? workload.map { "\($0.namespace)/\($0.name)" } ?? budget.map { "\($0)" } ?? pod.map { "\($0)" }
             ?? node
             ?? message
     }
 
-    /// The pod, where the message names it.
+    /// The pod's name, if the message mentions it.
     fileprivate var mentionedPod: String? {
         guard let pod = pod.map({ "\($0)" }), problem.mentions(pod) else { return nil }
         return pod
     }
 
-    /// What is wrong, and what mends it, in words that are the same for every node to which it applies.
+    /// The message with the node's name replaced by `NODE`, so that it is equal for all affected nodes.
     var genericMessage: LocalizableMessage { node.map { problem.replacing($0, with: "NODE") } ?? problem }
     var genericFix: LocalizableMessage { node.map { advice.replacing($0, with: "NODE") } ?? advice }
 
-    /// What is wrong, without whom it is about.
+    /// The message without the names of its node and pod.
     fileprivate var reason: LocalizableMessage {
         pod.map { genericMessage.replacing("\($0)", with: "NODE") } ?? genericMessage
     }
 
-    /// Somebody has answered for what would keep its node in service.
+    /// True if the user has accepted this finding with a waiver. Without the waiver, the finding would block the
+    /// maintenance of its node.
     var isWaived: Bool { severity != .obstacle && subject != nil && rule.isWaivable }
 }

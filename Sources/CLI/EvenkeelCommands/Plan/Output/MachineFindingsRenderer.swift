@@ -2,7 +2,8 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// What the checks at the start of a run have found: each cause once, with its nodes and its fix.
+/// Renders the results of the checks that run on the nodes' machines at the start of a run. Each cause appears once,
+/// with the affected nodes and the advice on how to solve it.
 struct MachineFindingsRenderer {
     private let findings: [Finding]
 
@@ -22,15 +23,17 @@ struct MachineFindingsRenderer {
 }
 
 extension FindingGroup {
-    /// Whether it is about the playbook's work on machines. All its findings then have the same words.
+    /// True if the findings come from checking that the playbook can run on the nodes' machines. All findings of such a
+    /// group have the same message.
     var isAboutMachines: Bool { Finding.Rule.machineRules.contains(first.rule) }
 
-    /// The rule, and the code that a waiver names: `machine-check dpkg-interrupted`.
+    /// The rule's name and, for a check on a node's machine, the code of that check: `machine-check dpkg-interrupted`.
+    /// The user needs both to accept the finding with a waiver.
     var tag: String {
         [first.rule.rawValue, isAboutMachines ? first.subject : nil].compactMap(\.self).joined(separator: " ")
     }
 
-    /// What was found, on which nodes, and the fix.
+    /// Renders the problem, the affected nodes, and the advice on how to solve the problem.
     func machineLines(_ style: TextLayoutOptions, label: String = "") -> [String] {
         TextWrapper.lines("\(label)\(style.localize(first.problem)) [\(tag)]", width: style.textWidth, rest: "    ")
             + machineDetails(style)

@@ -3,7 +3,7 @@ import Planning
 import Reporting
 
 extension MeasuredDurations {
-    /// What the time of a plan was estimated from.
+    /// A sentence that lists the durations on which the plan's time estimate is based.
     var assumptions: String {
         let steps = estimates()
         let source =

@@ -1,11 +1,12 @@
 import ClusterModel
 import Planning
 
-/// What to type after a plan, as it must be typed.
+/// The command that the user should run after planning, ready to copy.
 enum NextCommandHint {
-    /// The plan lies in this file.
+    /// Suggests running the plan, which was saved to this file.
     case run(file: String, options: [String])
-    /// The plan is not saved; these words made it. Nil where they cannot be repeated, as standard input has been read.
+    /// Suggests planning again and saving the plan, because it was not saved. `arguments` created the plan. They are
+    /// nil if the command cannot be repeated, because it read standard input.
     case save(arguments: [String]?)
 
     func lines(_ plan: Plan, _ notes: PlanNotes, _ style: TextLayoutOptions) -> [String] {
@@ -66,10 +67,12 @@ enum NextCommandHint {
 }
 
 extension Plan {
-    /// Without a playbook there is nothing to do on nodes that come back.
+    /// True if the plan has no playbook, although it is a plan to maintain nodes and not to remove them. Such a plan
+    /// cannot run.
     fileprivate var lacksPlaybook: Bool { playbook == nil && request.returnsNodes }
 
-    /// The node of a replacement whose pods end only if somebody says that its machine is off.
+    /// In a plan that replaces or removes nodes: the first node that is NotReady. Its pods are removed only if the user
+    /// declares the node's machine powered off.
     fileprivate var notReadyNode: String? {
         request.returnsNodes ? nil : findings.first { $0.rule == .nodeNotReady }?.node
     }

@@ -1,6 +1,6 @@
 import Planning
 
-/// Why a node leaves in its wave and not before, as a person reads it.
+/// Renders why a node is drained in its wave and not earlier.
 struct NodeExplanationRenderer {
     private let explanation: NodeExplanation
 
@@ -30,7 +30,8 @@ struct NodeExplanationRenderer {
         return ([headline, "Not earlier:"] + grouped(assignment.earlier)).joined(separator: "\n")
     }
 
-    /// Neighbouring waves with one verdict share a line.
+    /// Renders why the node is not in each of the earlier waves. Consecutive waves with the same explanation share a
+    /// line.
     private func grouped(_ alternatives: [NodeExplanation.EarlierWave]) -> [String] {
         var groups: [(first: Int, last: Int, text: String)] = []
         for alternative in alternatives {

@@ -6,7 +6,7 @@ import Planning
 import Reporting
 import Support
 
-/// A plan file: the plan, and beside it what only its screen shows.
+/// The content of a plan file: the plan, and the notes that are only shown to users.
 struct PlanDocument: Encodable {
     var plan: Plan
     var notes: PlanNotes
@@ -18,7 +18,7 @@ struct PlanDocument: Encodable {
         try notes.encode(to: encoder)
     }
 
-    /// In the place of what the file held before, whole or not at all.
+    /// Writes the document to `file` atomically, replacing its content.
     func write(to file: String) throws {
         var text = try text
         text += "\n"
@@ -32,7 +32,7 @@ struct PlanDocument: Encodable {
 }
 
 extension PlanDocument {
-    /// The same without the moves of its waves.
+    /// Encodes the document, but with an empty list of pod moves in each wave.
     private struct DocumentWithoutMoves: Encodable {
         var document: PlanDocument
 
@@ -42,17 +42,19 @@ extension PlanDocument {
         }
     }
 
-    /// As ``Console/json(_:)`` writes it.
+    /// The document as JSON, exactly as ``Console/json(_:)`` would write it.
     ///
-    /// A big plan has a hundred thousand moves, and an encoder takes many times as long for them as they need: they are put
-    /// in their places afterwards.
+    /// A big plan has a hundred thousand pod moves, and `JSONEncoder` is too slow for them. So the document is encoded
+    /// without the moves, which are then inserted as text.
     var text: String {
         get throws {
             let lines = try Console.json(DocumentWithoutMoves(document: self)).utf8
                 .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-            // Each key stands in a line of its own, as no value has a line break in it.
+            // Find the lines with the `moves` key. Matching whole lines is safe, because a JSON string cannot contain a
+            // raw line break.
             let movesLineIndices = lines.indices.filter { lines[$0].elementsEqual("      \"moves\" : [".utf8) }
-            // Names that nothing has to be escaped in, as Kubernetes' are.
+            // The moves are written without JSON escaping, which is correct only if no name needs escaping. Kubernetes
+            // names never do.
             let arePlain = plan.waves.lazy.flatMap(\.moves).allSatisfy { move in
                 move.pod.namespace.needsNoJSONEscaping && move.pod.name.needsNoJSONEscaping
                     && move.from.needsNoJSONEscaping && move.to.needsNoJSONEscaping
@@ -64,7 +66,7 @@ extension PlanDocument {
             for (index, wave) in zip(movesLineIndices, plan.waves) {
                 for line in lines[next...index] { text += "\(Substring(line))\n" }
                 if wave.moves.isEmpty { text += "\n" } else { Self.add(wave.moves, to: &text) }
-                // An empty line stands between the brackets.
+                // Skip the empty line between the brackets of the empty array.
                 next = index + 2
             }
             text += lines[next...].map { String(Substring($0)) }.joined(separator: "\n")
@@ -72,10 +74,10 @@ extension PlanDocument {
         }
     }
 
-    /// About as many bytes.
+    /// The approximate size of one encoded move, in bytes.
     private static let lengthOfMove = 160
 
-    /// Piece by piece: an interpolation would make a dozen strings for each move.
+    /// Appends the moves piece by piece, because interpolation would allocate a dozen strings for each move.
     private static func add(_ moves: [PlannedMove], to text: inout String) {
         for (index, move) in moves.enumerated() {
             text += "        {\n          \"from\" : \""
@@ -96,38 +98,40 @@ extension String {
         func isPlain(_ byte: UInt8) -> Bool {
             byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
         }
-        // Without a way out of the loop it looks at many bytes at once.
+        // A loop without an early exit can be vectorized.
         let isPlainAtOnce = utf8.withContiguousStorageIfAvailable { $0.reduce(true) { $0 && isPlain($1) } }
         return isPlainAtOnce ?? utf8.allSatisfy(isPlain)
     }
 }
 
-/// What a plan file holds for people; programs that read the plan ignore it. Keys without a value are left out.
+/// Information for users in a plan file. Programs that read the plan ignore it. Keys without a value are omitted.
 struct PlanNotes: Codable {
-    /// What the plan is expected to cost; nil without objectives.
+    /// How much of its error budget each service level objective (SLO) is expected to use during the run. Nil if there
+    /// are no objectives.
     var objectives: [ErrorBudgetForecast]?
-    /// In which maintenance windows the waves lie if the run begins at once; nil if maintenance is always allowed.
+    /// The maintenance windows that the waves need if the run starts at once. Nil if maintenance is always allowed.
     var windows: [PlannedWindow]?
-    /// What a replacement gets from the node whose place it takes: `label pool=gpu`.
+    /// The metadata that the replacement node gets from the old node, such as `label pool=gpu`.
     var inherited: [String]?
-    /// What moves of pods to emptier nodes bring after the last wave; nil where none are to be.
+    /// The expected result of rebalancing after the last wave. Nil if there is no rebalancing.
     var rebalance: RebalanceSummary?
-    /// What the cluster's people call things; nil for the words of Kubernetes.
+    /// The words that Swarm or ECS use instead of "pod" and "PDB", for messages. Nil for Kubernetes.
     var terms: OrchestratorWording?
-    /// The options by which the run reaches the same cluster, as they were typed.
+    /// The command-line options that `evenkeel run` needs to reach the same cluster as the planning did. They are
+    /// stored as the user typed them.
     var runOptions: [String]?
-    /// Whether the machines were checked over SSH; nil in plans of earlier releases.
+    /// Whether the nodes' machines were checked over SSH during planning. Nil in plans of earlier releases.
     var machinesChecked: Bool?
-    /// The files and images that the playbook needs, as the machines have told.
+    /// The files and images that the playbook needs, as reported by the nodes.
     var requiredFiles: [RequiredFile]?
-    /// The built-in playbook that fits a plan without one.
+    /// The name of a built-in playbook to suggest to the user, if the plan has no playbook.
     var suggestedPlaybook: String?
-    /// The nodes on which the playbook's `needed` has found nothing to do.
+    /// The nodes on which the playbook's `needed` script has found nothing to do.
     var upToDate: [String]?
-    /// What the waves were when they were proven; see ``Planning/Plan/fingerprint``.
+    /// A hash of the waves as the planner validated them, to detect later edits. See ``Planning/Plan/fingerprint``.
     private var provenFingerprint: String?
 
-    /// Of a plan about which nothing is known.
+    /// Creates empty notes.
     init() {}
 
     private enum CodingKeys: String, CodingKey {
@@ -139,18 +143,18 @@ struct PlanNotes: Codable {
 
 /// A maintenance window that a run needs.
 struct PlannedWindow: Codable {
-    /// RFC 3339 in UTC.
+    /// The time at which the maintenance window opens, as RFC 3339 in UTC.
     var opens: String
     var closes: String
-    /// Numbers of the waves.
+    /// The numbers of the waves in this window.
     var waves: [Int]
 }
 
 extension PlanNotes {
     /// - Parameters:
-    ///   - estimates: by which waves are placed in windows.
-    ///   - measured: what earlier runs took.
-    ///   - runOptions: as they were typed.
+    ///   - estimates: the durations used to assign waves to windows.
+    ///   - measured: the durations that earlier runs measured.
+    ///   - runOptions: the command-line options, as the user typed them.
     init(
         on plan: Plan,
         _ settings: Settings,
@@ -173,13 +177,13 @@ extension PlanNotes {
         provenFingerprint = plan.fingerprint
     }
 
-    /// Whether somebody has changed the waves since they were proven. Nobody knows it of a plan that does not say what they were.
+    /// True if the waves were edited after the planner validated them. False if the plan file has no fingerprint (a
+    /// hash of the waves).
     func isOutdated(by plan: Plan) -> Bool { provenFingerprint.map { $0 != plan.fingerprint } ?? false }
 }
 
 extension Plan {
-    /// The same for the same nodes and moves in the same waves, and hardly ever for others (FNV-1a). It protects from a mistake,
-    /// not from malice.
+    /// An FNV-1a hash of the waves with their nodes and moves. It detects accidental edits, not deliberate tampering.
     fileprivate var fingerprint: String {
         var hash: UInt64 = 0xCBF2_9CE4_8422_2325
         func add(_ text: String) {
@@ -196,7 +200,7 @@ extension Plan {
 }
 
 extension ErrorBudgetForecast {
-    /// Of every objective that stands for a workload of the cluster.
+    /// Returns a forecast for each service level objective (SLO) that selects a workload of the cluster.
     static func of(
         _ plan: Plan,
         _ settings: Settings,

@@ -2,13 +2,13 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// What the screen of a plan says first: whether it can be done, and how long it takes.
+/// Renders the first lines of a plan's output: whether the plan can be executed, and how long it takes.
 struct PlanSummaryRenderer {
     private let plan: Plan
     private let terms: OrchestratorWording
     private let planned: Int
     private let blocked: Int
-    /// Somebody has changed the waves, so that nothing is proven.
+    /// True if the waves were edited after planning, so that the planner's validation no longer holds.
     private let isChanged: Bool
     private let areMachinesChecked: Bool
 
@@ -20,7 +20,7 @@ struct PlanSummaryRenderer {
         blocked = Set(plan.obstacles.filter { $0.rule != .missingNode }.compactMap(\.node)).subtracting(nodes).count
     }
 
-    /// The verdict in one line, for the end of a long screen.
+    /// Renders in one line whether the plan can be executed, to repeat this at the end of a long output.
     func line(_ style: TextLayoutOptions) -> String {
         let (word, textStyle) = verdict
         return textStyle.apply(to: word, color: style.usesColor)
@@ -44,19 +44,21 @@ struct PlanSummaryRenderer {
         return [first] + head.dropFirst() + (statistics.isEmpty ? [] : rest) + (checks ?? [])
     }
 
-    /// A snapshot of some namespaces cannot tell that a node may leave.
+    /// True if the snapshot has the pods of only some namespaces. Such a snapshot cannot prove that a node may be
+    /// drained.
     private var isSnapshotPartial: Bool {
         plan.findings.contains { $0.rule == .missingKind && $0.subject == Cluster.ObjectKind.pods.rawValue }
     }
 
-    /// Whether a check could not be made, and no waiver accepts that.
+    /// True if a check could not be made, and the user has not accepted the missing check with a waiver.
     private var hasIncompleteChecks: Bool {
         plan.findings.contains {
             $0.rule == .notChecked && $0.severity != .note || $0.rule == .machineUnknown && !$0.isWaived
         }
     }
 
-    /// How far the answer holds for the work on the machines; nil where the plan has no such work.
+    /// A sentence that says whether the nodes' machines were checked over SSH. Nil if the plan does no work on those
+    /// machines.
     private var machineCheckMessage: LocalizableMessage? {
         guard !plan.waves.isEmpty, plan.playbook != nil || plan.request.returnsNodes else { return nil }
         switch (areMachinesChecked, plan.playbook != nil) {
@@ -94,9 +96,11 @@ struct PlanSummaryRenderer {
             "\(everyNode(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && overridden.isEmpty ? budgetGuarantee : LocalizableMessage())"
     }
 
-    /// Only Kubernetes has PodDisruptionBudgets; services of other orchestrators have a limit of their own.
+    /// The sentence that promises that no disruption limit is broken. Kubernetes has PDBs, and other orchestrators have
+    /// a limit per service.
     private var budgetGuarantee: LocalizableMessage {
-        // A big plan has too many budgets to take each name apart.
+        // Detect Swarm and ECS services by the prefix of each budget's name. Parsing each name is too slow for a big
+        // plan.
         let kinds = [WorkloadID.serviceKind, WorkloadID.globalServiceKind].map { "\($0) " }
         let limited = plan.waves.lazy.flatMap(\.budgets)
         let hasServices =
@@ -107,7 +111,7 @@ struct PlanSummaryRenderer {
 
     private var verb: LocalizableMessage { blocked == 1 ? "is" : "are" }
 
-    /// - Parameter isFirst: it begins a sentence.
+    /// - Parameter isFirst: true if the text begins a sentence.
     private func everyNode(isFirst: Bool) -> LocalizableMessage {
         if planned == 1 { return "\(plan.nodes[0])" }
         let request = plan.request
@@ -136,7 +140,7 @@ struct PlanSummaryRenderer {
             : blocked == 0 ? "Nothing can be planned." : "None of the \(blocked) nodes can be \(actionText) now."
     }
 
-    /// Budgets that a waiver lets the run go past.
+    /// The findings about PDBs that the run may violate, because the user has accepted that with a waiver.
     private var overridden: [Finding] {
         let rules: Set<Finding.Rule> = [
             .impossibleBudget, .exhaustedBudget, .twoBudgets, .unhealthyPods, .uncountedBudget,
@@ -149,7 +153,7 @@ struct PlanSummaryRenderer {
         let totals = plan.totals
         let most = plan.waves.map(\.nodes.count).max() ?? 1
         let size: LocalizableMessage = most > 1 && plan.waves.count > 1 ? " of up to \(most) nodes" : ""
-        // Those that go nowhere else are down until their node is back.
+        // Count the pods that fit on no other node. These pods are down until their node is back.
         let waiting = plan.waves.lazy.flatMap(\.moves).count { $0.from == $0.to }
         let moving = totals.evictions - waiting
         let moves: LocalizableMessage = moving == 1 ? "1 \(terms.pod) moves" : "\(moving) \(terms.pod)s move"
@@ -162,7 +166,7 @@ struct PlanSummaryRenderer {
 }
 
 extension TimeEstimate {
-    /// `2 min to 10 min`.
+    /// The range as text, such as `2 min to 10 min`.
     var text: String {
         let (least, most) = (DurationFormatter.text(.seconds(low)), DurationFormatter.text(.seconds(high)))
         return least == most ? least : "\(least) to \(most)"

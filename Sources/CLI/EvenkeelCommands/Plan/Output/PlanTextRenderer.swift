@@ -2,7 +2,8 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// A plan as a person reads it: can it be done, what prevents it, who notices, the waves, and what to type next.
+/// Renders a plan for the terminal: whether it can be executed, the blocking findings, the impact, the waves, and the
+/// next command.
 struct PlanTextRenderer {
     private let plan: Plan
     private let notes: PlanNotes
@@ -12,8 +13,8 @@ struct PlanTextRenderer {
     private let assumptions: String?
 
     /// - Parameters:
-    ///   - listsMoves: also where each pod goes.
-    ///   - assumptions: what the time was estimated from; nil where nobody knows any more.
+    ///   - listsMoves: whether to list the target node of each pod.
+    ///   - assumptions: the basis of the time estimate. Nil if it is no longer known.
     init(
         plan: Plan,
         notes: PlanNotes,
@@ -38,7 +39,8 @@ struct PlanTextRenderer {
         if listsMoves { parts += plan.waves.map { WaveMovesRenderer($0, of: plan, terms).lines } }
         parts += [rebalance, windows, objectives, boundsAndAssumptions, trialHints, next.lines(plan, notes, style)]
         parts.removeAll(where: \.isEmpty)
-        // What a person wants to know most is still to be seen when the rest has scrolled away.
+        // If the output is taller than the terminal, its first lines scroll away. So repeat at the end whether the plan
+        // can be executed, and the most important advice.
         if parts.reduce(parts.count - 1, { $0 + $1.count }) > style.height - 1 {
             let fix = plan.obstacles.isEmpty ? effects.worstImpactLines(style) : obstacles.bestFixLines(style)
             parts.append([answer.line(style)] + fix)
@@ -46,7 +48,8 @@ struct PlanTextRenderer {
         return parts.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
     }
 
-    /// Those without effect are told of among the findings.
+    /// Lists the waivers (findings that the user has accepted) that apply to this plan. Unused waivers are left out,
+    /// because they are already shown as findings.
     private var waivers: [String] {
         let idle = Set(plan.findings.filter { $0.rule == .expiredWaiver }.compactMap(\.subject))
         let texts = plan.policy.waivers.map(\.text).filter { !idle.contains($0) }
@@ -55,7 +58,7 @@ struct PlanTextRenderer {
             + texts.flatMap { TextWrapper.lines($0, width: style.textWidth, first: "    ", rest: "      ") }
     }
 
-    /// What a replacement changes on the node that stays.
+    /// Lists the labels and taints that the replacement node gets from the old node.
     private var copiedMetadata: [String] {
         guard let inherited = notes.inherited, case .replace(let name, let replacementNode?) = plan.request.purpose
         else {
@@ -96,14 +99,16 @@ struct PlanTextRenderer {
         return lines
     }
 
-    /// What the plan is expected to use of what was promised.
+    /// Shows the plan's expected use of the error budgets.
     private var objectives: [String] {
         guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
         let table = ErrorBudgetForecast.table(objectives).render(width: style.width, color: style.usesColor)
         return ["Expected effect on your objectives"] + table.split(separator: "\n").map(String.init)
     }
 
-    /// What an upgrade on trial leaves open, and what ends it.
+    /// A trial upgrade (`--trial`) upgrades the control plane in a way that can be rolled back. For such a plan, shows
+    /// the commands to roll back or to finish the upgrade. For the plan that finishes the upgrade, warns that no
+    /// rollback is possible.
     private var trialHints: [String] {
         guard let step = plan.request.trialPhase, !plan.waves.isEmpty else { return [] }
         switch step.kind {
@@ -118,7 +123,8 @@ struct PlanTextRenderer {
         }
     }
 
-    /// How good the plan is, and what its time rests on.
+    /// With `--verbose`, compares the plan's numbers of waves, eviction rounds and evictions with the theoretical
+    /// minimum. Also shows the durations on which the time estimate is based.
     private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)

@@ -2,32 +2,35 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// Who may notice that the plan is carried out, and what else to know of before: one paragraph for each kind.
+/// Renders a plan's warnings and notes, with one paragraph for each kind of finding.
 struct PlanWarningsRenderer {
     private let groups: [FindingGroup]
     private let waves: [PodLeavingNode: Int]
     private let terms: OrchestratorWording
 
-    /// A pod that leaves a node; nil stands for whichever it leaves first.
+    /// Identifies the eviction of a pod from a node. If the node is nil, it stands for the pod's first eviction in the
+    /// plan.
     private struct PodLeavingNode: Hashable {
         var pod: PodID
         var node: String?
     }
 
-    /// So many are told in their own words.
+    /// The maximum number of findings in a group that are printed in full. A larger group is shortened to a headline
+    /// and a list of names.
     private static let maxDetailedFindings = 2
-    /// Lines for the names of a paragraph.
+    /// The maximum number of lines that list the affected objects of a shortened group of findings.
     private static let maxNameLines = 2
-    /// People must find their workload among those that are down as long as a node.
+    /// Replaces `maxNameLines` for the list of workloads that are completely down during their node's maintenance. The
+    /// limit is higher, because users must be able to find their own workload in that list.
     private static let maxOutageLines = 20
-    /// What helps one pod names what it lacks.
+    /// The advice that is shown for a group in which each pod needs a different solution.
     private static let individualFixesHint: LocalizableMessage =
         "nothing, if that is acceptable; otherwise see with --verbose what each of them lacks"
 
     /// - Parameters:
-    ///   - planned: the waves in which their pods leave.
-    ///   - isVerbose: whether what changes nothing is told too.
-    ///   - terms: what the readers call things.
+    ///   - planned: the plan's waves, to show when each pod is evicted.
+    ///   - isVerbose: whether purely informational notes are shown too.
+    ///   - terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(
         _ findings: [Finding],
         in planned: [Wave] = [],
@@ -37,7 +40,7 @@ struct PlanWarningsRenderer {
         self.terms = terms
         let down = Set(findings.filter { $0.outage != nil }.compactMap(\.workload))
         let findings = findings.filter { finding in
-            // The longer outage is told.
+            // Omit the single-replica finding if a longer outage of the same workload is shown.
             if finding.rule == .singleReplica, let id = finding.workload, down.contains(id) { return false }
             return switch finding.severity {
             case .obstacle: false
@@ -46,11 +49,12 @@ struct PlanWarningsRenderer {
             }
         }
         let all = FindingGroup.all(findings) { finding in
-            // Pods that wait for their nodes do so for many reasons, and people notice the same.
+            // Put all pods that stay Pending until their own node is back into one group. The reasons differ, but the
+            // effect on users is the same.
             let rule = finding.isWaitingForNode ? .pinnedPod : finding.rule
             let subject: LocalizableMessage =
                 finding.outage != nil ? "outage" : finding.leavesData ? "data" : finding.ungroupedMessage
-            // Each version asks for something else.
+            // Each note about versions has its own advice, so each forms its own group.
             let fix = rule == .versionNote ? finding.advice : ""
             return FindingGroup.GroupingKey(rule: rule, severity: finding.severity, fix: fix, subject: subject)
         }
@@ -60,7 +64,8 @@ struct PlanWarningsRenderer {
         waves = Self.departures(of: Set(findings.compactMap(\.pod)), in: planned)
     }
 
-    /// The first wave of each departure: a pod may move more than once.
+    /// Returns the number of the wave that first evicts each pod from each node. A pod may be evicted more than once in
+    /// a plan.
     private static func departures(of pods: Set<PodID>, in planned: [Wave]) -> [PodLeavingNode: Int] {
         var waves: [PodLeavingNode: Int] = [:]
         for wave in pods.isEmpty ? [] : planned {
@@ -72,13 +77,13 @@ struct PlanWarningsRenderer {
         return waves
     }
 
-    /// When the pod of a finding leaves the node that this names.
+    /// Returns the wave in which the finding's pod leaves the finding's node.
     private func wave(of finding: Finding) -> Int? {
         guard let pod = finding.pod else { return nil }
         return waves[PodLeavingNode(pod: pod, node: finding.node)] ?? waves[PodLeavingNode(pod: pod)]
     }
 
-    /// What users feel comes first.
+    /// Returns the sort rank of a finding. Findings with the greatest impact on users come first.
     private static func rank(_ finding: Finding) -> Int {
         if finding.outage != nil || finding.leavesData { return 0 }
         if finding.isWaitingForNode { return 3 }
@@ -90,7 +95,8 @@ struct PlanWarningsRenderer {
         }
     }
 
-    /// What users feel most and the command that avoids it, in two lines; nothing where there is no such command.
+    /// Returns two lines: the warning with the worst impact on workloads, and the command that avoids this impact.
+    /// Empty if there is no such command.
     func worstImpactLines(_ style: TextLayoutOptions) -> [String] {
         guard let group = groups.first(where: { Self.rank($0.first) <= 1 && $0.subjects.count == 1 }) else { return [] }
         let start = "Down meanwhile [\(group.first.rule.rawValue)]: "
@@ -106,7 +112,8 @@ struct PlanWarningsRenderer {
         let findings = group.findings
         let shown = group.usesFirstMessage ? 1 : Self.maxDetailedFindings
         if findings.count > shown, !style.isVerbose { return folded(group, style) }
-        // Nothing is said of one thing twice.
+        // Omit the headline if the group is about only one object, because the headline would repeat the finding's
+        // message.
         let isOne = group.subjects.count == 1
         let head = isOne ? [] : TextWrapper.lines(headline(of: group, style), width: style.textWidth, rest: "    ")
         return head
@@ -122,7 +129,7 @@ struct PlanWarningsRenderer {
             }
     }
 
-    /// How long it takes, if its words leave that open, and the wave: ` (down for 2 min, wave 3)`.
+    /// Returns a suffix such as ` (down for 2 min, wave 3)`. The duration is omitted if the message already has it.
     private func remarks(on finding: Finding, _ style: TextLayoutOptions) -> String {
         let outage: LocalizableMessage? = finding.outage.flatMap {
             finding.message.contains("\($0)") ? nil : "down \($0)"
@@ -132,7 +139,7 @@ struct PlanWarningsRenderer {
         return remarks.isEmpty ? "" : " (\(remarks.joined(separator: ", ")))"
     }
 
-    /// With the names by which `docs/findings.md` explains its findings.
+    /// Returns the group's headline with the rule names that `docs/findings.md` explains.
     private func headline(of group: FindingGroup, _ style: TextLayoutOptions) -> String {
         let rules = Set(group.findings.map(\.rule.rawValue)).sorted()
         return "\(style.localize(group.headline(in: terms))) [\(rules.joined(separator: ", "))]"
@@ -140,7 +147,8 @@ struct PlanWarningsRenderer {
 
     private func folded(_ group: FindingGroup, _ style: TextLayoutOptions) -> [String] {
         let maxLines = group.first.outage == nil ? Self.maxNameLines : Self.maxOutageLines
-        // Who has accepted it must see what it is.
+        // If the user has accepted these findings with a waiver, print the first finding in full, to show what was
+        // accepted.
         let isWaived = group.first.isWaived
         let shown = isWaived ? group.others.timedSubjects(style) : group.timedSubjects(style)
         let indent = isWaived ? "        \(style.localize("likewise")) " : "    "
@@ -166,12 +174,12 @@ struct PlanWarningsRenderer {
 }
 
 extension Finding {
-    /// What each says of the source has nothing in common with the others; empty for findings that have a headline together.
+    /// The finding's message if it cannot share a headline with other findings, otherwise empty.
     fileprivate var ungroupedMessage: LocalizableMessage {
         [.inconsistentObject, .notChecked].contains(rule) || Rule.machineRules.contains(rule) ? problem : ""
     }
 
-    /// A pod that can go nowhere else and is down until its node is back.
+    /// True if the finding is about a pod that fits on no other node and is down until its own node is back.
     fileprivate var isWaitingForNode: Bool {
         let rules: Set<Rule> = [
             .noCapacity, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,

@@ -5,8 +5,8 @@ import Planning
 import Rollout
 
 extension PlannedWindow {
-    /// In which maintenance windows the waves lie if the run begins now and each takes as long as it may; nil if
-    /// maintenance is always allowed, or nothing is planned.
+    /// Assigns the waves to maintenance windows, assuming that the run starts now and each wave takes its maximum time.
+    /// Nil if maintenance is always allowed or the plan is empty.
     static func all(
         _ plan: Plan,
         _ settings: Settings,

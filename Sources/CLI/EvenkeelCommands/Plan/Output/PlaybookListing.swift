@@ -1,12 +1,13 @@
 import Config
 import Planning
 
-/// All that a plan runs on its nodes, for whoever answers for it: the playbook to the letter, and its inputs.
+/// Lists exactly what a plan runs on its nodes, for review: the full playbook and its inputs.
 struct PlaybookListing: Sendable {
     private let playbook: AttachedPlaybook
     private let hasFunctions: Bool
 
-    /// - Parameter hasFunctions: false only names the included files of shell functions, which are long.
+    /// - Parameter hasFunctions: if false, the files of shell functions that the playbook includes are listed only by
+    ///   name, because they are long.
     init(_ playbook: AttachedPlaybook, hasFunctions: Bool = true) {
         (self.playbook, self.hasFunctions) = (playbook, hasFunctions)
     }

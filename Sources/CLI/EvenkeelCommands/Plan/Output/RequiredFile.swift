@@ -1,17 +1,17 @@
 import ClusterModel
 
-/// A file or an image that a plan needs at the site.
+/// A file or a container image that the plan's playbook needs, and that must be available to the nodes.
 struct RequiredFile: Codable, Hashable, Comparable, Sendable {
     /// `file` or `image`.
     let kind: String
     let name: String
-    /// The version of the upgrade that needs it.
+    /// The target version of the upgrade that needs this file or image.
     let version: String?
-    /// As the label `kubernetes.io/arch` has it.
+    /// The value of the node label `kubernetes.io/arch`.
     let architecture: String?
-    /// How many nodes need it.
+    /// The number of nodes that need the file.
     private(set) var nodes = 0
-    /// The nodes that cannot get it.
+    /// The nodes that cannot get this file or image.
     private(set) var missingOn: [String] = []
 
     init(kind: String, name: String, version: String?, architecture: String?) {
@@ -29,12 +29,13 @@ struct RequiredFile: Codable, Hashable, Comparable, Sendable {
         (version.flatMap { Version($0) }?.minor ?? 0, version ?? "", architecture ?? "", kind, name)
     }
 
-    /// `v1.34.3, amd64`.
+    /// The version and architecture, such as `v1.34.3, amd64`.
     var group: String { [version, architecture].compactMap(\.self).joined(separator: ", ") }
 }
 
 extension [RequiredFile] {
-    /// The list of what to carry in. If the site has everything, only `--verbose` shows the list.
+    /// Lists the files and images that the user must make available to the nodes. If none is missing, only `--verbose`
+    /// shows the list.
     func lines(_ style: TextLayoutOptions) -> [String] {
         if isEmpty { return [] }
         let missing = count { !$0.missingOn.isEmpty }

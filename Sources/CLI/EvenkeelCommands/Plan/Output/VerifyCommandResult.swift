@@ -1,7 +1,7 @@
 import ClusterModel
 import Planning
 
-/// Whether a plan holds on a cluster, and each claim that does not.
+/// The result of `evenkeel verify`: whether a plan is valid on a cluster, and its violations.
 struct VerifyCommandResult: Encodable {
     struct ViolationEntry: Encodable {
         var wave: Int
@@ -20,13 +20,13 @@ struct VerifyCommandResult: Encodable {
     private let totals: PlanTotals
     private let name: String
 
-    /// - Parameter name: of the plan's file.
+    /// - Parameter name: the name of the plan file.
     init(_ violations: [PlanViolation], of plan: Plan, named name: String) {
         (self.violations, self.name, totals, holds) = (violations, name, plan.totals, violations.isEmpty)
         brokenClaims = violations.map { ViolationEntry(wave: $0.waveNumber, message: $0.text) }
     }
 
-    /// For people: one line, or one for each claim that does not hold.
+    /// Renders one line, or with `isVerbose` one line for each violation.
     func text(isVerbose: Bool) -> String {
         guard let first = violations.first else {
             let (waves, nodes) = (totals.waves.counted("wave"), totals.nodes.counted("node"))

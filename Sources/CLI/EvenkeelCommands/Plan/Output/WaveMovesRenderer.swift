@@ -2,14 +2,15 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// Where each pod of a wave can go, in the order in which they leave, and every budget that is spent.
+/// Lists the pods of a wave in eviction order, each with its target node. Also lists the PDBs that cover these
+/// evictions.
 struct WaveMovesRenderer {
     private let wave: Wave
-    /// Pods that nothing recreates, as somebody has accepted.
+    /// The pods that no controller recreates. The user has accepted their loss with a waiver.
     private let lost: Set<PodID>
     private let terms: OrchestratorWording
 
-    /// - Parameter terms: what the readers call things.
+    /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ wave: Wave, of plan: Plan, _ terms: OrchestratorWording) {
         (self.wave, self.terms) = (wave, terms)
         lost = Set(plan.findings.filter { $0.rule == .barePod }.compactMap(\.pod))

@@ -2,17 +2,17 @@ import ClusterModel
 import Planning
 import Reporting
 
-/// The waves of a plan, the middle ones folded where there are many.
+/// Renders the waves of a plan as a table. If there are many, the middle ones are folded into one row.
 struct WaveTableRenderer {
     private let plan: Plan
     private let terms: OrchestratorWording
     private let style: TextLayoutOptions
 
-    /// A longer table is folded to its first and its last rows.
+    /// A table with more rows than this is shortened to its first and last rows.
     private static let maxRows = 16
     private static let (first, last) = (7, 4)
 
-    /// - Parameter terms: what the readers call things.
+    /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ plan: Plan, _ terms: OrchestratorWording, _ style: TextLayoutOptions) {
         self.plan = plan
         self.terms = terms
@@ -49,7 +49,8 @@ struct WaveTableRenderer {
         return table.render(width: style.width, color: style.usesColor).split(separator: "\n").map(String.init)
     }
 
-    /// Single nodes that go one after another for the same reason share a row.
+    /// The waves of each table row. Consecutive waves share a row if each has one node and no evictions, and the table
+    /// gives the same explanation for them.
     private var waveGroups: [[Wave]] {
         var runs: [[Wave]] = []
         for wave in plan.waves {
@@ -71,7 +72,7 @@ struct WaveTableRenderer {
         run.count == 1 ? "\(run[0].number)" : "\(run[0].number)-\(run[run.count - 1].number)"
     }
 
-    /// The nodes in lines of `room` columns: all, or as many as fit in one.
+    /// Wraps the node names to `width` columns. A long list is cut to one line, unless `--verbose` is set.
     private func names(_ run: [Wave], _ width: Int) -> [String] {
         let nodes = run.flatMap(\.nodes)
         let all = TextWrapper.list(nodes, width: width, indent: "")
@@ -102,6 +103,6 @@ struct WaveTableRenderer {
 }
 
 extension WaveDisruptionBudgetUsage {
-    /// What the wave leaves of it.
+    /// Returns how many more evictions the PDB would allow in this wave.
     func headroom(in wave: Wave) -> Int { allowed * wave.rounds - evictions }
 }

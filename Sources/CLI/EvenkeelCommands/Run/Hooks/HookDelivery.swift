@@ -5,13 +5,13 @@ import HTTP
 import Monitoring
 import Support
 
-/// Brings one message to one hook.
+/// Delivers one notification to one hook (a webhook or a command from the settings), with retries.
 struct HookDelivery: Sendable {
     let time: any WallClock
     let authorities: String?
     let note: @Sendable (String) -> Void
 
-    /// - Returns: whether the hook has taken it.
+    /// - Returns: true if the hook has accepted the message.
     @discardableResult
     func deliver(_ message: HookRunner.Message, to hook: HookSettings) async -> Bool {
         let body: any Encodable = hook.body?.filled(with: message.values) ?? message
@@ -32,7 +32,7 @@ struct HookDelivery: Sendable {
             guard let failure = await failure(of: hook, json) else { return true }
             problem = failure
         }
-        // It is named with what else is left.
+        // Print no error if the delivery was cancelled. All undelivered messages are reported together later.
         if Task.isCancelled { return false }
         note("evenkeel: a hook could not be notified of \(message.event): \(problem)")
         return false

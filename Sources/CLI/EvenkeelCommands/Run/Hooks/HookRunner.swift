@@ -5,7 +5,8 @@ import Foundation
 import Rollout
 import Support
 
-/// Tells others what a run does. It never holds the run up: what cannot be told in time is dropped, and said to be.
+/// Sends the events of a run to the configured hooks, without ever blocking the run. Messages that cannot be delivered
+/// in time are dropped and reported.
 struct HookRunner: Sendable {
     struct Message: Encodable, Sendable {
         var event: String
@@ -16,19 +17,20 @@ struct HookRunner: Sendable {
         var wave: Int?
         var node: String?
         var reason: String?
-        /// How many nodes are done when the run has ended or halted.
+        /// The number of finished nodes. Only set when the run has ended or halted.
         var nodesDone: Int?
         var nodesTotal: Int?
-        /// How long workloads were down by then, summed.
+        /// The total downtime of all workloads during the run so far, in seconds.
         var secondsDown: Double?
-        /// What a person has to type next; nil where nothing is to be done.
+        /// The command that the user has to run next. Nil if there is none.
         var next: String?
-        /// The entry under `maintenance` that it is about.
+        /// The name of the scheduled maintenance that the message is about (an entry under `maintenance` in the
+        /// settings).
         var maintenance: String?
-        /// How its window has ended.
+        /// The outcome of the maintenance window that the message is about.
         var outcome: String?
 
-        /// For the places of a template.
+        /// The values that replace the placeholders in a hook's template for the request body.
         var values: [String: String] {
             let values = [
                 "event": event, "run": run, "cluster": cluster, "at": at, "text": text, "wave": wave.map { "\($0)" },
@@ -39,7 +41,7 @@ struct HookRunner: Sendable {
             return values.compactMapValues(\.self)
         }
 
-        /// Adds what came of the run.
+        /// Adds the result of the run to the message.
         fileprivate mutating func add(_ ending: RunResult) {
             (nodesDone, nodesTotal) = (ending.nodesDone, ending.nodesTotal)
             (secondsDown, next) = (ending.secondsDown, ending.next)
@@ -49,17 +51,18 @@ struct HookRunner: Sendable {
         }
     }
 
-    /// What came of a run that has ended or halted.
+    /// The result of a run that has ended or halted.
     struct RunResult: Sendable {
         var nodesDone: Int
         var nodesTotal: Int
-        /// Summed over the workloads.
+        /// The total downtime of all workloads, in seconds.
         var secondsDown: Double
-        /// What a person has to type next; nil where nothing is to be done.
+        /// The command that the user has to run next. Nil if there is none.
         var next: String?
     }
 
-    /// How long the last messages may take once the run is over. A receiver that hangs for a minute still gets them.
+    /// How long the remaining messages may take to be delivered after the run has ended. This is long enough for a
+    /// receiver that hangs for a minute.
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunRecord
@@ -67,14 +70,14 @@ struct HookRunner: Sendable {
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
-    /// One for each hook, so that a receiver that hangs does not hold up the others.
+    /// One message queue for each hook, so that a hanging receiver does not block the others.
     private let outboxes: [(moments: Set<HookSettings.Trigger>, box: MessageOutbox<Message>)]
 
     /// - Parameters:
-    ///   - waves: those of the plan.
-    ///   - authorities: a file of certificate authorities that webhooks may have besides the machine's.
-    ///   - ending: asked when the run has ended or halted; nil if that is unknown.
-    ///   - patience: begins once the run is over, and returns when nobody wants to wait for the last messages any longer.
+    ///   - waves: the waves of the plan.
+    ///   - authorities: a file with CA certificates that are trusted for webhooks, in addition to the system's.
+    ///   - ending: returns the result when the run has ended or halted; nil if it is unknown.
+    ///   - waitForStop: called after the run, and returns when the user no longer wants to wait for the last messages.
     init(
         _ hooks: [HookSettings],
         run: RunRecord,
@@ -100,7 +103,7 @@ struct HookRunner: Sendable {
         }
     }
 
-    /// Takes news from anywhere and returns at once.
+    /// Queues the hook messages for a progress update of the run, and returns at once. Can be called from any thread.
     func handle(_ update: RunUpdate) {
         guard !outboxes.isEmpty, case .event(let event, let instant) = update else { return }
         for event in waves.translate(event) { enqueue(event, at: instant) }
@@ -124,7 +127,7 @@ struct HookRunner: Sendable {
         for (moments, box) in outboxes where moments.contains(moment) { box.put(message) }
     }
 
-    /// Delivers while `body` runs, and for a while afterwards what is still to be told.
+    /// Delivers messages while `body` runs, and the remaining ones for a limited time afterwards.
     func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         if outboxes.isEmpty { return try await body() }
         defer { for (_, box) in outboxes { reportUndelivered(box.undelivered) } }
@@ -146,7 +149,7 @@ struct HookRunner: Sendable {
 }
 
 extension HookRunner.Message {
-    /// False where the run has halted, and true where it is over for good; nil for any other message.
+    /// True if the run has finished or was aborted, and false if it has halted. Nil for any other message.
     fileprivate var endsRun: Bool? {
         switch HookSettings.Trigger(rawValue: event) {
         case .halted: false
@@ -157,7 +160,7 @@ extension HookRunner.Message {
 }
 
 extension RunEvent {
-    /// What a hook may ask to be told of.
+    /// The hook trigger that corresponds to this run event. Nil if hooks are not notified of the event.
     fileprivate var hookEvent: HookSettings.Trigger? {
         switch self {
         case .takenUp: .started
@@ -166,7 +169,8 @@ extension RunEvent {
         case .cordoned: .nodeStarted
         case .uncordoned, .retired: .nodeFinished
         case .nodeFailed: .nodeFailed
-        // The outcome of the window tells of this.
+        // Send no `halted` message if the run only waits for its next maintenance window. The hooks get a separate
+        // message about the outcome of the window.
         case .halted(_, .awaitsWindow): nil
         case .halted: .halted
         case .aborted: .aborted

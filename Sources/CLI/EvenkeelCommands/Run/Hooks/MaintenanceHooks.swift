@@ -2,14 +2,15 @@ import Config
 import Execution
 import Support
 
-/// Brings the notices of unattended maintenance to the hooks of the settings.
+/// Delivers the notifications of unattended maintenance to the hooks from the settings.
 struct MaintenanceHooks: Sendable {
-    /// By key. A key is stored with a notice, so it is a digest: the address of a webhook is often a secret.
+    /// The hooks, each with a key that identifies it in stored notifications. The key is a hash, because a webhook's
+    /// URL is often a secret and must not be stored.
     private let hooks: [(key: String, settings: HookSettings)]
     private let cluster: String
     private let delivery: HookDelivery
 
-    /// - Parameter note: tells a person at the terminal, or the log.
+    /// - Parameter note: prints a message to the terminal or the log.
     init(
         _ settings: Settings,
         cluster: String,
@@ -24,12 +25,12 @@ struct MaintenanceHooks: Sendable {
         self.cluster = cluster
     }
 
-    /// The keys of the hooks that listen for this event.
+    /// Returns the keys of the hooks that subscribe to this event.
     func keys(for event: String) -> [String] {
         hooks.filter { $0.settings.triggers.contains { $0.rawValue == event } }.map(\.key)
     }
 
-    /// - Returns: whether the hook has taken the notice.
+    /// - Returns: true if the hook has accepted the notification.
     func deliver(_ notice: PendingHookNotification, to key: String) async -> Bool {
         guard let hook = hooks.first(where: { $0.key == key }) else { return false }
         var message = HookRunner.Message(

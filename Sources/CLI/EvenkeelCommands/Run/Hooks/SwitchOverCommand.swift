@@ -4,7 +4,8 @@ import Execution
 import Monitoring
 
 extension DatabaseSwitchoverSettings {
-    /// Runs the site's command for a pod that leads.
+    /// Runs the user's switchover command from the settings. The command moves the primary role, for example of a
+    /// database, away from a pod before its eviction.
     var switchOver: PrimarySwitchover {
         { primary, newPrimary in
             let variables = [

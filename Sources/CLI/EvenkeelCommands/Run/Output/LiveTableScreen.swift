@@ -1,15 +1,15 @@
 import Reporting
 
-/// What makes a terminal show lines that stay and, below them, a table that the next frame replaces.
+/// Draws permanent log lines on a terminal, and below them a table that each frame replaces.
 ///
-/// Between frames the cursor stands at the start of the line below the table and nothing is switched on, so a program
-/// that dies at any moment leaves a terminal that works.
+/// Between frames, the cursor is at the start of the line below the table and no terminal mode is active. So the
+/// terminal stays usable if the program dies.
 struct LiveTableScreen: Hashable, Sendable {
     private var drawn: [String] = []
 
     init() {}
 
-    /// The characters that bring the screen from the frame before to this one.
+    /// Returns the text and escape sequences that turn the previous frame into this one.
     mutating func frame(history: [String], table: [String], in size: TerminalSize) -> String {
         let rows = drawn.reduce(0) { $0 + Self.rows(of: $1, columns: size.columns) }
         let erase = rows > 0 ? "\r\u{1B}[\(rows)A\u{1B}[J" : ""
@@ -18,7 +18,8 @@ struct LiveTableScreen: Hashable, Sendable {
         return erase + (history + table).map { $0 + "\n" }.joined()
     }
 
-    /// A terminal that has become narrower since has wrapped what stood there.
+    /// Returns how many terminal rows a line takes. This can be more than one: a terminal that has become narrower
+    /// wraps the lines that were already drawn.
     private static func rows(of line: String, columns: Int) -> Int {
         max(1, (TerminalText.width(line) + columns - 1) / max(1, columns))
     }

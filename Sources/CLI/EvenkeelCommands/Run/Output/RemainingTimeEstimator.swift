@@ -2,22 +2,23 @@ import ClusterModel
 import Execution
 import Planning
 
-/// How long a run still takes: by what its plan expects at first, then by what its nodes have taken.
+/// Estimates the remaining time of a run: at first from the plan's estimate, later from the nodes done so far.
 struct RemainingTimeEstimator: Hashable, Sendable {
     private let estimate: TimeEstimate?
     var start: RunStatus.SessionStart?
 
     /// - Parameters:
-    ///   - estimate: of the whole plan; nil where nobody has estimated it.
-    ///   - start: where the run stood when its process took it up; nil where none is at work.
+    ///   - estimate: the estimate for the whole plan. Nil if there is none.
+    ///   - start: the run's progress when the current process began to execute the run. Nil if no process is executing
+    ///     the run.
     init(estimate: TimeEstimate?, start: RunStatus.SessionStart? = nil) {
         (self.estimate, self.start) = (estimate, start)
     }
 
-    /// Fewer nodes say nothing about the others.
+    /// The number of nodes that must be done before their speed is used for the estimate.
     private static let minNodesDone = 3
 
-    /// `12 min left` or `5 min to 40 min left`; nil where nothing is known, or nothing is left.
+    /// Returns a text such as `5 min to 40 min left`. Nil if there is no estimate or no node remains.
     func text(at now: Instant, done: Int, of total: Int) -> String? {
         let left = total - done
         guard left > 0, total > 0 else { return nil }
@@ -31,7 +32,7 @@ struct RemainingTimeEstimator: Hashable, Sendable {
         return low == high ? "about \(low) left" : "\(low) to \(high) left"
     }
 
-    /// Nobody can know it to the second.
+    /// Rounds to ten seconds or to whole minutes, because the estimate is not more precise.
     private static func round(_ seconds: Double) -> String {
         DurationFormatter.text(
             .seconds(seconds < 90 ? max(10, (seconds / 10).rounded(.up) * 10) : (seconds / 60).rounded() * 60)

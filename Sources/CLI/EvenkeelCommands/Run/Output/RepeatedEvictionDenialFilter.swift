@@ -1,13 +1,13 @@
 import Rollout
 
-/// A pod is asked again and again while it has to wait: only another reason is news.
+/// Filters repeated eviction refusals. An eviction is retried many times, and only a changed reason is worth printing.
 struct RepeatedEvictionDenialFilter: Sendable {
-    /// By the pods' UIDs.
+    /// The last refusal reason, by pod UID.
     private var last: [String: String] = [:]
 
     init() {}
 
-    /// Whether the event says once more what is known.
+    /// True if the event is a refusal with the same reason as the pod's previous one.
     mutating func repeats(_ event: RunEvent) -> Bool {
         guard case .evictionRefused(_, _, let uid, let reason, _) = event else { return false }
         return last.updateValue(reason, forKey: uid) == reason

@@ -4,15 +4,16 @@ import Planning
 import Reporting
 import Rollout
 
-/// A run's progress in lines, one or more for each piece of news that a person wants to see.
+/// Formats the updates of a run as log lines for the user.
 struct RunLogFormatter {
     private let isVerbose: Bool
     private let scope: DetailLevel
     private let clock: ZonedTimeFormatter
-    /// "trial" or "rollback"; nil for other runs.
+    /// "trial" for an upgrade that can be rolled back (`--trial`), and "rollback" for the run that reverts such an
+    /// upgrade. Nil for other runs.
     private let kind: String?
 
-    /// - Parameter isVerbose: also every pod that is gone, and what each step wrote.
+    /// - Parameter isVerbose: whether to also print each pod that is gone, and the output of each step.
     init(
         isVerbose: Bool = false,
         scope: DetailLevel = .node,
@@ -22,13 +23,13 @@ struct RunLogFormatter {
         (self.isVerbose, self.scope, self.clock, self.kind) = (isVerbose, scope, clock, kind)
     }
 
-    /// Whose progress is told.
+    /// How detailed the log lines are. This depends on the number of nodes, and on whether a live table is shown.
     enum DetailLevel: Hashable, Sendable {
-        /// One node's, pod by pod.
+        /// The drain of one node, with a line for each pod.
         case node
-        /// Many nodes', without single pods.
+        /// A run on many nodes, without lines for single pods.
         case nodes
-        /// Many nodes', of which a table below the lines shows what they are at.
+        /// A run on many nodes, whose current state is shown in a live table below the lines.
         case nodesInTable
     }
 
@@ -43,10 +44,10 @@ struct RunLogFormatter {
         }
     }
 
-    /// What happened, without its time; nothing for what only `--verbose` tells.
+    /// Returns the event's texts without a timestamp. Empty for events that only `--verbose` shows.
     func shortTexts(for event: RunEvent) -> [String] { isDetail(event) ? [] : texts(for: event) }
 
-    /// What happened, without its time.
+    /// Returns the event's texts without a timestamp.
     func texts(for event: RunEvent) -> [String] {
         [line(for: event)].compactMap { $0 } + (isVerbose ? details(of: event) : [])
     }
@@ -167,7 +168,7 @@ struct RunLogFormatter {
         report.output.split(separator: "\n").map { "\(node): \(report.name) | \($0)" }
     }
 
-    /// What is waited for, and for how long at most.
+    /// Describes what the run waits for, and until when.
     func line(for wait: RunWaitReason, at instant: Instant) -> String {
         switch wait {
         case .unproven(let wave, let reason, let deadline, let fix):
@@ -194,7 +195,8 @@ struct RunLogFormatter {
 }
 
 extension [StepReport] {
-    /// The steps that had something to do, each once, though an upgrade prepares for every minor: `: fetch, check`.
+    /// The names of the steps that did work, as `: fetch, check`. Each name appears only once, although an upgrade
+    /// repeats its preparation steps for every minor version.
     fileprivate var namesOfDone: String {
         var seen: Set<String> = []
         let names = filter { $0.outcome == .done && seen.insert($0.name).inserted }.map(\.name)

@@ -2,9 +2,10 @@ import Planning
 import Support
 
 extension RunProgressDisplay {
-    /// On standard error, with a living table where that is a terminal.
+    /// Creates a progress display on standard error. If standard error is a terminal, the display has a live table.
     ///
-    /// - Parameter plan: what is carried out, with times as this machine's clock shows them; nil for a drain.
+    /// - Parameter plan: the plan that is executed. Nil for a drain. With a plan, times are shown in the local time
+    ///   zone.
     static func forTerminal(_ verbosity: Verbosity, of plan: Plan? = nil) -> RunProgressDisplay {
         let clock = plan == nil ? ZonedTimeFormatter() : .system(from: MonotonicWallClock().now)
         if verbosity != .quiet, plan != nil { Console.printNote("evenkeel: all times are in \(clock.name)") }

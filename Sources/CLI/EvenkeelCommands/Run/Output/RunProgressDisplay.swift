@@ -5,7 +5,7 @@ import Reporting
 import Rollout
 import Support
 
-/// Shows how a run goes on standard error: nothing, lines, or on a terminal lines above a living table.
+/// Shows the progress of a run on standard error: as log lines, with a live table on a terminal, or not at all.
 actor RunProgressDisplay {
     enum DisplayEvent: Sendable {
         case update(RunUpdate)
@@ -21,15 +21,15 @@ actor RunProgressDisplay {
     private var screen = LiveTableScreen()
     private var progressTable: RunProgressTable?
     private var tracker = RunProgressTracker()
-    /// Nil for the drain of one node.
+    /// The plan that is executed. Nil for the drain of one node.
     private let plan: Plan?
-    /// Why each pod had to wait when it was last asked to leave, by the pod's uid.
+    /// Suppresses eviction refusals whose reason has not changed.
     private var refusals = RepeatedEvictionDenialFilter()
     private let items = AsyncStream<DisplayEvent>.makeStream()
 
     /// - Parameters:
-    ///   - plan: what is carried out; nil for the drain of one node, of which every pod is told.
-    ///   - terminal: tells the size of the terminal that may be drawn on; nil, or an answer of nil, means lines.
+    ///   - plan: the plan that is executed. Nil for the drain of one node, where every pod is shown.
+    ///   - terminal: returns the size of the terminal to draw on. If it is nil or returns nil, only lines are printed.
     init(
         _ verbosity: Verbosity,
         of plan: Plan? = nil,
@@ -51,13 +51,14 @@ actor RunProgressDisplay {
         )
     }
 
-    /// Takes news from anywhere, in the order of the calls; shown by `during(_:)`.
+    /// Queues an update from any task. `during(_:)` shows the updates in the order of the calls.
     nonisolated func report(_ update: RunUpdate) { items.continuation.yield(.update(update)) }
 
-    /// Shows a line between the news.
+    /// Queues a line of text between the updates.
     nonisolated func note(_ text: String) { items.continuation.yield(.note(text)) }
 
-    /// Shows what is told while `body` runs, and all of it before this returns; then the table is gone.
+    /// Shows the queued updates while `body` runs. Before returning, it shows all remaining updates and erases the
+    /// table.
     nonisolated func during<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
         try await withTaskGroup(of: Bool.self) { group in
             group.addTask {

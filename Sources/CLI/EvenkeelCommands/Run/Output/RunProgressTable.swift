@@ -4,18 +4,17 @@ import Planning
 import Reporting
 import Rollout
 
-/// The table that stands below a run's lines on a terminal: how far it is, how long it takes, and what waits for what.
+/// The live table below a run's log lines: the progress, the remaining time, and what each node waits for.
 struct RunProgressTable: Hashable, Sendable {
     var status: RunStatus
-    /// `Upgrade to v1.36.2`; nil for the drain of one node.
+    /// The run's title, such as `Upgrade to v1.36.2`. Nil for the drain of one node.
     var title: String?
     var estimate: TimeEstimate?
     var tracker = RunProgressTracker()
 
-    /// The table as it is to be seen at this moment; no line is wider than the terminal, and there are fewer than it has
-    /// rows.
+    /// Renders the table for this moment, so that it fits the terminal's width and height.
     func lines(at now: Instant, in size: TerminalSize) -> [String] {
-        // A terminal may wrap a line that fills its last column.
+        // Leave the last column empty, because a terminal may wrap a line that fills it.
         let width = max(1, size.columns - 1)
         let head = [headline(now)] + waiting(now)
         let maxRows = max(1, size.rows - 3 - head.count)
@@ -23,7 +22,7 @@ struct RunProgressTable: Hashable, Sendable {
             .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("FOR"),
             .left("WAITS FOR", mayShrink: true),
         ])
-        // What has gone wrong, then what is at work, is worth a row most.
+        // Failed nodes get a row first, then the nodes in progress.
         let nodes = status.nodes.enumerated()
             .sorted { (Self.rank($0.element), $0.offset) < (Self.rank($1.element), $1.offset) }.map(\.element)
         for node in nodes.prefix(maxRows) { table.add(cells(node, now)) }
@@ -33,7 +32,7 @@ struct RunProgressTable: Hashable, Sendable {
         return lines.prefix(max(1, size.rows - 1)).map { TerminalText.truncated($0, to: width) }
     }
 
-    /// What matters most stands first, as a narrow terminal cuts the end.
+    /// Returns the table's first line. Its most important parts come first, because a narrow terminal cuts off the end.
     private func headline(_ now: Instant) -> String {
         let left = RemainingTimeEstimator(estimate: estimate, start: status.start)
             .text(at: now, done: status.done, of: status.total)
@@ -60,7 +59,7 @@ struct RunProgressTable: Hashable, Sendable {
         return [node.node, state, isLeaving ? podsLeft(node) : "-", time ?? "-", wait ?? ""].map { TextTable.Cell($0) }
     }
 
-    /// `2 of 5`.
+    /// Formats the remaining pods as `2 of 5`.
     private func podsLeft(_ node: NodeRunStatus) -> String {
         guard let left = node.podsLeft else { return "?" }
         return "\(left) of \(max(left, tracker.maxPodsByNode[node.node] ?? left))"

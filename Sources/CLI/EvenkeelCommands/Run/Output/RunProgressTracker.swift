@@ -2,33 +2,35 @@ import ClusterModel
 import Execution
 import Rollout
 
-/// What somebody who watches a run remembers of its news, beyond how it stands: what waits for what, and since when.
+/// Remembers what the live table needs from earlier updates: what the run is waiting for, pod counts and cordon times.
 struct RunProgressTracker: Hashable, Sendable {
-    /// Something that cannot go on for now.
+    /// A reason for which the whole run waits.
     struct Wait: Hashable, Sendable {
         var reason: String
         var since: Instant
-        /// When it was told last.
+        /// When the run last reported that it is waiting for this reason.
         var lastReportedAt: Instant
     }
 
     private var currentWait: Wait?
-    /// What the whole run waits for, whatever the reason by now.
+    /// A key that identifies what the whole run waits for. While the key stays the same, the waiting time keeps
+    /// counting, even if the reason text changes.
     private var awaitedObject = ""
-    /// The most pods that each node was seen to have left.
+    /// The highest number of remaining pods that was seen on each node.
     private(set) var maxPodsByNode: [String: Int] = [:]
-    /// When each node left service.
+    /// When each node was cordoned.
     private var cordoned: [String: Instant] = [:]
 
-    /// A run repeats every minute what it waits for.
+    /// A waiting run reports its reason every minute. If no report comes for this long, the run is no longer shown as
+    /// waiting.
     private static let waitExpiry: Duration = .seconds(90)
 
-    /// Why the whole run waits.
+    /// Returns what the whole run is waiting for. Nil if the run has not reported waiting within `waitExpiry`.
     func wait(at now: Instant) -> Wait? {
         currentWait.flatMap { now.since($0.lastReportedAt) < Self.waitExpiry ? $0 : nil }
     }
 
-    /// How long the node was out of service, once it is back.
+    /// Returns the time since the node's cordon. Nil if no cordon was seen.
     func outOfServiceTime(of node: String, until now: Instant) -> Duration? { cordoned[node].map { now.since($0) } }
 
     mutating func record(_ status: RunStatus) {
@@ -38,7 +40,7 @@ struct RunProgressTracker: Hashable, Sendable {
     }
 
     mutating func record(_ wait: RunWaitReason, _ text: String, at instant: Instant) {
-        // The table has a row for the node.
+        // If only one node is waiting, and not the whole run, the reason is shown in that node's row instead.
         if wait.isOfOneNode { return }
         let present = wait.key == awaitedObject ? self.wait(at: instant) : nil
         awaitedObject = wait.key

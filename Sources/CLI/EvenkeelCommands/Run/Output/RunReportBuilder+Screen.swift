@@ -2,7 +2,7 @@ import Foundation
 import Reporting
 
 extension RunReportBuilder {
-    /// Prints it as the command's result.
+    /// Prints the report as the command's result.
     func show(as format: OutputFormat) throws {
         switch format {
         case .json: Console.printResult(try Console.json(jsonReport))
@@ -12,7 +12,7 @@ extension RunReportBuilder {
 }
 
 extension PeriodReport {
-    /// Prints it for people: as much as a terminal shows at once, or everything into a file.
+    /// Prints the report as text: cut to the terminal's height, or complete if the output is a file.
     func show() {
         Console.printStyled(
             String(

@@ -1,10 +1,11 @@
 import ClusterModel
 import Execution
 
-/// What a run ends before it comes to its halt, and how a person ends that sooner.
+/// Lists the playbook steps that a stopping run still waits for. Each step is shown with the command that ends it
+/// immediately.
 enum UnfinishedStepsMessage {
-    /// - Parameter standing: nil where nothing is known of the run.
-    /// - Returns: a line for each node whose step is at work.
+    /// - Parameter status: the run's status. Nil if it is unknown.
+    /// - Returns: a line for each node with a running step.
     static func lines(_ status: RunStatus?, _ commands: SuggestedCommands, at now: Instant) -> [String] {
         (status?.nodes ?? []).compactMap { node in
             node.runningStep.map {
